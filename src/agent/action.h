@@ -18,27 +18,28 @@ struct Action {
   Path pid_file;
   std::string process_name;
   std::string url;
-  std::string method;  // empty: POST
+  std::string method;  // Empty means POST.
 
   bool empty() const { return command.empty() && signal == 0 && url.empty(); }
-  std::string describe() const;  // for messages; without the query of a URL, which can contain a token
+  // Describes the action for messages. Omits the query of a URL, which can contain a token.
+  std::string describe() const;
   bool operator==(const Action&) const = default;
 };
 
 // Returns invalid_argument if members are missing or exclude each other.
 Result<> validate_action(const Action& action);
 
-// Runs a command line with sh.
+// Returns the arguments that run `line` with sh.
 std::vector<std::string> shell_command(std::string line);
 // Parses "HUP", "SIGHUP" or "1".
 Result<int> parse_signal(std::string_view name);
 std::string signal_name(int signal);  // "SIGHUP"
 
-// Runs the action and waits for its end. An error contains the output of the command. timeout: it was killed after
-// `timeout`. errors::AgentProcessNotFound: no process has the name.
+// Runs the action and blocks until it finishes. Errors include the command's output. Fails with timeout if the command
+// was killed after `timeout`, and with errors::AgentProcessNotFound if no process has the name.
 Result<> run_action(const Action& action, std::chrono::milliseconds timeout,
                     const EnvironmentVariables& variables = {});
-// Whether a process runs that would get the signal of this action.
+// Returns whether the process that this action signals is running.
 bool has_signal_target(const Action& action);
 
 }  // namespace cc::agent

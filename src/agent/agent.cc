@@ -26,7 +26,7 @@ constexpr milliseconds kMaxRetryDelay{60'000};
 constexpr milliseconds kNoTimeout{-1};
 constexpr milliseconds kSignalTargetPollInterval{500};
 
-// The pauses between the attempts at work that fails.
+// Exponential backoff between retries.
 class RetryBackoff {
  public:
   milliseconds next() { return std::exchange(delay_, std::min(delay_ * 2, kMaxRetryDelay)); }
@@ -36,8 +36,8 @@ class RetryBackoff {
   milliseconds delay_ = kInitialRetryDelay;
 };
 
-// All that the agent writes. The settings and the reporter must outlive this. `run_once`: nothing is retried, and
-// nothing is watched after it was applied.
+// Manages all of the agent's outputs. `settings` and `reporter` must outlive it. With `run_once`, nothing is retried,
+// or monitored after it has been applied.
 class OutputManager {
  public:
   OutputManager(const AgentSettings& settings, Path marker_dir, StatusReporter& reporter, bool run_once)
@@ -48,7 +48,7 @@ class OutputManager {
         objects_(settings, run_once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
         ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {}
 
-  // Makes all work due.
+  // Schedules an immediate update of all outputs.
   void set_configs(ConfigSet configs) {
     configs_ = std::move(configs);
     files_backoff_.reset();
@@ -62,7 +62,6 @@ class OutputManager {
     reporter_.report(tracker_.reports());
   }
 
-  // Does the work that is due.
   Result<> run_due_tasks() {
     if (files_due_ && steady_now() >= *files_due_) {
       update_files();
@@ -178,7 +177,7 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
     if (initial->from_disk) reporter.report({});  // do not wait for a server again
     return outputs.is_applied();
   }
-  // It waits at the server also while a check or a command runs, so that this instance does not count as lost.
+  // The watcher keeps long-polling while a check or command runs, so that this instance is not considered lost.
   ConfigWatcher watcher(servers, reporter, selectors, cache, *std::move(initial));
   do {
     if (auto latest = watcher.take_update()) outputs.set_configs(*std::move(latest));

@@ -8,9 +8,11 @@
 
 namespace cc::agent {
 
-// Keeps the files and objects up to date, and reports the results, until `stop_fd`, a file descriptor, is readable.
-// With `run_once`, it returns after the first update and its rollouts: true if all configs are applied. Without a
-// server and without a last copy it waits for a server, except with `run_once`.
+// Keeps the files and Kubernetes objects up to date and reports the results. Blocks until `stop_fd` becomes readable,
+// then returns true. If neither a server nor the disk cache is available at startup, waits for a server.
+//
+// With `run_once`, fails instead of waiting beyond the start timeout, stops after the first update and its rollouts,
+// and returns whether all configs were applied.
 Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool run_once,
                        int stop_fd);
 

@@ -27,8 +27,8 @@ Result<unsigned> parse_file_mode(std::string_view text);
 // Parses "www-data", "root:www-data" or ":www-data", also with numeric IDs.
 Result<> parse_file_owner(std::string_view text, FilePermissions& permissions);
 
-// The next content of `path`, written and synced in the same directory as ".new-NAME". It has the extension of `path`,
-// because checks choose the format by it. Follows symbolic links. Movable.
+// Stages new content for `path` in a synced file ".new-NAME" in the same directory. The name keeps its extension,
+// because check commands infer the format from it. Follows symbolic links.
 class AtomicFile {
  public:
   static Result<AtomicFile> write(const Path& path, std::string_view content, const FilePermissions& permissions);
@@ -42,18 +42,18 @@ class AtomicFile {
   }
 
   const Path& temp_path() const { return temp_path_; }
-  Result<> commit();  // call it only once
+  Result<> commit();  // Replaces the target. Call at most once.
 
  private:
   AtomicFile(Path target, Path temp_path) : target_path_(std::move(target)), temp_path_(std::move(temp_path)) {}
   Path target_path_, temp_path_;
 };
 
-// The content, mode and owner of a file, or the fact that it does not exist; in memory.
+// An in-memory copy of a file's content, mode and owner, or a record that the file did not exist.
 class FileBackup {
  public:
   static Result<FileBackup> read(const Path& path);
-  Result<> restore() const;  // atomically
+  Result<> restore() const;  // Restores the file atomically.
 
  private:
   Path target_path_;

@@ -57,8 +57,8 @@ Result<FetchedConfig> read_config(ServerPool& servers, const std::string& addres
                        .content = std::move(response.body)};
 }
 
-// Reads the changed configs, and those that are published meanwhile. So configs that were published together are
-// updated together. The server sends differences from `known`, where it can.
+// Fetches the changed configs and any published in the meantime, so that configs published together are updated
+// together. The server sends deltas against `known` where it can.
 Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string> selectors,
                                 api_client::ChangeBatch batch, const ConfigSet& known) {
   ConfigSet configs = known;
@@ -67,7 +67,7 @@ Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string
     if (batch.position.timeline != configs.position.timeline) configs.is_timeline_confirmed = false;
     configs.is_timeline_confirmed |= !batch.is_stale;
     configs.position = batch.position;
-    // A content can be newer than its change. A node that lacks it would report an older one in the next round.
+    // Fetched content can be newer than its event. A node that is behind it would report older content next round.
     Revision latest = batch.position.revision;
     for (const contract::WatchEvent& change : batch.changes) {
       auto config = change.deleted ? Result<FetchedConfig>(fail(Code::not_found, ""))

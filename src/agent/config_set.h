@@ -26,22 +26,22 @@ struct FetchedConfig {
 
 struct ConfigSet {
   api_client::WatchPosition position{};
-  bool is_timeline_confirmed = false;  // by a server that was not stale; false for the last copy
+  bool is_timeline_confirmed = false;  // True if a fresh server confirmed it; false if loaded from disk.
   std::map<std::string, FetchedConfig, std::less<>> by_address;
 };
 
-// Whether a name is a key prefix, which ends in '/' ("dev/shop/default/"), and not a config key.
+// A selector is either a config address or an address prefix, which ends in '/' ("dev/shop/default/").
 bool is_prefix_selector(std::string_view selector);
 Result<> validate_selector(std::string_view selector);
 
-// The configs of `selectors` in this order; those of a prefix are sorted by key. A config that matches several names is
-// at the position of the last one.
+// Returns pointers to the matching configs in selector order, sorted by address within a prefix. A config that matches
+// several selectors takes the position of the last.
 std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors);
 
-// Reads all of `selectors`. Missing configs are not in the result. `known`: the result of an earlier read, or nothing.
-// The result is not older than that (api_client/watch.h), and only differences from it need to be sent.
+// Fetches the configs that match `selectors`, omitting missing ones. Blocks. `known` is the result of an earlier fetch,
+// or empty. It serves as the base for deltas, and the result is no older than it (see api_client/watch.h).
 Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known);
-// Waits for a change of `known`, for at most a minute, and returns the configs after it.
+// Blocks for up to a minute until `known` is out of date, and returns the current configs.
 Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known);
 
 }  // namespace cc::agent

@@ -61,7 +61,7 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
     }
     auto cached = cache.load();
     if (!cached) {
-      // The answer of a proxy can be a whole page.
+      // A proxy's error response can be an entire page.
       const Error& error = configs.error();
       const ErrorValue cause = error.message.contains('\n') ? ErrorValue(first_line(error)) : ErrorValue(error);
       return fail(error.code, errors::AgentWithoutConfigs{.cause = cause, .copy = cached.error()});
@@ -143,8 +143,9 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
     if (changed) {
       publish_update(configs);
     } else {
+      // Behind a load balancer, the end of a long poll is the only sign that a node has stopped.
       reporter_
-          .resend_all();  // behind a load balancer, the end of a long poll is the only sign that a node has stopped
+          .resend_all();
     }
   }
 }

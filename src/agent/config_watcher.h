@@ -1,4 +1,4 @@
-// Watches configs on its own thread, and gives the program the latest ones.
+// Loads configs at startup and watches them for changes.
 #pragma once
 
 #include <chrono>
@@ -16,29 +16,34 @@ namespace cc::agent {
 
 struct InitialConfigs {
   ConfigSet configs;
-  bool from_disk = false;  // no server was reached
+  bool from_disk = false;  // True if the configs came from the disk cache instead of a server.
 };
 
-// Reads all of `selectors`. If no server answers, or only with older configs than those of the last copy, it retries
-// for `start_timeout` and then uses the last copy. Returns unavailable if there is no copy, and permanent errors, such
-// as a wrong access key, immediately. `stop_fd`: a file descriptor that becomes readable when the program must exit
-// (-1: none). This also returns unavailable. It does not save the copy.
+// Fetches the configs that match `selectors`. Blocks. While all servers are unreachable or older than the cache,
+// retries for `start_timeout` and then falls back to the cache. Never writes the cache.
+//
+// Fails with the last fetch error if nothing is cached, and with unavailable if `stop_fd` becomes readable (pass -1 for
+// none). Permanent errors, such as an invalid access key, are returned immediately.
 Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vector<std::string>& selectors,
                                             const DiskCache& cache, std::chrono::milliseconds start_timeout,
                                             int stop_fd);
 
-// Also saves changes in the last copy, and has the reports repeated when a node may have lost them. The servers and the
-// reporter must outlive this.
+// Long-polls for changes on its own thread and saves them to the disk cache. Has the reporter resend its reports
+// whenever a node may have lost them. Thread-safe.
+//
+// `servers` and `reporter` must outlive the watcher, which needs exclusive use of `servers`.
 class ConfigWatcher {
  public:
   ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std::vector<std::string> selectors, DiskCache cache,
                 InitialConfigs initial);
-  ~ConfigWatcher();  // cancels a waiting request
+  ~ConfigWatcher();  // Interrupts `servers` permanently and joins the thread.
   ConfigWatcher(const ConfigWatcher&) = delete;
   ConfigWatcher& operator=(const ConfigWatcher&) = delete;
 
-  int change_fd() const { return change_fd_; }  // a file descriptor
-  std::optional<ConfigSet> take_update();       // the latest configs if they have changed since the last call
+  // Returns a descriptor, owned by the watcher, that is readable while an update is available.
+  int change_fd() const { return change_fd_; }
+  // Returns the latest configs, or nullopt if they have not changed since the last call.
+  std::optional<ConfigSet> take_update();
 
  private:
   void run(const std::stop_token& stop, ConfigSet configs, bool from_disk);
@@ -54,7 +59,7 @@ class ConfigWatcher {
   std::jthread thread_;
 };
 
-// Waits until one of the file descriptors is readable, or until the time is over. Ignores -1.
+// Blocks until one of `fds` is readable or `timeout` expires; a negative timeout never does. Ignores entries of -1.
 void wait_readable(std::vector<int> fds, std::chrono::milliseconds timeout);
 bool is_readable(int fd);
 

@@ -1,4 +1,4 @@
-// Makes the content of a file from configs.
+// Renders the content of a file from configs.
 #pragma once
 
 #include <functional>
@@ -14,8 +14,8 @@ namespace cc::agent {
 
 struct RenderOptions {
   std::vector<std::string> profiles;
-  PlaceholderResolver resolve_placeholders;            // replaces placeholders
-  std::function<void(const std::string&)> on_warning;  // about configs and keys that are left out
+  PlaceholderResolver resolve_placeholders;
+  std::function<void(const std::string&)> on_warning;  // Called for skipped configs and keys.
 };
 
 // Returns not_found if a config of `selectors` does not exist, or if they select none.

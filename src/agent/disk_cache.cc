@@ -29,8 +29,8 @@ struct CacheEntry {
   std::string identity_hash{};
 };
 
-// Who reads with this credential; empty if that does not tell clusters apart, as for a login or without one. The token
-// of a workload is replaced all the time, but its issuer and subject stay.
+// Hashes the identity behind a credential. Returns "" if it cannot distinguish clusters, as with a login or anonymous
+// access. A workload's token rotates, but its issuer and subject are stable.
 std::string hash_identity(std::string_view credential) {
   if (credential.starts_with("ck_")) return sha256_hex(credential);
   const std::size_t first = credential.find('.'), last = credential.rfind('.');
@@ -43,7 +43,7 @@ std::string hash_identity(std::string_view credential) {
   return sha256_hex(boost::json::serialize(claims->at("iss")) + boost::json::serialize(claims->at("sub")));
 }
 
-// Another user who can write to the directory must not choose the configs of this one.
+// Checks ownership, so that another user with write access to the directory cannot inject configs.
 Result<std::string> read_owned_file(const Path& file) {
   const UniqueFd fd(::open(file.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   struct stat status{};
@@ -53,7 +53,7 @@ Result<std::string> read_owned_file(const Path& file) {
   std::array<char, 65536> chunk{};
   for (ssize_t bytes_read = 0; (bytes_read = ::read(fd.get(), chunk.data(), chunk.size())) > 0;)
     text.append(chunk.data(), static_cast<std::size_t>(bytes_read));
-  return text;  // after an error, it is no valid JSON
+  return text;  // A read error leaves truncated JSON, which fails to parse.
 }
 
 Result<CacheEntry> read_cache_entry(const Path& file) {

@@ -1,4 +1,4 @@
-// The configs of the last successful read, in a file that only its owner can read: for a start without a server.
+// Caches the last fetched configs in a file that only its owner can read, so that a program can start without a server.
 #pragma once
 
 #include <span>
@@ -12,31 +12,33 @@
 
 namespace cc::agent {
 
-// A copy is for one set of `selectors`, and for the name and labels of one instance, which select gray releases.
+// A cache entry is specific to a set of selectors and to the instance's name and labels, which select gray releases.
+// The object is an immutable handle; save() and load() block on file I/O.
 class DiskCache {
  public:
-  DiskCache() = default;  // stores nothing
-  // `credential`: the access key or token; empty: none.
+  DiskCache() = default;  // Creates a disabled cache, which stores nothing.
+  // `credential` is the access key or token, and may be empty. Only a hash derived from it is stored.
   DiskCache(Path directory, std::span<const std::string> servers, std::string_view credential,
             std::span<const std::string> selectors);
 
-  // A separate copy, for configs with which a program has run. Other commands save each content that they read.
+  // Returns a separate cache for configs that a program has run with successfully. The main cache is unsuitable,
+  // because other commands save everything they fetch there.
   DiskCache last_good_cache() const;
 
   Result<> save(const ConfigSet& configs) const;
-  // The latest copy from a list with one of these servers. Otherwise the latest from any other list, unless that may
-  // be of another cluster: it was not read with this access key or by this workload, or there are such copies of
-  // several timelines. not_found if there is none.
+  // Returns the latest entry whose server list overlaps ours. Failing that, returns the latest entry fetched with the
+  // same access key or workload identity, unless such entries span several timelines and so may belong to another
+  // cluster. Fails with not_found if no entry qualifies.
   Result<ConfigSet> load() const;
-  const Path& directory() const { return directory_; }  // empty if it stores nothing
+  const Path& directory() const { return directory_; }  // Empty if the cache is disabled.
 
  private:
   Path file_path() const;
 
   Path directory_;
-  std::string file_prefix_;               // of the names of all files with these configs
-  std::vector<std::string> server_urls_;  // sorted
-  std::string identity_hash_;             // a hash of the access key or the workload; otherwise empty
+  std::string file_prefix_;  // Shared by all cache files for these selectors and this instance.
+  std::vector<std::string> server_urls_;  // Sorted.
+  std::string identity_hash_;  // Hash of the access key or workload identity; empty for other credentials.
 };
 
 void save_or_warn(const DiskCache& cache, const ConfigSet& configs);

@@ -15,7 +15,7 @@ namespace cc::agent {
 // How "my.list[0].max-size" becomes the name of a variable.
 enum class VariableStyle {
   spring,   // MY_LIST_0_MAXSIZE; all other characters become '_'
-  dotnet,   // my__list__0__max-size; also ':' separates
+  dotnet,  // my__list__0__max-size; ':' is a separator too
   verbatim  // my.list[0].max-size
 };
 Result<VariableStyle> parse_variable_style(std::string_view text);
@@ -24,7 +24,7 @@ std::string to_variable_name(std::string_view key, VariableStyle style = Variabl
 struct VariableNaming {
   std::string prefix{};
   VariableStyle style = VariableStyle::spring;
-  KeyNames verbatim_keys{};  // keys that are names already, whatever the style is
+  KeyNames verbatim_keys{};  // Keys that already are variable names, so `style` does not apply.
 
   std::string to_name(std::string_view key) const;
 };
@@ -41,14 +41,15 @@ Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& keys, c
 
 struct RenderedVariables {
   std::map<std::string, std::string> values;
-  std::vector<std::string> warnings;  // sentences about keys with the same variable name, and about invalid values
+  std::vector<std::string> warnings;  // Name collisions and invalid values.
 };
 
 // If two keys have the same variable name, the later one wins. Names that begin with
 // LD_ are skipped, because they can load other code into a program.
 RenderedVariables to_env_variables(const FlatKeyValues& keys, const VariableNaming& naming = {});
 
-// Also skips names that a shell takes for a command, such as those that begin with a digit or contain a dot.
+// Like to_env_variables(), but also skips names that a shell would parse as a command, such as those that start with a
+// digit or contain a dot.
 RenderedVariables to_env_file_variables(const FlatKeyValues& keys, const VariableNaming& naming = {});
 // NAME="value" lines for systemd's EnvironmentFile= and for the shell command `.`. A value such as {"max": 10} is in
 // single quotes, so that Node.js and dotenv read it, too.

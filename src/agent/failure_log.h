@@ -13,19 +13,19 @@ namespace cc::agent {
 // `subject` names a file, a command or an object. Not thread-safe.
 class FailureLog {
  public:
-  // Logs an error, unless `reason` is the last one of `subject`.
+  // Logs an error, unless `reason` repeats the previous failure of `subject`.
   void record_failure(std::string_view summary, const std::string& subject, const std::string& reason) {
     std::string& last_reason = last_reason_by_subject_[subject];
     if (last_reason == reason) return;
     last_reason = reason;
     log.error(summary, {{"what", subject}, {"reason", reason}});
   }
-  // For what stays as it is. Logs each sentence once for `subject`.
+  // Warns about a persistent condition, once per `summary` and `subject`.
   void warn_once(std::string_view summary, const std::string& subject, const std::string& reason) {
     if (logged_warnings_.insert(subject + std::string(summary)).second)
       log.warn(summary, {{"what", subject}, {"reason", reason}});
   }
-  // Logs only after a failure.
+  // Logs a recovery if `subject` was failing.
   void record_success(const std::string& subject) {
     if (last_reason_by_subject_.erase(subject) != 0) log.info("succeeded now", {{"what", subject}});
   }

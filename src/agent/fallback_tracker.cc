@@ -103,7 +103,7 @@ std::vector<ConfigReport> FallbackTracker::reports() {
   if (refusal_) outcome = {.state = ApplyState::refused, .reason = refusal_->reason};
   if (render_error_)
     outcome = {.state = ApplyState::refused, .reason = "cannot make the variables", .details = render_error_->message};
-  // The difference from the content that stays in use is blamed.
+  // Blame only the configs that differ from the content still in use.
   if (outcome.state == ApplyState::refused && running_)
     output_tracker_.set_status(output, selectors_, running_->configs, {});
   output_tracker_.set_status(output, selectors_, latest_configs_, outcome);

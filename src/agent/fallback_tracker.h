@@ -1,5 +1,5 @@
-// Decides with which content `run` starts its program. A content is good when the program has run with it for a while.
-// If the program ends before, the content is refused, and the last good one is used again.
+// Decides which content the `run` command starts its program with. Content is considered good once the program has run
+// with it for a while. If the program exits sooner, the content is refused and the last good content is restored.
 #pragma once
 
 #include <chrono>
@@ -23,24 +23,28 @@ class FallbackTracker {
     ConfigSet configs;
     EnvMap variables;
   };
+  // How long the program must run before its content is reported as applied.
   static constexpr std::chrono::seconds kMinHealthyTime{5};
-  // Some programs need longer to start, and then fail. Until this time, a failure still counts against the content.
+  // Some programs start slowly and then fail, so a failure within this period is still blamed on the content.
   static constexpr std::chrono::seconds kProbationPeriod{30};
 
-  // The first good content is saved in `cache`, and a later one after kProbationPeriod. `last_good`: what it has now.
+  // `last_good` is what `cache` currently holds. The first good content is saved there after kMinHealthyTime, and later
+  // content after kProbationPeriod.
   FallbackTracker(std::vector<std::string> selectors, DiskCache cache, std::optional<Candidate> last_good);
 
-  // The latest configs, and their variables or the reason why they have none. The variables of a refused content are
-  // not tried again, until there were others in between.
+  // Submits the latest configs with their variables, or with the error from rendering them. Refused variables are not
+  // retried until different ones have been submitted.
   void submit_candidate(ConfigSet configs, Result<EnvMap> variables);
   bool has_pending_change() const { return pending_.has_value(); }
 
-  // The program starts, or is told of the change. requires: there is a last good content, or a valid one was offered
+  // Records that the program is being started or notified of a change, and returns the variables to use. Requires last
+  // good content or a valid candidate.
   const EnvMap& record_start(SteadyTime now);
-  // When advance_stage() must be called if the program still runs; nothing if the content is no longer suspect.
+  // Returns when to call advance_stage() if the program is still running, or nullopt once the content is trusted.
   std::optional<SteadyTime> next_stage_at() const;
   void advance_stage();
-  // The program has ended by itself. Returns whether record_start() has another content for it.
+  // Handles an exit that we did not request. Returns true if the content is blamed and record_start() has other content
+  // to try.
   bool try_fall_back_after_exit(int exit_status, SteadyTime now);
 
   std::vector<ConfigReport> reports();
@@ -58,12 +62,12 @@ class FallbackTracker {
   const std::vector<std::string> selectors_;
   const DiskCache cache_;
   ConfigSet latest_configs_;
-  std::optional<Error> render_error_;  // why `latest_configs_` has no variables
+  std::optional<Error> render_error_;  // Why `latest_configs_` could not be rendered.
   std::optional<Refusal> refusal_;
   std::optional<Candidate> running_, pending_;
-  std::optional<Candidate> fallback_;  // the last good one before `running_`; without one, the first that has run
-  std::optional<Candidate> stable_;    // that of the copy: `fallback_` can still fail
-  Stage stage_;                        // of `running_`
+  std::optional<Candidate> fallback_;  // The last good content before `running_`, or else the first that ran.
+  std::optional<Candidate> stable_;  // The content saved in `cache_`. `fallback_` may yet fail.
+  Stage stage_;  // The stage of `running_`.
   int start_count_ = 0;
   SteadyTime started_at_{};
   OutputTracker output_tracker_;

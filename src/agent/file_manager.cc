@@ -31,8 +31,8 @@ bool is_fatal_signal(int signal) {
   return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT || signal == SIGKILL;
 }
 
-// Not an error that is retried: a process that starts later reads the new files, and a signal could end it before it is
-// set up.
+// This error is not retried: a process that starts later reads the new files anyway, and a signal could kill it before
+// it has initialized.
 bool is_process_not_found(const Result<>& result) {
   return !result && result.error().is<errors::AgentProcessNotFound>();
 }
@@ -45,7 +45,7 @@ unsigned default_file_mode() {
 
 bool must_update_together(const FileSettings& file, const FileSettings& other, const ConfigSet& configs) {
   if (file.path == other.path || (!file.on_change.empty() && file.on_change == other.on_change)) return true;
-  // Files with the same configs are independent: each has all of a revision.
+  // Files rendered from the same configs are independent, because each contains the whole revision.
   const auto file_configs = select_configs(configs, file.selectors),
              other_configs = select_configs(configs, other.selectors);
   return std::ranges::any_of(file_configs, [&](const FetchedConfig* a) {
@@ -66,7 +66,7 @@ FileManager::FileManager(const AgentSettings& settings, Path marker_dir)
     if (std::filesystem::exists(marker_path(file), error)) pending_command_paths_.insert(file.path.string());
 }
 
-// The name depends only on the path, so that the mark stays valid when the settings change.
+// The name depends only on the path, so that the marker stays valid when the settings change.
 Path FileManager::marker_path(const FileSettings& file) const {
   return marker_dir_ / fmt::format("{}.owed", sha256_hex(file.path.string()).substr(0, 32));
 }
@@ -151,7 +151,7 @@ std::optional<FileManager::PendingUpdate> FileManager::stage_update(const FileSe
   return PendingUpdate{&file, std::move(staged)};
 }
 
-// requires: one of them has failed
+// Requires that at least one of `updates` has failed.
 void FileManager::report_failure(const std::vector<PendingUpdate>& updates) {
   std::map<std::string, std::string> reasons;
   for (const PendingUpdate& change : updates)
@@ -187,7 +187,7 @@ bool FileManager::commit_updates(std::vector<PendingUpdate> updates, Revision re
   std::vector<FileBackup> backups;
   for (PendingUpdate& change : updates) {
     const Path& path = change.file->path;
-    // A file that is there twice, for two commands, has one new file beside it.
+    // A file that is listed twice, for two commands, has only one staged file.
     if (!replaced.insert(path).second) continue;
     const auto done = [&]() -> Result<> {
       if (updates.size() > 1) {

@@ -15,33 +15,34 @@
 
 namespace cc::agent {
 
+// Writes the files and runs their check and `on_change` actions. Methods block while these run. Not thread-safe.
 class FileManager {
  public:
-  // `marker_dir`: a directory that has a mark for each file whose command has not succeeded yet. These commands run
-  // again after a restart, also with other settings. Empty: no marks. The settings must outlive this.
+  // `marker_dir` holds a marker for each file whose command has not succeeded yet, so that the command is rerun after a
+  // restart, even with different settings. An empty path disables markers. `settings` must outlive this object.
   FileManager(const AgentSettings& settings, Path marker_dir);
 
-  // Replaces changed files, each atomically and after its check; their commands are then pending. Files with the same
-  // command, and files whose configs were published in one revision, are replaced together or not at all. Failures are
-  // logged. Returns false if something failed; then call it again later.
+  // Atomically replaces each changed file once it passes its check, and marks its command as pending. Files that share
+  // a command, or whose configs were published in one revision, are replaced together or not at all. Logs failures and
+  // returns false, in which case the caller should retry later.
   bool sync_files(const ConfigSet& configs);
-  // Runs each pending command once. Returns false if one has failed, which stays pending.
+  // Runs each pending command once. Returns false if any failed; those stay pending.
   bool run_pending_commands();
   void cancel_pending_commands();
-  // Checks once whether the processes that were to get a signal run. Returns whether to call it again soon.
+  // Checks that the processes targeted by recent signals are running. Returns true if it should be called again soon.
   bool poll_signal_targets();
 
-  // Of the last update, and of the command after it.
+  // Returns the outcome of the file's last update and command. `file` must be an element of `settings.files`.
   OutputStatus file_status(const FileSettings& file) const;
 
  private:
   // A file that is not up to date.
   struct PendingUpdate {
     const FileSettings* file;
-    Result<AtomicFile> staged_file;  // has passed the check
+    Result<AtomicFile> staged_file;  // Holds a value only if the file passed its check.
   };
 
-  // The process of a signal, until it has run for a while after the change.
+  // Tracks a signaled process until it has survived the change for a while.
   struct SignalTarget {
     SteadyTime watched_until;
     std::optional<SteadyTime> missing_since{};
@@ -64,7 +65,7 @@ class FileManager {
   std::set<Path> failed_replacements_;           // files whose last replacement failed
   std::set<Path> files_with_env_values_;         // files that contain values of environment variables of this process
   std::map<std::string, OutputStatus> failed_updates_, failed_commands_;  // by path
-  std::map<std::string, SteadyTime> undelivered_since_;                   // of a signal or request; by path
+  std::map<std::string, SteadyTime> undelivered_since_;  // First failed delivery of a signal or request, by path.
   std::map<const FileSettings*, SignalTarget> signal_targets_;
   FailureLog failure_log_;
 };

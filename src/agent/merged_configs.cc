@@ -99,7 +99,7 @@ class DocumentSelector {
     return std::move(selection.documents);
   }
 
-  // Leaves out the configs that were taken before.
+  // Skips configs that were already selected.
   Result<SelectedDocuments> select_unvisited(SourceQuery query) {
     return run_query(std::move(query), [this](const std::string& address) {
       return visited_.insert(address).second ? find_documents(address) : nullptr;
@@ -116,7 +116,8 @@ class DocumentSelector {
 
   // The configs of a directory that are not yet taken. The last name in the alphabet wins.
   Result<SelectedDocuments> select_remaining(const std::string& directory) {
-    std::vector<std::pair<std::string, std::optional<std::string_view>>> remaining;  // keys, and stems without profiles
+    // Pairs of address and stem without the profile.
+    std::vector<std::pair<std::string, std::optional<std::string_view>>> remaining;
     std::set<std::string_view> stems;
     for (const FetchedConfig* config : select_configs(configs_, std::span(&directory, 1))) {
       if (config->format == Format::text && format_from_extension(config->address) == Format::env) {

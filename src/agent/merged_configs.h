@@ -14,24 +14,24 @@
 
 namespace cc::agent {
 
-// Valid while the configs exist.
+// Refers to the ConfigSet that it was merged from, which must outlive it.
 struct MergedConfigs {
   FlatKeyValues keys;                 // placeholders are not replaced
   std::vector<MergeInput> documents;  // the first wins
-  std::vector<std::string> warnings;  // sentences about configs that are left out
+  std::vector<std::string> warnings;  // Messages about skipped configs.
   KeyNames env_keys{};                // the keys whose values come from the format env
 };
 
 using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;
-// The keys after `resolve` has replaced their placeholders. Values of the format env have none.
+// Returns the keys with their placeholders replaced by `resolve`. Values from configs in env format are left as is.
 Result<FlatKeyValues> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve);
 
-// A later name wins. Prefixes that follow each other are like the applications of one request to the server: their
-// `application` configs are selected by select_sources(). The other configs of a prefix have a lower precedence than
-// its `application` configs. NAME-PROFILE.yml is left out if that profile is not active, and NAME is `application`, or
-// there are `profiles` and another config with that NAME.
+// Merges the selected configs; later selectors win. Consecutive prefixes act like the applications of one server
+// request: select_sources() chooses their `application` configs, which take precedence over the other configs of a
+// prefix. NAME-PROFILE.yml is skipped if the profile is inactive and either NAME is `application`, or `profiles` is not
+// empty and another config has the same NAME.
 //
-// A format without keys is an error if the config is named by its key. Such configs are skipped if they match a prefix.
+// A config whose format has no keys is an error if selected by address, and is skipped if matched by a prefix.
 Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const std::string> selectors,
                                     std::span<const std::string> profiles);
 

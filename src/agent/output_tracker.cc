@@ -10,7 +10,7 @@
 namespace cc::agent {
 namespace {
 
-// Without the revision: after a rollback, a config is the same as before.
+// Excludes the revision, so that a rolled-back config hashes as it did before.
 std::size_t hash_config(const FetchedConfig& config) {
   return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.is_secret, config.content));
 }
@@ -53,7 +53,7 @@ void OutputTracker::set_status(const std::string& output, const std::vector<std:
     tracked.applied_hashes = hashes;
     tracked.affected_addresses.clear();
     if (!changed.empty()) tracked.last_applied_addresses = std::move(changed);
-  } else if (!changed.empty()) {  // without a difference, the return to the old content has not succeeded yet
+  } else if (!changed.empty()) {  // If nothing differs, the rollback has not succeeded yet.
     tracked.affected_addresses = std::move(changed);
   }
   std::vector<const FetchedConfig*> referenced = select_configs(configs, status.referenced_configs);
@@ -82,7 +82,7 @@ std::vector<ConfigReport> OutputTracker::reports() const {
   for (const auto& [name, output] : outputs_) {
     for (const ConfigReport& report : output.reports) {
       const ConfigReport*& known = worst[report.address];
-      // Of equal states, the longer reason says more: another output often only waits for that one.
+      // On a tie, prefer the longer reason: the other output is often just waiting for this one.
       if (known == nullptr ||
           std::pair(report.state, report.reason.size()) > std::pair(known->state, known->reason.size()))
         known = &report;

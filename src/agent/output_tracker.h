@@ -1,4 +1,4 @@
-// Turns what has happened to each output (a file, an object, a program) into one report for each config.
+// Combines the status of each output (a file, a Kubernetes object or a program) into one report per config.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace cc::agent {
 
-// In the order of precedence: a config with several outputs has the last of their states.
+// In ascending precedence: a config with several outputs reports the highest of their states.
 enum class ApplyState : unsigned char { applied, applying, refused };
 
 struct ConfigReport {
@@ -24,32 +24,35 @@ struct ConfigReport {
 
 struct OutputStatus {
   ApplyState state = ApplyState::applied;
-  std::string reason{};  // quotes no content
-  // Can quote the configs of the output, and those of `referenced_configs`. It is left out for a config whose readers
-  // may not be allowed to read all of these.
+  std::string reason{};  // Must not quote config content.
+  // May quote the output's configs and those in `referenced_configs`. It is omitted from the report for a config whose
+  // readers might not be allowed to read all of them.
   std::string details{};
   std::vector<std::string> referenced_configs{};
-  bool keeps_old_content = true;        // false: also the configs that have not changed are not in use
-  bool applies_to_last_change = false;  // without a newer change, it counts for the one that was applied last
+  bool keeps_old_content = true;  // If false, even the unchanged configs are not in use.
+  // If nothing has changed since, attribute the status to the last applied change.
+  bool applies_to_last_change = false;
 };
 
-// `output`: any unique text. `selectors`: the keys or prefixes of its configs. Not thread-safe.
+// An output is identified by any unique string, and `selectors` lists the addresses or prefixes of its configs. Not
+// thread-safe.
 class OutputTracker {
  public:
-  // The outcome counts for the configs that have changed since the output was last applied; the others stay applied.
-  // Before the first success, it counts for all.
+  // Attributes `status` to the configs that changed since the output was last applied; the others stay applied. Until
+  // the first success, it is attributed to all of them.
   void set_status(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs,
                   const OutputStatus& status);
-  // Sets `applying`, unless the output has an outcome for these revisions.
+  // Sets the state to `applying`, unless the output already has a status for these revisions.
   void mark_applying(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs);
 
+  // Returns one report per config, sorted by address.
   std::vector<ConfigReport> reports() const;
 
  private:
   struct OutputState {
-    std::map<std::string, std::size_t> applied_hashes;  // by key: a hash of the config
-    std::set<std::string> affected_addresses;           // the keys for which the last outcome has counted
-    std::set<std::string> last_applied_addresses;       // the keys of the last change that was applied
+    std::map<std::string, std::size_t> applied_hashes;  // Hash of each config as last applied, by address.
+    std::set<std::string> affected_addresses;  // The configs that the last status was attributed to.
+    std::set<std::string> last_applied_addresses;  // The configs in the last applied change.
     std::vector<ConfigReport> reports;
   };
   std::map<std::string, OutputState> outputs_;

@@ -14,7 +14,7 @@
 
 namespace cc::agent {
 
-// requires: all threads block SIGTSTP and SIGTTOU
+// All threads must block SIGTSTP and SIGTTOU.
 class ProcessGroup {
  public:
   ProcessGroup();  // makes this process the parent of orphaned descendants
@@ -22,20 +22,23 @@ class ProcessGroup {
   ProcessGroup(const ProcessGroup&) = delete;
   ProcessGroup& operator=(const ProcessGroup&) = delete;
 
-  // Starts the program with the signal mask `signal_mask`. It is killed if the calling thread ends. The error is an
-  // errno. requires: is_empty(), or the old group is given up
+  // Starts the program with `signal_mask`, or fails with an errno. The program is killed if the calling thread exits.
+  // Unless is_empty(), the previous group is abandoned.
   std::expected<void, int> start(std::vector<std::string> command, std::vector<std::string> environment,
                                  const sigset_t& signal_mask);
 
-  void signal_leader(int signal) const;  // does nothing after its end
+  void signal_leader(int signal) const;  // Does nothing once the program has exited.
   void signal_all(int signal) const;
   // Call it after SIGCHLD. If the terminal has suspended the program, this process is suspended with it.
   void reap();
 
   pid_t id() const { return leader_; }
-  std::optional<int> exit_status() const { return exit_status_; }  // of the program; 128 + N if signal N ended it
+  // Returns the program's exit status, or 128 + N if signal N killed it.
+  std::optional<int> exit_status() const { return exit_status_; }
   bool is_empty() const;
-  bool has_terminal() const;  // keys such as Ctrl-C then reach only the program; also true after its end
+  // Returns whether the group owns the terminal, so that keys such as Ctrl-C reach only the program. Remains true after
+  // the program exits.
+  bool has_terminal() const;
 
  private:
   void handle_stop_signal(int signal) const;

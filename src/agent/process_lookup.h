@@ -8,8 +8,8 @@
 
 namespace cc::agent {
 
-// The running processes whose name or program file is `name`, except this one. Those whose parent has the name too are
-// left out: they are workers, which their parent controls.
+// Returns the other running processes whose name or executable is `name`. Skips those whose parent also matches,
+// because they are workers that the parent controls.
 std::vector<pid_t> find_main_processes(std::string_view name);
 
 }  // namespace cc::agent

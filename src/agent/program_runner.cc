@@ -254,7 +254,7 @@ Result<int> exec_program(const ProgramSettings& settings, ServerPool& servers, c
   return report_start_failure(settings.command.front(), errno);
 }
 
-// `variables`: those of `initial`, whose warnings need not be logged again.
+// `variables` were already rendered from `initial`, so that their warnings are not logged twice.
 std::optional<FallbackTracker::Candidate> load_last_good(const ProgramSettings& settings, const DiskCache& cache,
                                                          const ConfigSet& initial, const Result<EnvMap>& variables) {
   auto configs = cache.load();

@@ -16,7 +16,7 @@ void log_staleness(bool all_stale) {
   log.warn("all servers that respond are stale; the configs may be out of date");
 }
 
-// Without a response, the certificate of this server can be invalid, and that of the next one valid.
+// Any transport error counts: even if this server's certificate is invalid, the next one's may be valid.
 bool is_server_failure(const api_client::Failover::ResponseResult& response) {
   return !response || (response->status >= 400 && is_retryable(http::parse_response_error(*response)));
 }

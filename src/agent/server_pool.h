@@ -18,10 +18,10 @@ namespace cc::agent {
 
 struct ServerPoolOptions {
   std::vector<std::string> urls;
-  std::function<Result<std::string>()> token_source;  // called for each request, because it may be replaced
+  std::function<Result<std::string>()> token_source;  // Called for each request, because tokens rotate.
   std::string ca_file, cert_file, key_file;           // as in http::ClientOptions
-  std::string user_agent;                             // who asks: "config-center-agent/1.2.3"
-  std::chrono::milliseconds timeout{5'000};           // of a request, in addition to the time of a long poll
+  std::string user_agent;  // For example, "config-center-agent/1.2.3".
+  std::chrono::milliseconds timeout{5'000};  // Per request, on top of any long-poll timeout.
   std::vector<std::pair<std::string, std::string>> instance_headers{};  // the name and the labels of this instance
 };
 
@@ -31,16 +31,16 @@ class ServerPool {
   ServerPool(ServerPoolOptions options, api_client::Failover::StaleCallback on_stale);
 
   const ServerPoolOptions& options() const { return options_; }
-  // `callback` runs in send(), whenever it gives up a connection.
+  // `callback` runs inside send() whenever a connection is dropped.
   void set_disconnect_callback(std::function<void()> callback) { on_disconnect_ = std::move(callback); }
 
-  // Returns a response with a status below 400. It is stale only if all servers that answer are, or
-  // after a long poll. For errors, see is_retryable().
+  // Blocks, and returns a response with a status below 400. It is stale only if all reachable servers are, or if the
+  // request was a long poll. Use is_retryable() to classify errors.
   Result<http::ClientResponse> send(http::ClientRequest request);
   // Makes the current request and all later ones fail. Can be called from any thread.
   void interrupt();
 
-  // How long a server has asked to wait after the last failure.
+  // Returns the remaining Retry-After delay of the last failed request.
   std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }
 
  private:

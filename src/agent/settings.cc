@@ -57,7 +57,7 @@ Result<> validate_content_settings(const ContentSettings& content) {
   return {};
 }
 
-// Makes an error of `read_item` one of its mapping.
+// Attributes an error from `read_item` to the item's mapping.
 YamlFieldReader::ReadCallback make_item_reader(std::function<Result<>(YamlFieldReader&)> read_item) {
   return [read_item = std::move(read_item)](YamlFieldReader& fields) {
     if (const auto done = read_item(fields); !done) fields.add_error(done.error());
@@ -85,7 +85,7 @@ Result<> add_file_settings(YamlFieldReader& fields, std::vector<FileSettings>& f
   return validate_last_path_unique(files);
 }
 
-// Each is a config key or prefix, or a mapping with a key and its content.
+// Each item is a config address or prefix, or a mapping with a key and its content.
 void read_object_files(YamlFieldReader& object, std::vector<ObjectFileSettings>& files) {
   const auto mapping = [&](YamlFieldReader& fields) -> Result<> {
     ObjectFileSettings& file = files.emplace_back();
@@ -180,7 +180,7 @@ Result<> validate_file_settings(const FileSettings& file) {
 
 Result<> validate_last_path_unique(const std::vector<FileSettings>& files) {
   const FileSettings& last = files.back();
-  // The same configs may be there twice, for two commands.
+  // The same configs may be listed twice, for two commands.
   const bool is_replaced = std::ranges::any_of(
       files, [&](const FileSettings& other) { return other.path == last.path && other.selectors != last.selectors; });
   if (last.path.empty() || !is_replaced) return {};

@@ -18,7 +18,7 @@ namespace cc::agent {
 
 enum class RenderMode { raw, from_template, env, properties, json, yaml };
 
-// What the keys of merged configs become.
+// Controls how the keys of merged configs are rendered.
 struct KeyOptions {
   VariableStyle variable_style = VariableStyle::spring;
   bool keep_placeholders = false;
@@ -26,8 +26,8 @@ struct KeyOptions {
 };
 
 struct ContentSettings {
-  std::vector<std::string> selectors;        // config keys or prefixes; a later one wins
-  RenderMode render_mode = RenderMode::raw;  // copy: the unchanged content of a single config
+  std::vector<std::string> selectors;  // Config addresses or prefixes; later ones win.
+  RenderMode render_mode = RenderMode::raw;  // `raw` copies a single config unchanged.
   Path template_file;
   KeyOptions key_options{};
 };
@@ -40,37 +40,39 @@ struct FileSettings : ContentSettings {
 };
 
 struct ObjectFileSettings : ContentSettings {
-  std::string key;  // empty: one key for each config, the last part of its name, with its unchanged content
+  std::string key;  // If empty, each config is stored unchanged under the last segment of its name.
 };
 
 // A ConfigMap or Secret in the namespace of the pod.
 struct ObjectSettings {
   ResourceRef resource;
-  std::string secret_type;  // of a Secret; empty: any, and Opaque for a new one
+  std::string secret_type;  // If empty, any type is accepted and new Secrets are Opaque.
+  // Not applied to snapshots, which consumers would mistake for additional objects.
   std::map<std::string, std::string>
-      labels;  // not of its snapshots, which their readers would take for further objects
-  std::vector<std::string> variable_selectors;  // config keys or prefixes, which are merged: one key for each variable
+      labels;
+  std::vector<std::string> variable_selectors;  // These configs are merged, and each variable becomes a key.
   std::string variable_prefix;
-  KeyOptions key_options{};  // of `variables`
+  KeyOptions key_options{};  // Applies to `variable_selectors`.
   std::vector<ObjectFileSettings> files;
-  std::vector<ResourceRef> restart_workloads;  // workloads
+  std::vector<ResourceRef> restart_workloads;
 
   std::vector<std::string> all_selectors() const;
 };
 
 struct AgentSettings {
-  std::vector<std::string> servers;                 // empty: from the command line
-  std::string ca_file, cert_file, key_file;         // empty: from the command line
-  Path token_file;                                  // contains the access key; empty: from the command line
-  Path cache_dir;                                   // directory for the last copy; empty: the default one
-  std::chrono::milliseconds start_timeout{10'000};  // if no server answers at the start
+  // Servers, TLS files and the token file default to the command line if empty.
+  std::vector<std::string> servers;
+  std::string ca_file, cert_file, key_file;
+  Path token_file;  // Contains the access key.
+  Path cache_dir;  // Directory of the DiskCache; empty for the default.
+  std::chrono::milliseconds start_timeout{10'000};  // How long to wait for a server at startup.
   std::chrono::milliseconds command_timeout{60'000};
-  std::vector<std::string> profiles;  // of Spring: they select configs below a prefix, and documents
+  std::vector<std::string> profiles;  // Spring profiles, which select documents and configs under a prefix.
   std::vector<FileSettings> files;
   std::vector<ObjectSettings> objects;
-  std::chrono::milliseconds resync_interval{30'000};  // for finding objects that were edited or deleted
-  // Created when all files and objects are up to date, and never deleted. Until it exists, `on_change` is skipped.
-  // Empty: none.
+  std::chrono::milliseconds resync_interval{30'000};  // How often to check for edited or deleted objects.
+  // If set, this file is created once all files and objects are up to date, and is never deleted. Until it exists,
+  // `on_change` is skipped.
   Path ready_file;
 
   std::vector<std::string> all_selectors() const;  // configs of all files and objects, without duplicates
@@ -80,8 +82,8 @@ struct AgentSettings {
 Result<AgentSettings> parse_agent_settings(const std::string& text, const std::string& file_name);
 // Applies the same rules to a file from command line options.
 Result<> validate_file_settings(const FileSettings& file);
-// Returns invalid_argument if the last file has the same path as another one with other configs: they would replace
-// each other.
+// Fails with invalid_argument if the last file shares its path with an earlier one that has different configs, since
+// they would overwrite each other.
 Result<> validate_last_path_unique(const std::vector<FileSettings>& files);
 
 }  // namespace cc::agent

@@ -19,7 +19,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Longer than a long poll, whose end usually causes the repetition.
+// Longer than a long poll, whose completion usually triggers the resend.
 constexpr milliseconds kResultResendInterval{70'000};
 constexpr milliseconds kApplyingResendInterval{2'000};
 constexpr milliseconds kApplyingReportDelay{200};  // most work is done sooner, and needs only one report
@@ -37,7 +37,7 @@ ReportedApplyState to_report_state(ApplyState state) {
   return state == ApplyState::applied ? ReportedApplyState::applied : ReportedApplyState::refused;
 }
 
-// The node would cut the end, where the output of a command usually has the error.
+// Cuts out the middle. The node would truncate the end, where a command's output usually has the error.
 std::string truncate_reason(std::string_view reason) {
   constexpr std::string_view kEllipsis = " ... ";
   constexpr std::size_t kMaxBytes = contract::InstanceReport::kMaxReasonBytes;

@@ -1,4 +1,4 @@
-// Tells the servers which configs this instance has applied or refused: docs/users/instances.md.
+// Reports to the servers which configs this instance has applied or refused. See docs/users/instances.md.
 #pragma once
 
 #include <map>
@@ -13,19 +13,19 @@
 
 namespace cc::agent {
 
-// Has its own thread and connection, so a report never delays the work, and its failure is only logged. Nodes keep
-// reports in memory, so each is repeated about once a minute; `applying` every two seconds, as a sign of life.
+// Sends reports on its own thread and connection, so callers never wait for the network or see a failure. Nodes keep
+// reports only in memory, so each is resent about once a minute, and `applying` every two seconds as a heartbeat.
 // Thread-safe.
 class StatusReporter {
  public:
   explicit StatusReporter(ServerPoolOptions options);
-  ~StatusReporter();  // waits up to two seconds for results that no server has got yet
+  ~StatusReporter();  // Blocks for up to two seconds to deliver unsent results.
   StatusReporter(const StatusReporter&) = delete;
   StatusReporter& operator=(const StatusReporter&) = delete;
 
-  // Replaces all earlier reports, and sends those that are new.
+  // Replaces the current set of reports, and queues those that changed for sending.
   void report(const std::vector<ConfigReport>& reports);
-  // Sends all of them again soon: a node may have lost them.
+  // Schedules all reports to be resent soon. Call it when a node may have lost them.
   void resend_all();
 
  private:

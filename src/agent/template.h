@@ -10,12 +10,13 @@
 
 namespace cc::agent {
 
-// `config_contents`: whole configs by their key, for {{dev/shop/default/motd.txt}}. Values are inserted without HTML
-// escapes. An unknown name is an error, also that of a section. Extensions of Mustache: {{#name?}} … {{/name?}} is
-// skipped if the name is unknown. {{#*}} repeats a section for each key, and {{#logging.level.*}} for each key below
-// that one. Such a section can use {{key}}, {{value}} and {{variable}}, the key as the name of an environment variable.
+// `config_contents` maps addresses to whole configs, for {{dev/shop/default/motd.txt}}. Values are not HTML-escaped. An
+// unknown variable or section name is an error. Mustache is extended as follows:
+// * {{#name?}} … {{/name?}} is skipped if the name is unknown.
+// * {{#*}} repeats for every key, and {{#logging.level.*}} for every key under that prefix. Such a section can use
+//   {{key}}, {{value}} and {{variable}}, which is the key as an environment variable name.
 //
-// Returns invalid_argument with the line of an error, or with all unknown names.
+// Fails with invalid_argument, giving the line of the error or all unknown names.
 Result<std::string> render_template(std::string_view text, const FlatKeyValues& keys,
                                     const std::map<std::string, std::string_view>& config_contents);
 

@@ -1,4 +1,4 @@
-// The typed client: requests and responses of the operations in contract/. A wrong name does not compile.
+// A typed client for the operations declared in contract/. A misspelled operation or field does not compile.
 #pragma once
 
 #include <type_traits>
@@ -8,28 +8,30 @@
 
 namespace cc::api_client {
 
-// A response, and its JSON as the server has sent it, with members that this release does not know.
+// A decoded response plus the server's original JSON, which may have members that this version does not know.
 template <class Response>
 struct ParsedResponse : Response {
   boost::json::value json;
 };
 
+// Type-erased implementations of make_request() and parse_response(). `request` and `out` must point to objects of the
+// operation's request and response types.
 http::ClientRequest encode_request(const contract::OperationInfo& operation, const void* request);
-// Errors: that of the response, if its status is 400 or more; corruption if its body is not of this operation.
 Result<boost::json::value> decode_response(const contract::OperationInfo& operation,
                                            const http::ClientResponse& response, void* out);
 
-// Requires: the request is of an operation that accepts kConsistency.
+// Adds the query parameters for `consistency`. The request's operation must support contract::kConsistency.
 http::ClientRequest with_consistency(http::ClientRequest request, const contract::ReadConsistency& consistency);
 
-// With the path, query, headers and body that the request's table gives.
+// Builds the HTTP request, placing each field in the path, query, headers or body as the contract declares.
 template <class Request, class Response>
 http::ClientRequest make_request(const contract::Operation<Request, Response>& operation,
                                  const std::type_identity_t<Request>& request) {
   return encode_request(operation, &request);
 }
 
-// A response without a body, such as that of a dry run, gives default values.
+// Decodes a response. One without a body, as from a dry run, yields default values. Fails with the server's error if
+// the status is 400 or above, and with corruption if the body does not match the operation.
 template <class Request, class Response>
 Result<ParsedResponse<Response>> parse_response(const contract::Operation<Request, Response>& operation,
                                                 const http::ClientResponse& response) {
@@ -39,6 +41,7 @@ Result<ParsedResponse<Response>> parse_response(const contract::Operation<Reques
   return parsed;
 }
 
+// Sends the request and blocks until the response arrives. Fails with a transport error, or as parse_response() does.
 template <class Request, class Response>
 Result<ParsedResponse<Response>> call(http::Client& client, const contract::Operation<Request, Response>& operation,
                                       const std::type_identity_t<Request>& request) {

@@ -10,7 +10,7 @@
 namespace cc::api_client {
 namespace {
 
-// Limits the memory that a corrupt difference can take. A larger content is read whole.
+// Bounds the memory that a corrupt delta can consume. Larger content is fetched in full.
 constexpr std::size_t kMaxDecodedBytes = 64u << 20;
 
 }  // namespace

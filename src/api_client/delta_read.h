@@ -1,4 +1,5 @@
-// Reads a config as its difference from a content that the client has: docs/reference/api.md, "Differences".
+// Reads a config as a delta against content that the client already has, using the dcz encoding of RFC 9842. See
+// "Differences" in docs/reference/api.md.
 #pragma once
 
 #include <functional>
@@ -10,17 +11,18 @@
 
 namespace cc::api_client {
 
-// What an earlier read of the same config has returned. Empty if there was none, or if it was secret: its hash would be
-// sent for nothing.
+// The result of an earlier read of the same config. Leave it empty if there was none, or if the config is secret, so
+// that its hash is not sent needlessly.
 struct DeltaBase {
   ReleaseNumber release_number = 0;
   std::string_view content{};
 };
 
+// Sends a request and blocks until the response arrives.
 using RequestSender = std::function<Result<http::ClientResponse>(http::ClientRequest)>;
 
-// Sends `request`, which is of contract::kReadConfig. The body of the result is always the whole content. If a
-// difference does not give the content with the server's checksum, the request is sent again without asking for one.
+// Sends a contract::kReadConfig request. The returned body is always the full content. If the result of applying a
+// delta does not match the server's checksum, the request is repeated without a base.
 Result<http::ClientResponse> read_with_delta(const RequestSender& send, http::ClientRequest request, DeltaBase base);
 
 }  // namespace cc::api_client

@@ -11,7 +11,7 @@ namespace {
 // A single address may be that of a load balancer, usually with three nodes behind it.
 constexpr std::size_t kSingleEndpointAttempts = 3;
 constexpr std::chrono::seconds kSearchInterval{5}, kStaleGracePeriod{10};
-constexpr std::uint64_t kMaxRetryAfterSeconds = 60;  // seconds
+constexpr std::uint64_t kMaxRetryAfterSeconds = 60;
 
 }  // namespace
 

@@ -1,5 +1,4 @@
-// Chooses the server for each request: a client stays with one until it fails or is stale. Behind a load balancer, a
-// new connection takes the place of another server. Not thread-safe.
+// Chooses the server for each request.
 #pragma once
 
 #include <chrono>
@@ -15,40 +14,44 @@
 
 namespace cc::api_client {
 
-// Whether other nodes may have newer data than this response: X-Config-Stale.
+// Returns whether the response is marked X-Config-Stale, meaning that other nodes may have newer data.
 bool is_stale(const http::ClientResponse& response);
-// X-Config-Revision; nothing if the response has none.
+// Returns the X-Config-Revision header, or nullopt if it is missing or malformed.
 std::optional<Revision> response_revision(const http::ClientResponse& response);
 
+// Sticks to one server until it fails or becomes stale. Behind a load balancer, reconnecting stands in for switching
+// servers. All callbacks run inside send(). Not thread-safe.
 class Failover {
  public:
   using ResponseResult = Result<http::ClientResponse>;
-  // What follows a stale response with a status below 400.
+  // Determines how send() handles a successful (status below 400) but stale response.
   enum class RequestKind {
-    read,       // the request is sent to the other servers
-    long_poll,  // it is returned, and the next request goes to another server
-    write,      // it is returned
+    read,  // Try the other servers.
+    long_poll,  // Return it, and use another server for the next request.
+    write,  // Return it.
   };
   struct ConnectionCallbacks {
-    // Sends the request to the server current_server_index(). `has_fallback`: there is a stale response, so do not wait
-    // long.
+    // Sends the request to the server at current_server_index(). If `has_fallback` is true, a stale response is already
+    // available, so the callback should not wait long.
     std::function<ResponseResult(bool has_fallback)> send;
-    std::function<void()> close;
-    std::function<bool(const ResponseResult&)> should_fail_over;  // whether another server may do better
+    std::function<void()> close;  // Drops the connection before a switch of servers.
+    std::function<bool(const ResponseResult&)> should_fail_over;  // Returns whether another server may do better.
   };
-  // Called with true when all servers that answer are stale, and with false when that has ended. A client that has had
-  // a current response is not told of the first seconds: all nodes can be stale while a large change is on its way.
+  // Called with true when all reachable servers are stale, and with false when one is fresh again. Once the client has
+  // seen a fresh response, the first ten seconds of staleness are not reported, because all nodes can be stale while a
+  // large change propagates.
   using StaleCallback = std::function<void(bool all_stale)>;
 
   Failover(std::size_t first_server_index, StaleCallback on_stale, std::function<SteadyTime()> now = steady_now)
       : current_server_index_(first_server_index), on_stale_(std::move(on_stale)), now_(std::move(now)) {}
 
-  // Tries each of the `server_count` once, and returns the first response that is current. Otherwise it returns the
-  // stale one with the highest revision, or else the last failure, preferably one with a response.
+  // Tries each server once and returns the first fresh response. Failing that, returns the stale response with the
+  // highest revision, or else the last failure, preferring an HTTP error to a transport error. A lone server may be a
+  // load balancer, so a stale read from it is tried up to three times.
   ResponseResult send(RequestKind kind, std::size_t server_count, const ConnectionCallbacks& connection);
 
   std::size_t current_server_index(std::size_t server_count) const { return current_server_index_ % server_count; }
-  // What is left of Retry-After, if the last request has failed. At most a minute.
+  // Returns the remaining Retry-After delay of the last request, capped at a minute. Zero if the request succeeded.
   std::chrono::milliseconds retry_after() const;
 
  private:
@@ -61,9 +64,9 @@ class Failover {
   StaleCallback on_stale_;
   std::function<SteadyTime()> now_;
   SteadyTime retry_at_{};
-  SteadyTime next_search_at_{};            // until then, stale responses are accepted: all servers were stale
-  std::optional<SteadyTime> stale_since_;  // the first stale response after the last current one
-  std::size_t failed_attempts_ = 0;        // failures and stale responses since the last current one
+  SteadyTime next_search_at_{};  // After all servers were stale, stale responses are accepted until this time.
+  std::optional<SteadyTime> stale_since_;  // Time of the first stale response since the last fresh one.
+  std::size_t failed_attempts_ = 0;  // Failures and stale responses since the last fresh one.
   bool has_seen_fresh_ = false, has_reported_stale_ = false;
 };
 

@@ -20,7 +20,7 @@
 namespace cc::api_client {
 namespace {
 
-// Null if the text is no JSON object with this member.
+// Returns null unless `text` is a JSON object with this member.
 boost::json::value parse_json_member(std::string_view text, std::string_view name) {
   boost::system::error_code parse_error;
   const boost::json::value parsed = boost::json::parse(text, parse_error);
@@ -41,7 +41,7 @@ bool is_same_server(std::string_view left, std::string_view right) {
 
 // Does not depend on the clock of this machine.
 std::chrono::milliseconds token_lifetime(std::string_view token) {
-  constexpr double kMaxLifetimeSeconds = 3600;  // seconds
+  constexpr double kMaxLifetimeSeconds = 3600;
   const boost::json::value issued = token_claim(token, "iat"), expires = token_claim(token, "exp");
   if (!issued.is_number() || !expires.is_number()) return {};
   const double seconds = std::clamp(expires.to_number<double>() - issued.to_number<double>(), 0.0, kMaxLifetimeSeconds);

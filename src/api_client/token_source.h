@@ -1,4 +1,4 @@
-// Tokens that are replaced while a client runs: those of pods and of CI jobs.
+// Sources for tokens that rotate while a client runs, such as those of pods and CI jobs.
 #pragma once
 
 #include <functional>
@@ -12,18 +12,18 @@
 
 namespace cc::api_client {
 
-// Returns the current token or access key. Not thread-safe.
+// Returns the current token or access key, and may block. The sources created below are thread-safe.
 using TokenSource = std::function<Result<std::string>()>;
 
-// invalid_argument for a JWT with audiences, unless one of them is the URL of one of the servers or begins with
-// "config-center". A server could otherwise use the token at the service that it is meant for.
+// Fails with invalid_argument if `token` is a JWT with audiences, none of which is in `server_urls` or starts with
+// "config-center". Otherwise a server could replay the token against the service that it was issued for.
 Result<> validate_token_audience(std::string_view token, std::span<const std::string> server_urls);
 
-// Reads the file each time, and checks its content with validate_token_audience().
+// Returns a source that rereads `file` on every call and checks the token with validate_token_audience().
 TokenSource make_file_token_source(Path file, std::vector<std::string> server_urls);
 
-// Requests the OIDC token of the running job, and a new one after half of its lifetime. invalid_argument outside of a
-// job with the permission `id-token: write`.
+// Returns a source that fetches the running job's OIDC token and renews it halfway through its lifetime. Fails with
+// invalid_argument unless called in a job with the `id-token: write` permission.
 Result<TokenSource> make_github_actions_token_source(const std::string& audience);
 
 }  // namespace cc::api_client

@@ -18,8 +18,8 @@ constexpr std::size_t kMaxBodyExcerptBytes = 80;
 
 struct WatchResponse {
   ChangeBatch batch;
-  WatchPosition node;            // what the node has
-  Revision purged_revision = 0;  // it no longer has the deletions up to this revision
+  WatchPosition node;  // The position of the responding node.
+  Revision purged_revision = 0;  // The node has purged deletions up to this revision.
 
   bool includes(const WatchPosition& known) const {
     return known.revision == 0 || (node.timeline == known.timeline && node.revision >= known.revision);
@@ -85,7 +85,8 @@ Result<ChangeBatch> read_remaining_pages(const RequestSender& send, std::vector<
   return snapshot;
 }
 
-// For a node that lacks what the client has. It may only be behind, or not yet restored: the leader decides.
+// Used when a node does not have the client's position. The cluster may have been restored, or the node may just be
+// lagging, so the leader decides.
 Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<contract::WatchItem>& items,
                                          const WatchResponse& previous) {
   if (previous.batch.is_stale) return fail(errors::ServerOlderThanClient{});
@@ -120,7 +121,7 @@ Error downgrade_stale_auth_error(const http::ClientResponse& response, Error err
 }
 
 bool has_timeline_changed(const WatchPosition& before, const WatchPosition& after) {
-  return !before.timeline.empty() && before.timeline != after.timeline;  // a new one has no id at first
+  return !before.timeline.empty() && before.timeline != after.timeline;  // A new timeline has no ID at first.
 }
 
 }  // namespace cc::api_client

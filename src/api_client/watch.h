@@ -1,5 +1,5 @@
-// Follows changes of configs with POST /v1/watch, across nodes, restores and new clusters. It never goes back to an
-// older state, unless the leader confirms that this is the current one.
+// Watches configs with POST /v1/watch, across node failovers, restores and replaced clusters. A watch never goes back
+// to an older state unless the leader confirms that the state is current.
 #pragma once
 
 #include <chrono>
@@ -12,42 +12,43 @@
 
 namespace cc::api_client {
 
-// How long our programs ask a node to wait: less than the default timeouts of nginx (60 s) and HAProxy in Debian (50
-// s).
+// The long-poll timeout of our clients. It is below the default timeouts of nginx (60 s) and Debian's HAProxy (50 s).
 inline constexpr std::chrono::milliseconds kLongPollTimeout{45'000};
 
-// What a client has: all changes up to a revision of a timeline.
+// A client's progress: it has seen all changes up to `revision` on `timeline`.
 struct WatchPosition {
   std::string timeline{};
-  Revision revision = 0;  // 0: nothing
+  Revision revision = 0;  // Zero if the client has seen nothing yet.
   bool operator==(const WatchPosition&) const = default;
 };
 
 struct ChangeBatch {
-  WatchPosition position;                                     // after these changes
-  std::vector<ParsedResponse<contract::WatchEvent>> changes;  // oldest first
-  bool is_snapshot = false;                                   // configs that are not among them do not exist
-  bool is_stale = false;                                      // other nodes may have newer changes
+  WatchPosition position;  // The position after these changes.
+  std::vector<ParsedResponse<contract::WatchEvent>> changes;  // Oldest first.
+  bool is_snapshot = false;  // If true, configs absent from `changes` do not exist.
+  bool is_stale = false;  // Other nodes may have newer changes.
 };
 
-// `send` returns a status of 400 or more as an error. The revisions in `items` are ignored. Further errors: unavailable
-// if the server is stale and lacks the client's position; corruption if it is not a config-center server.
+// The next two functions block, and ignore the revisions in `items`. `send` must turn a status of 400 or above into an
+// error. They also fail with unavailable if the server is stale and has not reached the client's position, and with
+// corruption if it is not a config-center server.
 
-// The latest release or deletion of each config.
+// Returns the latest release or deletion of each config. Falls back to a strong read if the node is behind `known` or
+// on another timeline.
 Result<ChangeBatch> read_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
                                   const WatchPosition& known);
 
-// The changes after a position, from a node that has at least the revision `min_revision`. Waits for one, at most for
-// `max_wait`. Returns everything if the position is not in the history of the cluster.
+// Returns the changes since `after`, waiting up to `max_wait` for one, from a node that has reached `min_revision`.
+// Returns a full snapshot if `after` is not in the cluster's history.
 Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items,
                                      const WatchPosition& after, std::chrono::milliseconds max_wait,
                                      Revision min_revision = 0);
 
-// `error`, which `response` carries. It is `unavailable` if a stale node has refused the credential: that node may only
-// lack a new key or grant.
+// Returns `error`, which was parsed from `response`, changing its code to unavailable if a stale node rejected the
+// credential. That node may simply not have a new access key or grant yet.
 Error downgrade_stale_auth_error(const http::ClientResponse& response, Error error);
 
-// Whether the cluster was restored, or another one has answered, between these positions.
+// Returns whether the cluster was restored, or replaced by another, between the two positions.
 bool has_timeline_changed(const WatchPosition& before, const WatchPosition& after);
 
 }  // namespace cc::api_client

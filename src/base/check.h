@@ -1,9 +1,9 @@
-// Invariants that are checked in every build. A node whose own logic is wrong stops before the damage spreads.
+// Assertions that are enabled in every build, so that a node with a bug stops before the damage spreads.
 //
-//   CHECK(index == applied + 1, index, applied);      logs the condition and these values, then aborts
+//   CHECK(index == applied + 1, index, applied);  // On failure, logs the condition and both values, then aborts.
 //
-// Never for input of a client or of another node, and never for what a command contains: all nodes would stop at the
-// same log entry. Such a fault is an Error.
+// Never CHECK input from a client or another node; return an Error instead. This includes the contents of a replicated
+// command, where a failed check would crash all nodes at the same log entry.
 #pragma once
 
 #include <initializer_list>
@@ -12,7 +12,7 @@
 
 #include <fmt/format.h>
 
-// The values are evaluated only if the condition is false. Each needs a formatter of fmt.
+// The extra arguments are evaluated only if the condition is false. They must be formattable by fmt.
 #define CHECK(condition, ...)                           \
   (__builtin_expect(static_cast<bool>(condition), true) \
        ? void()                                         \
@@ -20,6 +20,7 @@
 
 namespace cc {
 
+// Implementation details of CHECK.
 [[noreturn]] void log_and_abort(std::source_location location, const char* condition, const char* value_names,
                                 std::initializer_list<std::string> values);
 

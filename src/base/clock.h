@@ -1,5 +1,5 @@
-// Clocks as an interface, so that tests control the time. No other code in src/ reads the system time; durations may be
-// measured with std::chrono::steady_clock.
+// An injectable clock, so that tests can control time. Code in src/ gets the time of day from a Clock, but may measure
+// durations directly with std::chrono::steady_clock.
 #pragma once
 
 #include <atomic>
@@ -7,14 +7,15 @@
 
 namespace cc {
 
-using SteadyTime = std::chrono::steady_clock::time_point;            // deadlines
-using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;  // history, audit, times shown to users
+using SteadyTime = std::chrono::steady_clock::time_point;  // Monotonic time, for deadlines.
+using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;  // Wall time, for history, audit and display.
 
-// Thread-safe.
+// Reads the real monotonic clock, which tests cannot control.
 inline SteadyTime steady_now() {
   return SteadyTime::clock::now();
 }
 
+// Implementations must be thread-safe.
 class Clock {
  public:
   virtual ~Clock() = default;
@@ -28,7 +29,7 @@ class SystemClock final : public Clock {
   Timestamp wall_time() const override;
 };
 
-// Advances only by advance(). Starts at 2026-01-01T00:00:00Z.
+// A clock for tests that starts at 2026-01-01T00:00:00Z and moves only when advance() is called.
 class ManualClock final : public Clock {
  public:
   SteadyTime now() const override;

@@ -11,9 +11,10 @@ namespace cc {
 namespace {
 
 constexpr int kZstdFastLevel = 1;
-constexpr std::size_t kLongPrefixBytes = 16u << 10;  // the table of the quick level forgets the start of a longer one
+// With a longer dictionary, the fast level's hash table no longer finds matches near its start.
+constexpr std::size_t kLongPrefixBytes = 16u << 10;
 constexpr int kMinWindowLog = 10;
-constexpr int kMaxWindowLog = 27;  // what every decoder accepts
+constexpr int kMaxWindowLog = 27;  // The largest window that every decoder accepts.
 constexpr std::size_t kMaxCachedContextBytes = 256u << 10;
 
 using ZstdCompressor = std::unique_ptr<ZSTD_CCtx, decltype([](ZSTD_CCtx* context) { ZSTD_freeCCtx(context); })>;
@@ -22,7 +23,7 @@ using ZstdDecompressor = std::unique_ptr<ZSTD_DCtx, decltype([](ZSTD_DCtx* conte
 }  // namespace
 
 std::string zstd_compress(std::string_view bytes, std::string_view dictionary) {
-  // To make a context takes longer than to compress a small content.
+  // The context is reused because creating one takes longer than compressing a small input.
   thread_local ZstdCompressor context;
   if (!context) context.reset(ZSTD_createCCtx());
   if (!context) throw std::bad_alloc();
@@ -42,7 +43,7 @@ std::string zstd_compress(std::string_view bytes, std::string_view dictionary) {
     return ZSTD_isError(size) != 0 ? 0 : size;
   });
   if (ZSTD_sizeof_CCtx(context.get()) > kMaxCachedContextBytes) context.reset();
-  if (ZSTD_isError(size) != 0) throw std::bad_alloc();  // there is room for any result, so nothing else can fail
+  if (ZSTD_isError(size) != 0) throw std::bad_alloc();  // The buffer fits any output, so only allocation can fail.
   frame.shrink_to_fit();
   return frame;
 }

@@ -1,7 +1,6 @@
-// Compression with zstd, alone or as the difference from bytes that both sides have.
+// zstd compression, optionally as a delta against a dictionary that both sides have. Thread-safe.
 //
-// Any thread may call these functions. Another version of the library can make other bytes of the same input, so
-// compare and hash what was compressed, never the result.
+// The output can differ between zstd versions, so always compare or hash the uncompressed bytes.
 #pragma once
 
 #include <cstddef>
@@ -11,12 +10,12 @@
 
 namespace cc {
 
-// One frame, made quickly, with the size of `bytes` and without a checksum. What `bytes` shares with `dictionary` costs
-// almost nothing, also if both have megabytes. Throws std::bad_alloc as a string does.
+// Compresses `bytes` at a fast level into one frame, which records the uncompressed size but no checksum. Data that
+// also occurs in `dictionary` takes almost no space, even if both are megabytes long. Throws only std::bad_alloc.
 [[nodiscard]] std::string zstd_compress(std::string_view bytes, std::string_view dictionary = {});
 
-// Nothing if `frame` is not exactly one frame that tells its size, or if that size exceeds `max_bytes`.
-// A corrupt frame or another prefix can give wrong bytes without an error: check the result against a checksum.
+// Returns nullopt unless `frame` is exactly one decodable frame that declares a size of at most `max_bytes`. A corrupt
+// frame or the wrong dictionary can silently produce wrong bytes, so verify the result against a checksum.
 [[nodiscard]] std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t max_bytes,
                                                          std::string_view dictionary = {});
 

@@ -1,4 +1,5 @@
-// Counters by name. One thread increments them and locks only for a new name; all threads may read them.
+// Named counters with a single writer. Only the owning thread may call add() and remove(), and add() locks only when it
+// sees a new name.
 #pragma once
 
 #include <atomic>
@@ -19,16 +20,16 @@ class CounterMap {
       const MutexLock lock(mutex_);
       count = counts_.try_emplace(std::string(name)).first;
     }
+    // No atomic read-modify-write is needed, because no other thread writes.
     count->second.store(count->second.load(std::memory_order_relaxed) + amount, std::memory_order_relaxed);
   }
 
-  // Only on the thread that increments them.
   void remove(const std::string& name) {
     const MutexLock lock(mutex_);
     counts_.erase(name);
   }
 
-  // Adds the counters to `totals`.
+  // Adds each counter to the entry of the same name in `totals`. May be called from any thread.
   void merge_into(std::map<std::string, std::uint64_t>& totals) const {
     const MutexLock lock(mutex_);
     for (const auto& [name, count] : counts_)
@@ -36,7 +37,8 @@ class CounterMap {
   }
 
  private:
-  mutable Mutex mutex_;  // guards insertions and removals against readers on other threads; the owner reads without it
+  // Guards insertions and removals against readers on other threads. The owning thread reads without it.
+  mutable Mutex mutex_;
   std::map<std::string, std::atomic<std::uint64_t>, std::less<>> counts_;
 };
 

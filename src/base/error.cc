@@ -63,7 +63,7 @@ std::optional<std::string> render_value(const boost::json::value& value, ErrorLa
   return english ? '"' + text + '"' : "“" + text + "”";
 }
 
-// `field`: the text between the braces.
+// `field` is the text between the braces.
 std::optional<std::string> render_placeholder(std::string_view field, const boost::json::value& value,
                                               ErrorLanguage language) {
   if (!field.contains('|')) return render_value(value, language, field.ends_with(":q"));
@@ -71,7 +71,7 @@ std::optional<std::string> render_placeholder(std::string_view field, const boos
   return std::string(forms.at(value == 1 ? 1 : 2));
 }
 
-// nullopt: the reason is unknown or a value is missing, since they come from another release.
+// Returns nullopt if the reason is unknown or a value is missing, as can happen for errors from another version.
 std::optional<std::string> render_message(std::string_view reason, const boost::json::object& values,
                                           ErrorLanguage language) {
   const CatalogEntry* const entry = find_catalog_entry(reason);
@@ -109,7 +109,7 @@ std::optional<std::string> render_message(std::string_view reason, const boost::
   return out;
 }
 
-// The value as it is kept in an error: valid UTF-8, and printable and short if the sentence quotes it.
+// Makes a value safe to store in an error: valid UTF-8, and also escaped and truncated if the template quotes it.
 boost::json::value sanitize_value(boost::json::value value, bool quoted = false) {
   if (auto* const list = value.if_array()) {
     for (boost::json::value& item : *list)
@@ -121,7 +121,7 @@ boost::json::value sanitize_value(boost::json::value value, bool quoted = false)
   return value;
 }
 
-// An error without a reason gets one, so that what is added to it can be translated.
+// Gives the error a generic reason if it has none, so that the annotation can still be translated.
 void add_annotation(Error& error, std::string_view name, const ErrorValue& value) {
   if (error.reason.empty()) {
     error.reason = errors::Other::kReason;
@@ -138,7 +138,7 @@ const boost::json::value& member_or_null(const boost::json::value& object, std::
   return member != nullptr ? *member : kNull;
 }
 
-// How often the sentence of {"reason","values"} repeats a field, at most.
+// Returns the maximum number of times that any one field occurs in the templates of a {"reason","values"} object.
 std::size_t max_field_repeats(const boost::json::value& localized) {
   const boost::json::value& reason = member_or_null(localized, "reason");
   const CatalogEntry* const entry = reason.is_string() ? find_catalog_entry(reason.get_string()) : nullptr;
@@ -157,7 +157,7 @@ std::size_t max_field_repeats(const boost::json::value& localized) {
   return max;
 }
 
-// A field can occur several times in a sentence, so each level of causes could multiply its length.
+// A field can occur several times in a template, so each level of nested causes could multiply the message's length.
 bool fits_size_budget(const boost::json::value& value, std::size_t& budget, std::size_t repeats,
                       std::size_t depth = 0) {
   constexpr std::size_t kMaxDepth = 20;
@@ -173,7 +173,7 @@ bool fits_size_budget(const boost::json::value& value, std::size_t& budget, std:
          std::ranges::all_of(value.get_object(), [&](const auto& member) { return fits(member.value()); });
 }
 
-// `localized`: {"reason","values"}, not trusted.
+// `localized` is a {"reason","values"} object.
 Error decode_untrusted_error(Code code, const boost::json::value& message, const boost::json::value& localized) {
   std::string text = message.is_string() ? std::string(message.get_string()) : std::string();
   const boost::json::value &reason = member_or_null(localized, "reason"), &values = member_or_null(localized, "values");

@@ -1,19 +1,20 @@
-// The one error type of the product: a code, a reason, and the named values that its sentence needs.
+// The error type used throughout the project. An error has a coarse code, a specific reason, and the named values that
+// fill in the reason's message template.
 //
-// Each reason is declared once, in the errors.toml of a directory, below its code and with its sentences:
+// Each reason is declared once, under its code, in a directory's errors.toml. Together these files form the catalog:
 //
 //   [not_found]
 //   no_environment.en = 'there is no environment {name:q}; there are: {names}'
 //   no_environment.zh = '没有环境{name:q}；现有：{names}'
 //
-// The build generates a header of the same name from it. A value that is forgotten does not compile:
+// The build generates an errors.h from each, with one struct per reason. Omitting a field is a compile error:
 //
-//   return fail(errors::NoEnvironment{.name = name, .names = names});    // in the order of the English sentence
-//   if (error.is<errors::NoEnvironment>()) ...                           // never by its text
+//   return fail(errors::NoEnvironment{.name = name, .names = names});  // Fields follow the English template's order.
+//   if (error.is<errors::NoEnvironment>()) ...                         // Never match on the message text.
 //
-// Fields: {name} is the value. {name:q} is text of a user, which is made printable, cut at 80 bytes and quoted.
-// {count|config|configs} is the word for this number. Other braces are text.
-// The table [phrase] has parts of sentences that are no errors; they are values of others.
+// In a template, {name} inserts a value. {name:q} inserts user input, escaped, truncated to 80 bytes and quoted.
+// {count|config|configs} selects the singular or plural. Any other braces are literal. The [phrase] table declares
+// message fragments, which are not errors themselves but are used as values in other messages.
 #pragma once
 
 #include <concepts>
@@ -33,34 +34,34 @@ enum class Code {
   invalid_argument,
   not_found,
   already_exists,
-  conflict,  // the writer has not seen the latest version (If-Match)
+  conflict,  // The write was based on outdated data (If-Match).
   unauthenticated,
   permission_denied,
-  unavailable,  // nothing was done, or the result is unknown: retry with the same idempotency key
+  unavailable,  // Nothing was done, or the outcome is unknown. Retry with the same idempotency key.
   timeout,
-  exhausted,  // a limit was reached: size, number or rate
+  exhausted,  // A size, count or rate limit was reached.
   corruption,
   internal,
 };
 
-// "invalid_argument", "not_found", ... as in the API.
+// Returns the name used in the API, such as "not_found".
 std::string_view to_string(Code code) noexcept;
 
-// The reverse; `internal` for an unknown name.
+// Inverts to_string(). Returns Code::internal for an unknown name.
 Code parse_error_code(std::string_view name) noexcept;
 
 enum class ErrorLanguage { english, chinese };
 
 class ErrorValue;
 
-// A part of a sentence, in no language yet.
+// A phrase from the catalog with its values. format_message() renders it in a given language.
 struct LocalizedMessage {
-  std::string_view reason;  // its name in the catalog
+  std::string_view reason;  // The phrase's name in the catalog.
   boost::json::object values;
 };
 
 struct Error {
-  // Defined in error.cc: if they were inline, each TRY would expand them. Only a failure pays for the call.
+  // These are defined out of line so that each TRY does not expand them. Only failures pay for the call.
   Error() noexcept;
   Error(Code error_code, std::string error_message, std::string error_details_json = {}) noexcept;
   Error(const Error& other);
@@ -70,15 +71,16 @@ struct Error {
   ~Error();
 
   Code code = Code::internal;
-  // The sentence in English, for logs and for clients that do not know the reason: what failed, why, and what to do.
-  // Change it only by with_context() and with_advice(), which keep the values in step.
+  // Says in English what failed, why, and what to do, for logs and for clients that do not know the reason. Modify it
+  // only through with_context() and with_advice(), which keep `values` in sync.
   std::string message;
-  std::string details_json = {};  // for programs: a JSON object as text, or empty
-  bool replayed = false;          // the error of an earlier request with the same idempotency key
-  // A name of the catalog, valid forever. Empty: there is only the message, e.g. of a library or of a newer server.
+  std::string details_json = {};  // Machine-readable details: a serialized JSON object, or empty.
+  bool replayed = false;  // True if this is the outcome of an earlier request with the same idempotency key.
+  // The name of the catalog entry, in static storage. Empty if the error has only a message, for example because it
+  // came from a library or a newer server.
   std::string_view reason = {};
-  // By the names of the sentence's fields: texts, numbers, lists, and {"reason","values"} for phrases and causes.
-  // They reveal as much as the message: who hides one must hide the other.
+  // The template's values by field name: strings, numbers, lists, or {"reason","values"} for nested phrases and causes.
+  // They reveal as much as `message`, so code that redacts one must redact the other.
   boost::json::object values = {};
 
   template <class Reason>
@@ -86,16 +88,16 @@ struct Error {
     return reason == Reason::kReason;
   }
 
-  // "<context>: <sentence>", with the same code and reason. `context`: a name or a phrase.
+  // Returns this error with the message "<context>: <message>". `context` is a name or a phrase.
   [[nodiscard]] Error with_context(const ErrorValue& context) &&;
-  // "<sentence><advice>", with the same code and reason. `advice`: a phrase that begins with its own punctuation.
+  // Returns this error with `advice` appended to the message. The phrase must start with its own punctuation.
   [[nodiscard]] Error with_advice(const ErrorValue& advice) &&;
 };
 
-// The value of a field: a text, a number, a phrase, the error that is the cause, or a list of these. Owns a copy.
+// The value of a template field: a string, a number, a phrase, an underlying error, or a list of these. Owns its data.
 class ErrorValue {
  public:
-  ErrorValue(std::string_view text);  // bytes that are not UTF-8 become \xNN
+  ErrorValue(std::string_view text);  // Invalid UTF-8 appears as \xNN in the error.
   ErrorValue(const std::string& text) : ErrorValue(std::string_view(text)) {}
   ErrorValue(const char* text) : ErrorValue(std::string_view(text)) {}
   ErrorValue(const LocalizedMessage& message);
@@ -109,7 +111,7 @@ class ErrorValue {
       : ErrorValue(
             static_cast<std::conditional_t<std::convertible_to<Reason, LocalizedMessage>, LocalizedMessage, Error>>(
                 reason)) {}
-  // Written with the comma of the language.
+  // A list is rendered with the target language's comma between its items.
   template <std::ranges::input_range List>
     requires(!std::convertible_to<List, std::string_view> && !std::same_as<std::ranges::range_value_t<List>, char> &&
              !std::same_as<std::ranges::range_value_t<List>, List>)
@@ -124,15 +126,16 @@ class ErrorValue {
   boost::json::value json_;
 };
 
-// The error's sentence in a language. Its message, if it has no reason or its values do not fit this release.
+// Renders the error in `language`. Falls back to `error.message` if the error has no reason, or if its values do not
+// match this binary's catalog.
 std::string format_message(const Error& error, ErrorLanguage language);
 std::string format_message(const ErrorValue& value, ErrorLanguage language);
 
-// An error that was stored, or that another process has sent. It keeps `message` if there is one; otherwise the
-// sentence is made in the words of this release. An unknown reason is dropped.
+// Rebuilds an error that was stored or received from another process. If `message` is empty, it is rendered from this
+// binary's catalog. An unknown reason is dropped together with its values.
 Error restore_error(Code code, std::string_view reason, boost::json::object values, std::string message = {});
 
-// For the generated code. `values`: in the order of the English sentence.
+// Only generated code calls these. `values` follows the order of the fields in the English template.
 Error make_error(std::string_view reason, std::initializer_list<const ErrorValue*> values);
 LocalizedMessage make_localized_message(std::string_view reason, std::initializer_list<const ErrorValue*> values);
 

@@ -1,4 +1,4 @@
-// Errors as JSON, as the API sends them and as nodes pass them on.
+// The JSON encoding of errors, used in API responses and between nodes.
 #pragma once
 
 #include <optional>
@@ -10,22 +10,21 @@
 
 namespace cc {
 
-// The members of a JSON object; none if the text is something else.
 boost::json::object parse_json_object_or_empty(std::string_view text);
 inline boost::json::object parse_error_details(const Error& error) {
   return parse_json_object_or_empty(error.details_json);
 }
 
-// {"code","message","reason","values","details"}; the last three only if the error has them.
+// Returns {"code","message","reason","values","details"}. The last three are omitted if the error has none.
 boost::json::object error_to_json(const Error& error);
-// The reverse, for JSON of another process. nullopt without code and message. Of an error whose values are too large
-// or too deep for a sentence, only the message is kept.
+// Inverts error_to_json(), and is safe for untrusted input. Returns nullopt if "code" or "message" is missing. Drops
+// the reason and values if they are too large or too deeply nested to render.
 std::optional<Error> error_from_json(const boost::json::value& json);
 
-// An error as a problem of a file or a draft: {"message","localized_message":{"reason","values"}} and the members of
-// its details. These have a "reason" of their own, which is the message without name and position.
+// Encodes an error as a problem found in a file or draft: {"message","localized_message":{"reason","values"}} plus the
+// members of its details. The details have an unrelated "reason": the message without file name and position.
 boost::json::object error_to_problem_json(const Error& error);
-// The reverse, without code and details.
+// Inverts error_to_problem_json(), except that the code is always invalid_argument and the details are lost.
 Error error_from_problem_json(const boost::json::value& problem);
 
 }  // namespace cc

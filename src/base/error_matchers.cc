@@ -31,7 +31,7 @@ bool replace_placeholders(std::string& pattern, const std::string& prefix, const
   return found;
 }
 
-// Returns whether the sentence prints the field. Both singular and plural are accepted.
+// Returns whether the template prints the field. Both singular and plural are accepted.
 bool fill_field(std::string& pattern, std::string_view name, const std::string& text) {
   const std::string prefix = "{" + std::string(name);
   replace_placeholders(pattern, prefix + "|", std::string(1, kWildcard));

@@ -14,8 +14,8 @@ namespace cc {
 //
 //   EXPECT_THAT(result.error(), HasReason("config_not_found", {{"key", "dev/shop/default/a"}}));
 //
-// Matches a text if it contains the catalog's English sentence for them. Values are compared as they are printed.
-// The value "context" is what precedes the sentence and its colon. An unknown reason or field fails the test.
+// Also matches a string that contains the corresponding English message. Values are compared in their rendered form.
+// The field "context" matches the prefix added by with_context(). An unknown reason or field fails the test.
 class HasReason {
  public:
   using is_gtest_matcher = void;
@@ -38,10 +38,10 @@ class HasReason {
   bool matches_text(std::string_view text) const;
 
   std::string reason_;
-  std::string pattern_;  // the sentence, with a wildcard for each field that may have any value
+  std::string pattern_;  // The English message, with a wildcard for each unspecified field.
 };
 
-// The English sentence of an error or phrase, for comparing a whole text.
+// Renders an error or phrase in English, for tests that compare a whole string.
 inline std::string english_message(const ErrorValue& error) {
   return format_message(error, ErrorLanguage::english);
 }

@@ -7,13 +7,14 @@
 
 namespace cc {
 
+// REQUIRES: `out` has space for sizeof(T) bytes.
 template <std::unsigned_integral T>
 void put_little_endian(char* out, T value) {
   for (std::size_t i = 0; i < sizeof(T); ++i)
     out[i] = static_cast<char>(static_cast<unsigned char>(value >> (8 * i)));
 }
 
-// requires: bytes.size() >= sizeof(T)
+// REQUIRES: bytes.size() >= sizeof(T)
 template <std::unsigned_integral T>
 T get_little_endian(std::string_view bytes) {
   T value = 0;

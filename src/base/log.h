@@ -1,10 +1,11 @@
-// Logging: a fixed sentence and fields. Text on a terminal, otherwise JSON lines (spdlog).
+// Structured logging to stderr. Each line has a constant message and named fields. By default, the output is text on a
+// terminal and JSON lines otherwise. Thread-safe; lines are written synchronously.
 //
-//   inline const Logger log{"consensus"};      one per directory
-//   log.info("became leader", {{"term", term}, {"index", index}});
+//   inline const Logger kLog{"consensus"};  // One per directory.
+//   kLog.info("became leader", {{"term", term}, {"index", index}});
 //
-// error: an operator must act. warn: degraded, recovers automatically. info: state changes, never per request. debug:
-// one line per request. Never log secrets, tokens or contents of configs.
+// Use `error` when an operator must act, `warn` for degradation that recovers by itself, `info` for state changes, and
+// `debug` for anything logged per request. Never log secrets, tokens or config contents.
 #pragma once
 
 #include <concepts>
@@ -21,9 +22,9 @@ enum class LogLevel { trace, debug, info, warn, error, off };
 enum class LogFormat { automatic, text, json };
 
 Result<LogLevel> parse_log_level(std::string_view text);
-void set_log_level(LogLevel level);  // thread-safe; also at run time (SIGHUP)
+void set_log_level(LogLevel level);  // May be called at any time, for example after SIGHUP.
 LogLevel log_level() noexcept;
-void set_log_format(LogFormat format);  // once, at start
+void set_log_format(LogFormat format);  // Call it once, at startup.
 bool is_json_log_format();
 
 struct LogField {
@@ -44,6 +45,7 @@ struct LogField {
 
 class Logger {
  public:
+  // `module` is not copied and must outlive the logger.
   constexpr explicit Logger(std::string_view module) : module_(module) {}
   using Fields = std::initializer_list<LogField>;
   void debug(std::string_view message, Fields fields = {}) const { write(LogLevel::debug, message, fields); }

@@ -1,6 +1,7 @@
-// A cache limited by its size in bytes. The least recently used value is removed first. Not thread-safe.
+// A least-recently-used cache with a capacity in bytes. Not thread-safe.
 //
-// Values can have owners. The owner with the most bytes then loses a value, so that nobody can replace all others.
+// Entries can be charged to an owner. The cache evicts from the owner that uses the most bytes, so one owner cannot
+// push out everyone else's entries.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +22,7 @@ class LruCache {
  public:
   explicit LruCache(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  // Null if there is none. Valid until the next put().
+  // Returns the value and marks it as recently used, or returns null. The pointer is valid until the next put().
   Value* find(std::string_view key) {
     const auto it = entries_by_key_.find(key);
     if (it == entries_by_key_.end()) return nullptr;
@@ -30,8 +31,8 @@ class LruCache {
     return &it->second->value;
   }
 
-  // `size_bytes`: the size of the value. It is not stored if it is larger than the cache, or if it is larger than half
-  // of it and needs the room of other owners.
+  // Inserts or replaces an entry, charging `size_bytes` to `owner`. The value is dropped if it exceeds the capacity, or
+  // if it exceeds half the capacity and would evict other owners' entries.
   void put(std::string_view key, Value value, std::size_t size_bytes, std::string_view owner = {}) {
     if (const auto existing = entries_by_key_.find(key); existing != entries_by_key_.end()) remove(existing->second);
     if (size_bytes > max_bytes_) return;
@@ -62,7 +63,7 @@ class LruCache {
     Entries entries;  // most recently used first
     std::size_t used_bytes = 0;
   };
-  using Partitions = std::map<std::string, Partition, std::less<>>;  // by owner; none is empty
+  using Partitions = std::map<std::string, Partition, std::less<>>;  // Keyed by owner. No partition is empty.
   struct Entry {
     std::string key;
     Value value;
@@ -91,8 +92,8 @@ class LruCache {
 
   std::size_t max_bytes_, used_bytes_ = 0;
   Partitions partitions_;
-  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;                // of partitions_
-  std::unordered_map<std::string_view, typename Entries::iterator> entries_by_key_;  // points into the entries
+  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;  // Views into partitions_.
+  std::unordered_map<std::string_view, typename Entries::iterator> entries_by_key_;  // Keys are views of Entry::key.
 };
 
 }  // namespace cc

@@ -26,7 +26,7 @@
 
 namespace cc {
 
-// Prefer the scoped locks below. unlock() and lock() are for a function that releases its caller's lock for a while.
+// Prefer the scoped locks below. Call unlock() and lock() directly only to release the caller's lock temporarily.
 template <class Native>
 class __attribute__((capability("mutex"))) BasicMutex {
  public:
@@ -49,7 +49,8 @@ class __attribute__((scoped_lockable)) BasicLock : public NativeLock {
  public:
   [[nodiscard]] explicit BasicLock(MutexType& mutex) __attribute__((acquire_capability(mutex)))
       : NativeLock(mutex.native_) {}
-  // Converts to false after a timeout. It gives no access to guarded members, because it may not hold the mutex.
+  // Tries to lock for up to `timeout`, and converts to false on failure. Since it may not hold the mutex, the analysis
+  // grants no access to guarded members.
   [[nodiscard]] BasicLock(MutexType& mutex, std::chrono::nanoseconds timeout) __attribute__((locks_excluded(mutex)))
       : NativeLock(mutex.native_, timeout) {}
   ~BasicLock() __attribute__((release_capability())) = default;

@@ -15,22 +15,24 @@ namespace cc {
 template <class T = void>
 using Result = std::expected<T, Error>;
 
-// return fail(errors::NoEnvironment{.name = name, .names = names});
+// Wraps an error so that it converts to any Result<T>:
+//
+//   return fail(errors::NoEnvironment{.name = name, .names = names});
 [[nodiscard]] inline std::unexpected<Error> fail(Error error) {
   return std::unexpected<Error>(std::move(error));
 }
-// With details for programs: a JSON object as text.
+// Also attaches machine-readable details, given as a serialized JSON object.
 [[nodiscard]] inline std::unexpected<Error> fail(Error error, std::string details_json) {
   error.details_json = std::move(details_json);
   return std::unexpected<Error>(std::move(error));
 }
-// With another code than that of its reason.
+// Overrides the code under which the error's reason is declared.
 [[nodiscard]] inline std::unexpected<Error> fail(Code code, Error error) {
   error.code = code;
   return std::unexpected<Error>(std::move(error));
 }
-// Without a reason: for a text that is finished already, because the command line has translated it or a library has
-// written it, and for Code::internal.
+// Creates an error without a reason, which cannot be translated. Use it only for Code::internal and for messages that
+// are already final, such as those from a library or those that the CLI has translated.
 [[nodiscard]] inline std::unexpected<Error> fail(Code code, std::string message, std::string details_json = {}) {
   return std::unexpected<Error>(Error{code, std::move(message), std::move(details_json)});
 }
@@ -46,7 +48,10 @@ using Result = std::expected<T, Error>;
 #define CC_TRYV_(ret, tmp, ...) \
   if (auto tmp = (__VA_ARGS__); !tmp) ret std::unexpected(std::move(tmp).error())
 
-// TRY(auto user, find_user(name));   TRYV(check(user));   CO_TRY, CO_TRYV: the same in a coroutine.
+// These evaluate a Result and, on failure, return its error from the enclosing function. Coroutines use the CO_ forms.
+//
+//   TRY(auto user, find_user(name));  // Assigns the value. Expands to several statements.
+//   TRYV(validate(user));             // Discards the value, if any.
 #define TRY(decl, ...) CC_TRY_(return, CC_CAT(try_, __COUNTER__), decl, __VA_ARGS__)
 #define TRYV(...) CC_TRYV_(return, CC_CAT(try_, __COUNTER__), __VA_ARGS__)
 #define CO_TRY(decl, ...) CC_TRY_(co_return, CC_CAT(try_, __COUNTER__), decl, __VA_ARGS__)

@@ -1,5 +1,5 @@
-// An immutable list in order of a name. A changed copy shares its other items with the original, so a change costs one
-// pointer for each item, and a copy nothing. Any thread may use it.
+// An immutable list sorted by a name member, safe to read from any thread. Copying it takes constant time. A modified
+// copy shares the unchanged items with the original, and so costs one pointer per item.
 #pragma once
 
 #include <algorithm>
@@ -34,8 +34,8 @@ class SharedSortedList {
     items_ = std::make_shared<const Items>(std::move(items));
   }
 
-  // The list without the items of these `removed_names`, and with `added`. requires: `removed_names` has the names of
-  // `added`
+  // Returns a copy with the items in `removed_names` removed and `added` inserted.
+  // REQUIRES: `removed_names` includes the name of every item in `added`, even a new one.
   SharedSortedList with_changes(std::span<const std::string> removed_names, std::vector<T> added) const {
     if (removed_names.empty()) return *this;
     Items items = *items_;
@@ -52,7 +52,7 @@ class SharedSortedList {
     return changed;
   }
 
-  // Null if there is none. Valid as long as a list has the item.
+  // Returns the item, or null. The pointer is valid as long as any list contains the item.
   const T* find(std::string_view name) const {
     const auto it = lower_bound(*items_, name);
     return it != items_->end() && item_name(*it) == name ? it->get() : nullptr;

@@ -128,8 +128,8 @@ Result<std::vector<ZipEntry>> read_zip(std::string_view bytes, std::uint64_t max
   if (bytes == kEndRecord) return std::vector<ZipEntry>{};
   const ScopedUtf8Locale locale;
   const ArchiveReaderPtr zip(archive_read_new(), &archive_read_free);
-  // Reads the central directory at the end, not the local headers: a truncated archive must be refused, not read as far
-  // as it goes.
+  // Use the central directory at the end instead of the local headers, so that a truncated archive is rejected rather
+  // than partially read.
   archive_read_support_format_zip_seekable(zip.get());
   if (archive_read_set_options(zip.get(), "zip:hdrcharset=UTF-8") < ARCHIVE_WARN ||
       archive_read_open_memory(zip.get(), bytes.data(), bytes.size()) != ARCHIVE_OK) {

@@ -1,4 +1,4 @@
-// Zip files in memory (libarchive), for export and import.
+// Reads and writes zip archives in memory with libarchive, for export and import.
 #pragma once
 
 #include <memory>
@@ -11,28 +11,28 @@
 namespace cc {
 
 struct ZipEntry {
-  std::string name;  // with '/', relative, no "." or ".." segment
+  std::string name;  // A relative, '/'-separated path without "." or ".." segments.
   std::string content;
 };
 
 Result<std::string> write_zip(const std::vector<ZipEntry>& entries);
 
-// Writes a zip entry by entry, without a copy of all contents.
+// Streams a zip archive entry by entry, so that it need not be in memory all at once. Not thread-safe.
 class ZipWriter {
  public:
   ZipWriter();
   ~ZipWriter();
   Result<> add(const std::string& name, std::string_view content);
-  std::string take_output();     // the bytes written since the last call
-  Result<std::string> finish();  // the remaining bytes; call it once, at the end
+  std::string take_output();  // Returns the bytes produced since the previous call.
+  Result<std::string> finish();  // Ends the archive and returns the remaining bytes. Call it once.
 
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
 
-// Refuses entries outside of the target directory, and archives that unpack to more than `max_uncompressed_bytes`
-// bytes.
+// Returns the files in an archive. Fails if it is malformed, unpacks to more than `max_uncompressed_bytes`, or contains
+// a special file or a path that could escape the target directory.
 Result<std::vector<ZipEntry>> read_zip(std::string_view bytes, std::uint64_t max_uncompressed_bytes);
 
 }  // namespace cc

@@ -1,4 +1,4 @@
-// Parses config keys and version ranges from the command line. All errors are usage errors.
+// Parses config addresses and release ranges from the command line. All errors are usage errors.
 #pragma once
 
 #include <optional>
@@ -13,10 +13,10 @@
 
 namespace cc::cli {
 
-// "prod/order-service/default/application.yaml".
+// Parses a full address, such as "prod/order-service/default/application.yaml".
 Result<ConfigAddress> parse_config_address(std::string_view text);
 
-// A part of a key: "prod", "prod/shop", "prod/shop/default", or "prod/shop/default/app" for names with this prefix.
+// A partial address: "prod", "prod/shop", "prod/shop/default", or "prod/shop/default/app" for names with this prefix.
 // Empty members match everything.
 using AddressFilter = contract::AddressFilter;
 Result<AddressFilter> parse_address_filter(std::string_view text);
@@ -28,9 +28,8 @@ struct ReleaseRange {
 };
 Result<ReleaseRange> parse_release_range(std::string_view text);
 
-// A revision as an ETag for If-Match: `"17"`.
+// Formats a revision as an ETag for If-Match: `"17"`. Returns an empty string for nullopt.
 std::string format_etag(std::uint64_t revision);
-// The same for an option; empty if it is not given.
 std::string format_etag(const std::optional<std::uint64_t>& revision);
 
 // The value of --format, which may be empty.

@@ -18,7 +18,7 @@ class Session;
 struct CommandSpec {
   std::string_view name;
   void (*register_command)(CLI::App& root, Session& session);
-  std::string_view summary;  // for the program's --help, which has two commands in a line: at most 40 columns
+  std::string_view summary;  // at most 40 columns, because the top-level --help lists two commands per line
 };
 
 struct CommandGroup {
@@ -31,8 +31,8 @@ struct ProgramSpec {
   std::span<const CommandGroup> groups;
   std::string options_footer{},
       help_footer{};              // for `help options`, and for the end of --help; each line ends with "\n"
-  std::string default_command{};  // the default command, if the first word is an option; empty: none
-  // See cli/name_validation.h. nullptr: names are not checked.
+  std::string default_command{};  // runs if the first argument is an option; may be empty
+  // See name_validation.h. If these are null, names are not checked.
   Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;
   Error (*add_name_suggestion)(Session& session, const CLI::App& command, Error error) = nullptr;
 };

@@ -19,7 +19,7 @@ namespace {
 constexpr std::chrono::milliseconds kCompletionTimeout{1500};
 constexpr std::string_view kFilesDirective = ":files";  // completed by the shell
 
-// Of an item of any list, only what is completed. The whole records would enlarge config-center-agent.
+// Only the members of a list item that completion needs. The full records would enlarge config-center-agent.
 struct NamedItem {
   std::string name, address;
 };
@@ -35,7 +35,7 @@ constexpr NameListOperation<PageRequest> kApplicationNames{{.path = contract::kL
 constexpr NameListOperation<PageRequest> kUserNames{{.path = contract::kListUsers.path}};
 constexpr NameListOperation<contract::ListConfigsRequest> kConfigNames{{.path = contract::kListConfigs.path}};
 
-// Sends requests to the server. Prints nothing if it does not answer.
+// Sends requests to the server. Prints nothing if it does not respond.
 class CompletionClient {
  public:
   explicit CompletionClient(Session& session) {
@@ -52,7 +52,7 @@ class CompletionClient {
     if (client) client_ = *std::move(client);
   }
 
-  // The key or else the name of each item on the first page of a list.
+  // The address or else the name of each item on the first page of a list.
   template <class Request>
   std::vector<std::string> list_names(const NameListOperation<Request>& list, const Request& request) {
     std::vector<std::string> out;

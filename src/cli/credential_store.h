@@ -13,7 +13,7 @@ namespace cc::cli {
 // The user's home directory: $HOME, or the one in the system's user database.
 Path home_directory();
 
-// PEM files for https. Saved with absolute paths; empty: none.
+// PEM files for https. Saved with absolute paths. Unused ones are empty.
 struct TlsFiles {
   std::string ca_file;              // CA certificates for the server
   std::string cert_file, key_file;  // client certificate
@@ -27,7 +27,7 @@ struct Credential {
 };
 
 struct SavedCredentials {
-  std::string current_server;  // the server of the last login; empty: none
+  std::string current_server;  // the server of the last login, if any
   std::map<std::string, Credential, std::less<>> by_server;
   bool operator==(const SavedCredentials&) const = default;
 };

@@ -22,10 +22,10 @@ class DeferredSignals {
 
   // Returns the recorded signal, or 0. Can be called from any thread, also when no instance exists.
   static int pending_signal() noexcept;
-  int wakeup_fd() const { return pipe_[0]; }  // a file descriptor
+  int wakeup_fd() const { return pipe_[0]; }  // becomes readable when a signal is recorded
   void clear();  // clears the recorded signal, which was meant for an operation that has ended
-  // Forwards signals to `child` if they were sent only to this process; 0: stops that. A terminal sends its signals to
-  // both processes.
+  // Forwards signals to `child` if they were sent only to this process. Pass 0 to stop forwarding. A terminal sends its
+  // signals to both processes.
   void forward_to(pid_t child);
 
  private:

@@ -22,7 +22,7 @@ std::string translate_heading(std::string text, const std::string& heading) {
   return pos == std::string::npos ? text : text.replace(pos, heading.size(), translate(heading));
 }
 
-// A line below the options. In an example only the comment is translated, which begins after at least three blanks.
+// A line below the options. In an example only the comment is translated, which begins after at least three spaces.
 std::string translate_help_line(const std::string& line) {
   if (!line.starts_with("  ")) return translate(line);
   const std::size_t gap = line.find("   ", 2);
@@ -194,7 +194,7 @@ std::vector<std::string> collect_help_texts(const CLI::App& root) {
 std::string wrap_text(const std::string& text, std::size_t width) {
   std::string out, line;
   for (const std::string_view word : split(text, ' ')) {
-    bool first = true;  // with a blank before it
+    bool first = true;  // with a space before it
     for (const std::string_view part : split_at_break_points(word)) {
       const bool needs_space = first && !line.empty();
       if (!line.empty() && display_width(line) + (needs_space ? 1 : 0) + display_width(part) > width) {

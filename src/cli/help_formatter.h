@@ -18,8 +18,8 @@ namespace cc::cli {
 // Shows values by name ("--file FILE", or "[64]" for a default) without their checks. Wraps text to 110 columns.
 // Translates descriptions, headings and the comments of examples.
 //
-// The help of the program itself fits one screen: it has the start and the commands of `program`, in two columns, and
-// no options. `program` must outlive the format.
+// The help of the program itself fits one screen: it has the quick start and the commands of `program`, in two columns,
+// and no options. `program` must outlive the formatter.
 std::shared_ptr<CLI::FormatterBase> make_help_formatter(const ProgramSpec* program = nullptr);
 
 // For `help options`: the options and the footer of the program itself.

@@ -11,7 +11,7 @@ namespace {
 MessageCatalog g_catalog;
 
 const char* find_translation(const CatalogKey& key) {
-  // In a catalog, "" has the description of the catalog.
+  // gettext stores the catalog's metadata under the empty key.
   return g_catalog.lookup && *key.text != '\0' ? g_catalog.lookup(key) : nullptr;
 }
 

@@ -1,14 +1,14 @@
-// Texts for people, in their language. As gettext has it, the English text is the key of its translation:
+// Translates user-facing messages. As in gettext, the English text is the key of its translation:
 //
-//   translated("{} of {} files", done, all)
+//   tr("{} of {} files", done, total)
 //   tr_plural(count, "deleted {} file", "deleted {} files", count)
 //
-// This is gettext's _() or ngettext() with fmt::format(): the compiler checks the English text, and the test
-// `translations` that a translation has the same fields. A sentence is one message, because other languages have
-// another order of words. Only a clause that begins with its own punctuation may be a message of its own.
+// These combine gettext's _() and ngettext() with fmt::format(). The compiler checks the English format string, and the
+// `translations` test checks that translations have the same fields. Keep each sentence in one message, because word
+// order differs between languages. Only a clause that starts with its own punctuation may be a separate message.
 //
-// Every text that people read is marked so, but for the help, which help_formatter.h translates. What programs read is
-// not: JSON, logs, what is sent to a server or kept in a file. To add a text: docs/developers/development.md.
+// Mark all text that people read, except help, which help_formatter.h translates. Do not mark JSON, logs, or anything
+// sent to a server or stored in a file. docs/developers/development.md explains how to add a message.
 #pragma once
 
 #include <cstdint>
@@ -27,21 +27,21 @@
 namespace cc::cli {
 
 struct CatalogKey {
-  const char* text;                      // in English; of a plural the form for one
-  const char* context = nullptr;         // msgctxt; nullptr: none
+  const char* text;  // the English text; for plurals, the singular form
+  const char* context = nullptr;  // gettext's msgctxt; may be null
   std::optional<std::uint64_t> count{};  // selects the plural form
 };
 
 struct MessageCatalog {
-  // Returns the translation of a text, or nullptr when there is none. What it returns stays valid.
+  // Returns the translation, or null if there is none. The returned string must stay valid.
   std::function<const char*(const CatalogKey& key)> lookup;
 };
 
-// Sets the catalog for all later texts. Without one they are English, as at the start. Must not be called while other
-// threads use texts.
+// Sets the process-wide catalog. Without one, messages are in English. Must not be called while other threads
+// translate.
 void set_catalog(MessageCatalog catalog);
 
-// Returns the text itself if it has no translation.
+// These return the English text if it has no translation.
 std::string translate(const std::string& text);
 std::string translate_plural(std::uint64_t count, const std::string& singular_text, const std::string& plural_text);
 
@@ -60,18 +60,18 @@ std::string tr_plural(std::uint64_t count, fmt::format_string<Values...> singula
                       fmt::make_format_args(values...));
 }
 
-// A word of the API for a table: translate_term("event", "open"). The same word may have another translation in
-// another context. Unknown words stay English.
+// Translates an API term for display, as in translate_term("event", "open"). `context` distinguishes different meanings
+// of the same word. Unknown terms are returned unchanged.
 std::string translate_term(const char* context, const std::string& term);
 
-// The sentence of an error or a phrase in the language of the catalog.
+// These format an error or phrase in the current language.
 std::string localize_error(const Error& error);
 std::string localize_phrase(const ErrorValue& phrase);
 
-// Titles of a table's columns.
+// Translates the column headers of a table.
 std::vector<std::string> translate_headers(std::initializer_list<std::string_view> headers);
 
-// "a, b, c", with the comma of the language.
+// Joins `items` as "a, b, c", using the current language's comma.
 template <class Range>
 std::string format_list(const Range& items) {
   const std::string comma = translate(", ");

@@ -5,7 +5,7 @@
 
 namespace cc::cli {
 
-// Environment variables; empty: not set.
+// The locale's environment variables. Unset ones are empty.
 struct LocaleVariables {
   std::string language, lc_all, lc_messages, lang;  // LANGUAGE, LC_ALL, LC_MESSAGES, LANG
 };

@@ -48,7 +48,7 @@ KnownNames fetch_application_names(Session& session) {
 }
 
 KnownNames fetch_user_names(Session& session) {
-  // A refused request would be a record in the audit log, and count for an alert.
+  // A denied request would be recorded in the audit log, and count toward an alert.
   const auto caller = session.call(contract::kWhoAmI);
   const auto manages_users = [](const Grant& grant) { return role_allows(grant.role, Permission::manage_users); };
   if (!caller || std::ranges::none_of(caller->grants, manages_users)) return std::nullopt;
@@ -116,7 +116,7 @@ std::optional<UnknownName> find_unknown_config(Session& session, const AddressFi
                      suggest_name(name, *known)};
 }
 
-// Checks the parts of a key from the left, up to the first pattern.
+// Checks the parts of an address from the left, up to the first pattern.
 std::optional<UnknownName> find_unknown_segment(Session& session, const std::string& scope, ValidationDepth depth) {
   const auto filter = parse_address_filter(scope);
   if (!filter) return std::nullopt;
@@ -210,7 +210,7 @@ std::string suggest_for_arg(Session& session, const NameArg& arg, const Error& e
   }
 }
 
-// For an error that names a typed word and lists the valid ones: the nearest of these; else "".
+// If the error names an argument and lists the valid values, returns the closest of them. Otherwise returns "".
 std::string suggest_from_error_values(const std::vector<NameArg>& args, const Error& error) {
   std::vector<std::string> valid;
   for (const std::string_view field : {"names", "kinds", "codes", "replicas"}) {

@@ -1,8 +1,9 @@
-// Finds typing mistakes in the names that a command was given. The value names of --help say what a word names: CONFIG,
-// PREFIX, SCOPE, ENV, APP, USER and others. So a new command needs no code for this.
+// Detects typos in the names passed to a command. An argument's value name in --help (CONFIG, PREFIX, SCOPE, ENV, APP,
+// USER and so on) determines what it refers to, so new commands get these checks for free.
 //
-// Names are compared only with lists that the caller may read: a hidden name is treated like one that does not exist.
-// A list that cannot be read finds no mistake. These requests are made only after an empty answer or an error.
+// Names are only compared with lists that the caller may read, so a hidden name looks like a nonexistent one. If a list
+// cannot be fetched, the check passes. The checks send blocking requests, so they run only after an empty result or an
+// error.
 #pragma once
 
 #include <string>
@@ -18,25 +19,25 @@ namespace cc::cli {
 
 class Session;
 
-// Returns not_found, with a suggestion, for an unknown environment, application, cluster or config of the parsed
-// `command`.
+// Fails with not_found and a suggestion if the parsed `command` names an unknown environment, application, cluster or
+// config.
 Result<> validate_scope_args(Session& session, const CLI::App& command);
-// The same for one place: "prod/shop", or "prod/shop/default/app" for all configs that begin with it.
+// Like validate_scope_args(), but for one scope such as "prod/shop", or a prefix such as "prod/shop/default/app".
 Result<> validate_scope(Session& session, const std::string& scope);
 
-// For an answer that is merged from the configs `source_addresses`. An unknown place is an error if there are none, and
-// else a notice: the answer is then that of the default cluster or of the shared application.
+// Validates the scope of a result that was merged from `source_addresses`. An unknown scope is an error if there are no
+// sources. Otherwise it only adds a notice, since the result came from the default cluster or the shared application.
 Result<> validate_merged_scope(Session& session, const std::string& scope,
                                const std::vector<std::string>& source_addresses);
 
-// Adds what was probably meant to an error of the parsed `command`, if the error is about a mistyped name.
+// Appends a "did you mean" suggestion if `error` is about a mistyped name in the parsed `command`.
 Error add_name_suggestion(Session& session, const CLI::App& command, Error error);
 
-// For a filter by a person that matches no record: returns not_found, with a suggestion, unless it is a user or a key.
-// `known_names`: names in other records, for callers who may not list users.
+// Call this when an actor filter matches no record. Fails with not_found and a suggestion unless `name` is a user, an
+// access key, or in `known_names`. These are names from other records, for callers who may not list users.
 Result<> validate_actor_name(Session& session, const std::string& name, std::vector<std::string> known_names);
 
-// Adds a notice if there is no such application. For changes that may precede it, such as a role for it.
+// Adds a notice if the application does not exist. Use it for changes that may precede the application, such as grants.
 void warn_if_unknown_application(Session& session, const std::string& name);
 
 }  // namespace cc::cli

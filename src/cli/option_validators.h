@@ -18,9 +18,9 @@ using OptionValidator = std::function<std::string(const std::string&)>;
 OptionValidator one_of(std::vector<std::string> allowed);
 OptionValidator in_range(std::uint64_t min, std::uint64_t max);
 OptionValidator positive_integer();
-OptionValidator non_negative_integer();  // not negative: CLI11 would convert -1 to a large number
+OptionValidator non_negative_integer();  // needed because CLI11 would convert -1 to a large number
 
-// Refuses empty values of all options and arguments of the command and its subcommands. In a script, an empty value is
+// Rejects empty values of all options and arguments of the command and its subcommands. In a script, an empty value is
 // usually an unset variable. It would have the same effect as no option, such as a role in all environments.
 //
 // Accepted are values that --help calls TEXT, such as messages, and options whose description explains "".

@@ -254,7 +254,7 @@ Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_
     TRY(http::Client http_client, make_client(url, [&] { return bearer_token; }));
     return http_client.send(request);
   };
-  // For a health check, status 503 is the answer.
+  // For a health check, status 503 is a valid result.
   const bool is_write = failover_kind(request) == Failover::RequestKind::write;
   return send_with_failover(Failover::RequestKind::write, send_request,
                             is_write ? is_server_unavailable : is_unreachable);

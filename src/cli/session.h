@@ -1,5 +1,4 @@
-// The shared state of a command: servers, authentication, output format, confirmation. Exists until the process ends;
-// not thread-safe.
+// The state that all commands share: servers, authentication, output format and confirmation.
 #pragma once
 
 #include <chrono>
@@ -31,68 +30,72 @@ namespace cc::cli {
 
 enum class OutputFormat { table, json, yaml };
 
-// A usage error: exit status 2 instead of 1.
+// Returns an error that makes the program exit with status 2 instead of 1.
 [[nodiscard]] std::unexpected<Error> usage_error(std::string message);
-// Converts the error of another layer about a typed value.
+// Turns another layer's error about a command-line value into a usage error.
 [[nodiscard]] std::unexpected<Error> usage_error(Error error);
 bool is_usage_error(const Error& error);
 
 // The requested part of a list.
 struct ListOptions {
-  std::size_t limit = 0;  // 0: all
-  std::string cursor;     // the end of an earlier page
+  std::size_t limit = 0;  // 0 means no limit
+  std::string cursor;  // resumes after an earlier page
 };
 
 using contract::ReadConsistency;
 
+// Lives until the process exits. Not thread-safe. All requests block.
 class Session {
  public:
   // Values of options, set by add_global_options().
-  std::string server_option;    // --server, several separated by commas; empty: not given
+  std::string server_option;  // --server: comma-separated URLs, or empty
   TlsFiles tls_option;          // --ca-file, --cert-file, --cert-key-file
-  std::string idempotency_key;  // --idempotency-key; empty: each change has its own
+  std::string idempotency_key;  // --idempotency-key; if empty, each change gets a random key
   OutputFormat output_format = OutputFormat::table;
-  bool assume_yes = false;  // --yes: destructive commands do not ask
-  bool dry_run = false;     // --dry-run: say what would change
+  bool assume_yes = false;  // --yes: destructive commands do not prompt
+  bool dry_run = false;  // --dry-run: print what would change
   bool no_wait = false;     // --no-wait: do not wait for a rollout
 
   std::string emergency_reason;  // --emergency: the reason for ignoring approvals and freeze times
-  std::string pipeline_header;   // the header X-Config-Pipeline of changes; empty: none
+  std::string pipeline_header;  // sent with changes as X-Config-Pipeline, unless empty
 
   std::string notice_text;  // printed to standard error after the command
   void add_notice(std::string_view line) { notice_text.append(notice_text.empty() ? "" : "\n").append(line); }
   // Adds the notice that a change of the config `address` does not reach the instances of this gray release.
   void warn_about_gray_release(const std::string& address, const std::string& gray_name);
-  // Adds a notice for each variable that later commands prefer to the login to current_server_url().
+  // Adds a notice for each environment variable that would override the saved login in later commands.
   void warn_if_login_overridden();
 
   // Runs the selected command with its arguments. Set by the parser.
   std::function<Result<int>()> command_handler;
-  // Returns not_found if the command was given an environment, application, cluster or config that does not exist, so
-  // that a typing mistake does not look like an empty answer. Set by the parser; print() calls it for an empty list.
+  // Fails with not_found if the command was given an environment, application, cluster or config that does not exist,
+  // so that a typo does not look like an empty result. Set by the parser; print() calls it for an empty list.
   std::function<Result<>()> validate_scopes = [] { return Result<>(); };
 
-  // --server, CONFIG_CENTER_SERVER, the last server logged in to, or http://127.0.0.1:8848.
+  // Returns the URLs from --server, CONFIG_CENTER_SERVER or the last login, in that order of precedence. The default is
+  // http://127.0.0.1:8848.
   Result<std::vector<std::string>> server_urls();
-  // The server in use. If it cannot be reached or is stale, the next one is used.
+  // Returns the server in use. Requests fail over to the next one if it is unreachable or stale.
   Result<std::string> current_server_url();
-  // CONFIG_CENTER_TOKEN, that of the job if its value is "github-actions", the content of
-  // CONFIG_CENTER_TOKEN_FILE, or the token that `login` saved for the server or for another one of server_urls(), which
-  // belong to the same cluster. Empty: none. Refuses a token that is meant for another service.
-  Result<api_client::TokenSource> token_source();  // stays with the present server_urls()
+  // Returns a source for the first of these tokens, or for "" if there is none:
+  // * CONFIG_CENTER_TOKEN, where "github-actions" stands for the job's token
+  // * the content of CONFIG_CENTER_TOKEN_FILE
+  // * the token that `login` saved for this server, or for another of server_urls(), which form one cluster
+  // Rejects a token that is meant for another service. The source stays bound to the current server_urls().
+  Result<api_client::TokenSource> token_source();
   Result<std::string> token();
-  // For each file: the option, the variable (such as CONFIG_CENTER_CA_FILE), or the value that `login` saved for the
-  // server.
+  // Takes each file from its option, else from its environment variable (such as CONFIG_CENTER_CA_FILE), else from what
+  // `login` saved for the server.
   Result<TlsFiles> tls_files();
   CredentialStore& credential_store() { return credential_store_; }
 
-  // Returns a response with any status. Changes get an Idempotency-Key. Without a response they are repeated with the
-  // same key, a few times within two seconds. Any request but a long poll is repeated after a short Retry-After. Tries
-  // all of server_urls(), and warns if all are stale.
+  // Sends the request and returns the response, whatever its status. Fails over between server_urls(), and warns if all
+  // are stale. If no server is available, a change is retried a few times within two seconds, which is safe because it
+  // keeps its Idempotency-Key. Any request except a long poll is also retried after a short Retry-After.
   Result<http::ClientResponse> send(http::ClientRequest request);
   // Sends the request once, only to this server.
   Result<http::ClientResponse> send_to(const std::string& url, const http::ClientRequest& request);
-  // Uses this token instead of the session's; empty: none. Tries all of server_urls().
+  // Sends the request with `bearer_token`, which may be empty, instead of the session's token. Tries all server_urls().
   Result<http::ClientResponse> send_with_token(const std::string& bearer_token, const http::ClientRequest& request);
   // Passes the body of a response with a status below 400 to `on_chunk`, until it returns false.
   Result<http::ClientResponse> send_streaming(http::ClientRequest request,
@@ -103,23 +106,26 @@ class Session {
   // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
   // nothing. Warns of the gray releases that would keep the change from instances.
   Result<> send_dry_run(http::ClientRequest request);
+  // Returns null for an empty body. Fails with corruption if the body is not JSON.
   Result<boost::json::value> parse_json_body(const http::ClientResponse& response);
+  // Converts an error response to an Error, and adds advice such as how to log in.
   Error to_error(const http::ClientResponse& response);
   bool has_sent_request() const { return has_sent_request_; }
-  // How long a server has asked to wait after the last failure.
+  // Returns the Retry-After delay of the last failure.
   std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }
 
   // Prints `value` as JSON or YAML, or the result of `format_text`.
   Result<> print(const boost::json::value& value, const std::function<std::string()>& format_text);
-  // Prints `items`, an array, or the table of them.
+  // Prints the array `items` as JSON or YAML. In table format, prints `table`, or `empty_message` if there are no
+  // items.
   Result<> print_table(const boost::json::value& items, const TextTable& table, std::string_view empty_message);
 
-  // Asks for confirmation of `action` ("delete prod/shop/default/a.yaml"). Returns a usage error if there is no
-  // terminal.
+  // Prompts the user to confirm `action` ("delete prod/shop/default/a.yaml"), except with --yes or --dry-run. Fails
+  // with conflict if the user declines, and with a usage error if there is no terminal.
   Result<> confirm(std::string_view action);
   // For --dry-run: prints what would be done.
   Result<> print_dry_run(std::string_view action);
-  // The same after send_dry_run().
+  // Calls send_dry_run(), then print_dry_run().
   Result<> validate_and_print_dry_run(http::ClientRequest request, std::string_view action);
 
   // --- The operations of contract/ ---
@@ -131,7 +137,7 @@ class Session {
     return api_client::parse_response(operation, response);
   }
 
-  // Like call(); nullopt for not_found.
+  // Like call(), but returns nullopt instead of failing with not_found.
   template <class Request, class Response>
   Result<std::optional<api_client::ParsedResponse<Response>>> call_if_found(
       const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request) {
@@ -141,8 +147,8 @@ class Session {
     return fail(std::move(found).error());
   }
 
-  // The items of all pages; `json` is the array of them. If there are more than options.limit, prints to standard error
-  // how to continue. Leave the request's own page as it is.
+  // Fetches all pages and returns their items, with the raw array in `json`. Stops at `options.limit`, with a notice on
+  // how to continue. Overwrites the limit and cursor in `request`.
   template <class Request, class Item>
   Result<api_client::ParsedResponse<std::vector<Item>>> list_all(
       const contract::Operation<Request, Page<Item>>& operation, std::type_identity_t<Request> request = {},
@@ -165,7 +171,7 @@ class Session {
     return print(response.json, [&] { return success_message; });
   }
 
-  // Prints a list; as a table with these `headers`, `to_row` returns the make_row() of an item.
+  // Prints the result of list_all(). `to_row` converts an item to a table row, typically with make_row().
   template <class Item, class ToRow>
   Result<> print_list(const api_client::ParsedResponse<std::vector<Item>>& items,
                       const std::vector<std::string>& headers, const ToRow& to_row, std::string_view empty_message) {
@@ -178,13 +184,14 @@ class Session {
  private:
   static PageRequest& page_request(PageRequest& request) { return request; }
   static PageRequest& page_request(auto& request) { return request.page; }
-  // `page` is a part of `request`.
+  // `page` must point into `request`, so that updating it changes the next request.
   Result<boost::json::array> read_pages(const contract::OperationInfo& operation, const void* request,
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
   Result<http::Client> make_client(const std::string& url, api_client::TokenSource bearer,
                                    http::TokenSelector token_selector = {});
-  // For a server without a login: uses the last login if the server belongs to the same cluster.
+  // For a server without a saved login: reuses the last login's token, but only after the server has proved that it
+  // belongs to the same cluster. That keeps the token from leaking to other servers.
   Result<http::TokenSelector> make_cluster_token_selector(const std::string& url);
   Result<http::Client*> current_client();
   static void report_staleness(bool all_stale);
@@ -199,13 +206,13 @@ class Session {
   std::optional<http::Client> client_;
   api_client::Failover failover_{0, report_staleness};
   bool has_sent_request_ = false;
-  std::size_t sent_change_count_ = 0;  // number of changes sent by this command
+  std::size_t sent_change_count_ = 0;
 };
 
 // Adds a command to `parent`. A function, so that this part of CLI11 is compiled only once.
 CLI::App* add_command(CLI::App& parent, const std::string& name, const std::string& description);
 
-// --server, -o, --ca-file and the like on the root command.
+// Adds --server, -o, --ca-file and so on to the root command.
 void add_global_options(CLI::App& root, Session& session);
 void add_yes_flag(CLI::App& command, Session& session);
 void add_dry_run_flag(CLI::App& command, Session& session);
@@ -225,7 +232,7 @@ void set_handler(CLI::App& command, Session& session, Handler handler) {
               }));
 }
 
-// The examples in --help, below the options.
+// Formats the examples that --help shows below the options.
 std::string format_examples(std::initializer_list<std::string_view> lines);
 
 }  // namespace cc::cli

@@ -8,6 +8,6 @@
 namespace cc::cli {
 
 std::string to_yaml(const boost::json::value& value);         // ends with a newline
-std::string to_pretty_json(const boost::json::value& value);  // two blanks, ends with a newline
+std::string to_pretty_json(const boost::json::value& value);  // indents by two spaces, ends with a newline
 
 }  // namespace cc::cli

@@ -12,7 +12,7 @@
 
 namespace cc::cli {
 
-std::size_t terminal_width();  // of standard output
+std::size_t terminal_width();  // columns of standard output
 
 std::string render_table(const TextTable& table);
 
@@ -22,7 +22,7 @@ std::string format_display_time(const std::string& utc_time);
 
 std::string format_display_time(Timestamp time);
 
-// A value in a table. false, nullopt and the time 0 are empty.
+// Formats a table cell. false, nullopt and the epoch yield an empty cell.
 inline std::string to_cell(std::string_view text) {
   return std::string(text);
 }
@@ -40,7 +40,6 @@ template <class T>
 std::string to_cell(const std::optional<T>& value) {
   return value ? to_cell(*value) : std::string();
 }
-// The same, but 0 is empty as well.
 inline std::string to_cell_if_nonzero(std::uint64_t number) {
   return number == 0 ? std::string() : to_cell(number);
 }

@@ -114,7 +114,7 @@ Result<std::string> prompt_line(std::string_view prompt, bool hide_input) {
       const DeferredSignals signals({SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGTSTP});
       ControllingTerminal terminal;
       if (!terminal.is_open()) return fail(Code::unavailable, tr("no terminal to prompt on"));
-      if (hide_input) terminal.disable_echo();  // first, because users may type before they see the question
+      if (hide_input) terminal.disable_echo();  // first, because users may type before they see the prompt
       terminal.print(prompt);
       if (auto line = terminal.read_line(signals)) return *std::move(line);
       was_stopped = DeferredSignals::pending_signal() == SIGTSTP;

@@ -1,4 +1,4 @@
-// Standard input and output, files from the command line, and terminal output: questions, colours, progress.
+// Standard input and output, files from the command line, and terminal output: prompts, colors, progress.
 #pragma once
 
 #include <chrono>
@@ -31,7 +31,7 @@ Result<std::string> read_stdin();
 // Reads a file, or standard input for "-".
 Result<std::string> read_file_or_stdin(const std::string& path);
 
-Result<> write_stdout(std::string_view bytes);  // writes the bytes to standard output
+Result<> write_stdout(std::string_view bytes);
 // Whether the reader has closed standard output. Then the command fails without a message.
 bool is_broken_pipe(const Error& error);
 // Writes a file (write_output_file), or to standard output for "-".
@@ -58,7 +58,7 @@ class ProgressBar {
   bool is_tty_;
 };
 
-// Progress of work in parts, each of which tells how much is left. Shows nothing for a single part.
+// Shows the progress of work whose parts each report how much remains. Shows nothing if there is only one part.
 class CountdownProgressBar {
  public:
   explicit CountdownProgressBar(std::string label) : label_(std::move(label)) {}
@@ -70,7 +70,7 @@ class CountdownProgressBar {
   std::uint64_t remaining_ = 0;
 };
 
-// Shows that a server is working, and for how long. Like Progress, for operations without steps.
+// Shows that a server is working, and for how long. Like ProgressBar, but for operations without steps.
 class WaitIndicator {
  public:
   explicit WaitIndicator(std::string label);

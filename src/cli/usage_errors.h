@@ -1,4 +1,4 @@
-// Messages for words that the parser does not understand, with what was probably meant.
+// Error messages, with suggestions, for command lines that cannot be parsed.
 #pragma once
 
 #include <string>
@@ -11,24 +11,24 @@ class ParseError;
 
 namespace cc::cli {
 
-// "config-center draft save"
+// Returns the full name of a command, such as "config-center draft save".
 std::string command_path(const CLI::App& command);
 
-// The last command that the parser has recognised.
+// Returns the innermost subcommand that the parser recognized.
 const CLI::App& leaf_command(const CLI::App& root);
 
 struct UnknownArgs {
-  const CLI::App* command;        // the last one before them
-  std::vector<std::string> args;  // from the first unknown one to the end; empty: all are known
-  // Whether the first is at a position where only a command can be.
+  const CLI::App* command;  // the last recognized command before `args`
+  std::vector<std::string> args;  // from the first unknown argument to the end; empty if all are known
+  // Returns true if the first unknown argument is in a position where only a command is allowed.
   bool is_unknown_command() const;
 };
-// `args`: those that `root` has parsed.
+// `args` must be the arguments that `root` has parsed.
 UnknownArgs find_unknown_args(const CLI::App& root, const std::vector<std::string>& args);
 
 std::string format_usage_error(const UnknownArgs& unknown, const CLI::ParseError& error);
 
-// For `list users` and `delete user`: a line, after "\n", that names the command with the noun first. Else "".
+// For mistakes such as `list users`, returns "\n" and a hint with the noun-first command. Otherwise returns "".
 std::string format_verb_order_hint(const CLI::App& command);
 
 }  // namespace cc::cli

@@ -7,7 +7,7 @@ class App;
 
 namespace cc::cli {
 
-// Gives each command below `root` the other verbs for it as aliases, unless a command next to it has that name.
+// Adds synonyms, such as `ls` for `list`, to all commands below `root`. Skips names that a sibling command already has.
 void add_verb_aliases(CLI::App& root);
 
 }  // namespace cc::cli

@@ -1,7 +1,8 @@
-// How the values of a C++ type are written as JSON, read from it, and described by a schema.
+// A codec encodes a C++ type as JSON, decodes it, and describes it with a JSON Schema.
 //
-// get_codec(Of<T>) exists for texts, numbers, times, JSON, and for optionals, lists and maps of these. A struct gets
-// one from its table (record.h); another type from converting_codec(). All of it is immutable, and thread-safe.
+// get_codec(TypeTag<T>) is defined for strings, numbers, timestamps and JSON values, and for optionals, vectors and
+// maps of these. Structs get a codec from their descriptor (record.h), and other types from converting_codec(). Codecs
+// are static, immutable and thread-safe.
 #pragma once
 
 #include <concepts>
@@ -27,12 +28,12 @@ namespace json = boost::json;
 template <class T>
 struct TypeTag {};
 
-// The server reads strictly: it refuses unknown members. A client ignores them, since the server may be newer. Both
-// refuse a missing member and a value of the wrong type, which would otherwise pass as empty or 0. So a member that is
+// The server reads strictly: it rejects unknown members. A client ignores them, since the server may be newer. Both
+// reject a missing member and a value of the wrong type, which would otherwise pass as empty or 0. So a member that is
 // added to a response after a release must be optional.
 enum class DecodeMode : unsigned char { strict, lenient };
 
-// Without templates, so that all loops over values are compiled once. The pointers are to values of the one C++ type.
+// Type-erased, so that the loops over values are compiled only once. Each void pointer points to the codec's C++ type.
 struct Codec {
   enum class Kind : unsigned char {
     string,
@@ -47,15 +48,15 @@ struct Codec {
   };
   Kind kind;
   json::value (*encode)(const void* value);
-  // `name`: of the member or parameter, for errors. Requires: `input` is of this kind; decode_value() checks that.
+  // `name` identifies the member or parameter in errors. `input` must match `kind`, which decode_value() checks.
   Result<> (*decode)(const json::value& input, void* out, std::string_view name, DecodeMode mode);
-  // Adds the named schemas that it refers to.
+  // Returns the schema, and adds the schemas that it refers to to `named_schemas`.
   json::object (*make_schema)(json::object& named_schemas);
-  bool (*is_set)(const void* value) = nullptr;  // null: it is not false, 0 or empty
-  json::value (*make_example)() = nullptr;      // for the description; may be null
+  bool (*is_set)(const void* value) = nullptr;  // if null, false, 0 and empty values count as unset
+  json::value (*make_example)() = nullptr;  // for the OpenAPI document; may be null
 };
 
-// Errors: invalid_argument, with the name.
+// Decodes `input` into `*out`. Fails with invalid_argument, mentioning `name`, if it has the wrong type or is invalid.
 Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view name, DecodeMode mode);
 
 const Codec& get_codec(TypeTag<std::string>);
@@ -65,7 +66,7 @@ const Codec& get_codec(TypeTag<std::int64_t>);
 const Codec& get_codec(TypeTag<std::uint32_t>);
 const Codec& get_codec(TypeTag<int>);
 const Codec& get_codec(TypeTag<double>);
-const Codec& get_codec(TypeTag<Timestamp>);  // RFC 3339. The beginning of 1970 is not set
+const Codec& get_codec(TypeTag<Timestamp>);  // RFC 3339; the epoch counts as unset
 const Codec& get_codec(TypeTag<json::value>);
 const Codec& get_codec(TypeTag<json::object>);
 
@@ -118,7 +119,7 @@ const Codec& get_codec(TypeTag<std::vector<T>>) {
   return kCodec;
 }
 
-// An object with any names, in the order of the JSON.
+// A JSON object with arbitrary member names, in their original order.
 template <class T>
 using OrderedEntries = std::vector<std::pair<std::string, T>>;
 
@@ -156,8 +157,8 @@ const Codec& get_codec(TypeTag<std::map<std::string, T, Order>>) {
   return map_codec<std::map<std::string, T, Order>, T>();
 }
 
-// The type of a T that travels as another type: `to_wire(const T&)` returns that, and `from_wire` takes it and returns
-// a Result<T>. `schema`: in place of that of the other type.
+// Returns a codec that transmits T as Wire. `to_wire` converts a T to Wire, and `from_wire` converts back to a
+// Result<T>. If set, `schema` replaces the schema of Wire.
 template <class T, class Wire, auto to_wire, auto from_wire>
 const Codec& converting_codec(json::object (*schema)(json::object& named_schemas) = nullptr) {
   static const Codec kCodec{
@@ -178,7 +179,7 @@ const Codec& converting_codec(json::object (*schema)(json::object& named_schemas
   return kCodec;
 }
 
-// The type of a T with another schema.
+// Returns T's codec with a different schema.
 template <class T, json::object (*schema)(json::object& named_schemas)>
 const Codec& codec_with_schema() {
   static const Codec kCodec = [] {
@@ -189,11 +190,11 @@ const Codec& codec_with_schema() {
   return kCodec;
 }
 
-// The schema of a text that is one of these words. With a `name`, it is added to `named_schemas`, and referred to.
+// Returns the schema of a string enum. If `name` is not empty, adds it to `named_schemas` and returns a reference.
 json::object make_enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
                               const std::vector<std::string_view>& value_names);
 
-// The words of an enum that begins at 0, by its to_string().
+// Returns to_string() of each enumerator. The enumerators must be consecutive from 0.
 template <class Enum>
 std::vector<std::string_view> enum_names(Enum last_enumerator) {
   std::vector<std::string_view> names;
@@ -202,7 +203,7 @@ std::vector<std::string_view> enum_names(Enum last_enumerator) {
   return names;
 }
 
-// The type of such an enum in responses. A word that only a newer server knows is read as `fallback`.
+// Returns the codec for such an enum if only responses use it. Unknown names, from a newer server, become `fallback`.
 template <auto last, decltype(last) fallback>
 const Codec& response_enum_codec() {
   using Enum = decltype(last);
@@ -215,7 +216,7 @@ const Codec& response_enum_codec() {
       [](json::object& named_schemas) { return make_enum_schema(named_schemas, {}, {}, enum_names(last)); });
 }
 
-// The type of an enum that is also in requests, where `parse` refuses other words. A client reads them as `fallback`.
+// Returns the codec for an enum that requests use too. The server rejects unknown names; clients use `fallback`.
 template <auto parse, auto fallback>
 const Codec& open_enum_codec(json::object (*schema)(json::object& named_schemas)) {
   using Enum = decltype(fallback);
@@ -237,7 +238,7 @@ json::value to_json(const T& value) {
   return get_codec(TypeTag<T>()).encode(&value);
 }
 
-// `name`: what `input` is, for errors.
+// `name` identifies `input` in error messages.
 template <class T>
 Result<T> from_json(const json::value& input, DecodeMode mode, std::string_view name = "body") {
   T value{};
@@ -245,8 +246,8 @@ Result<T> from_json(const json::value& input, DecodeMode mode, std::string_view 
   return value;
 }
 
-// The type of a T whose only member is an optional object. It travels as that object, or as null. In a request, an
-// optional T can therefore be absent, null or an object.
+// Returns the codec for a T whose only member is an optional object, which is encoded as that object or null. With
+// std::optional<T>, a request can thus distinguish absent, null and an object.
 template <class T, class Object, std::optional<Object> T::* pointer>
 const Codec& nullable_object_codec() {
   static constexpr Codec kCodec{

@@ -13,18 +13,17 @@ namespace cc::contract {
 
 const Codec& get_codec(TypeTag<ConfigAddress>);  // "prod/shop/default/application.yaml"
 const Codec& get_codec(TypeTag<Format>);
-const Codec& get_codec(TypeTag<std::chrono::milliseconds>);  // their number
+const Codec& get_codec(TypeTag<std::chrono::milliseconds>);  // encoded as a number
 
-// For flat(): a ConfigAddress as the parameters {env}/{app}/{cluster}/{name...}.
+// For flattened_member(): maps a ConfigAddress to the parameters {env}/{app}/{cluster}/{name...}.
 const RecordDescriptor& address_path_descriptor();
 
-// A request with only that.
 struct ConfigRequest {
   ConfigAddress address;
 };
 RecordDescriptor describe(TypeTag<ConfigRequest>);
 
-// Parameters, for the member that has them.
+// Common parameters. `pointer` is the struct member that holds the value.
 template <auto pointer>
 auto environment_path_param() {
   return path_param<pointer>("env", "The environment", R"("prod")").schema(R"({"minLength": 1, "maxLength": 128})");
@@ -59,7 +58,7 @@ auto force_query_param() {
   return query_param<pointer>("force", "Make the change even if it overrides another change or has no effect", "false");
 }
 
-// The headers of a conditional change, as they are sent. Empty: not sent.
+// Conditional request headers hold their raw values, and are omitted if empty.
 template <auto pointer>
 auto if_match_header() {
   return header_param<pointer>(
@@ -72,19 +71,19 @@ struct Precondition {
   std::string if_match, if_none_match;
 };
 RecordDescriptor describe(TypeTag<Precondition>);
-// The change requires this revision; 0: that the object does not exist; nullopt: nothing.
+// Builds headers that require `expected_revision`. 0 requires that the object does not exist; nullopt requires nothing.
 Precondition make_precondition(std::optional<Revision> expected_revision);
 
-// For clients: the parameters that kConsistency accepts. Empty: not sent.
+// The parameters that clients can send to an operation with kConsistency. Empty ones are omitted.
 struct ReadConsistency {
   std::string consistency, min_revision;
 };
 RecordDescriptor describe(TypeTag<ReadConsistency>);
 
-// ?limit= and ?cursor=. The request of a list is this, or has it as its member `page`.
+// Describes ?limit= and ?cursor=. A list request is either a PageRequest or has one as its member `page`.
 RecordDescriptor describe(TypeTag<PageRequest>);
 
-// `item`: the table of the items. Returns texts that are never freed.
+// Returns the metadata for a page of `item` records. Its strings are never freed.
 RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item);
 
 template <HasDescriptor T>
@@ -94,7 +93,6 @@ RecordDescriptor describe(TypeTag<Page<T>> tag) {
                      ignored_member<&Page<T>::unscanned_count>(), ignored_member<&Page<T>::secrets_skipped>());
 }
 
-// The result of a deletion.
 struct DeleteResponse {
   std::string name;
   Revision revision = 0;

@@ -1,4 +1,4 @@
-// The description of the HTTP API, by OpenAPI 3.1.
+// Generates the OpenAPI 3.1 description of the HTTP API.
 #pragma once
 
 #include <span>

@@ -1,6 +1,5 @@
-// An operation of the HTTP API, declared once. From it come the route and the checks of the server
-// (server/api/native/route_registry.h), the requests of clients (api_client/call.h), and its part of openapi.json
-// (openapi.h).
+// Each operation of the HTTP API is declared once. The server's routes and checks (server/api/native/route_registry.h),
+// client requests (api_client/call.h) and openapi.json (openapi.h) are derived from the declaration.
 #pragma once
 
 #include <array>
@@ -16,14 +15,14 @@ namespace cc::contract {
 
 using http::Method;
 
-// As a request: it has no parameters. As a response: it has no body.
+// A request without parameters, or a response without a body.
 struct Empty {};
 RecordDescriptor describe(TypeTag<Empty>);
 
-// A response that is not the JSON of one record: raw content, a stream, a zip. Its handler makes it.
+// A response that the handler builds itself instead of returning a record, such as raw content, a stream or a zip file.
 struct RawResponse {};
 
-// What an operation accepts beside the fields of its request. Each brings its statuses and headers.
+// Standard parameters that an operation accepts besides its request fields. Each implies certain statuses and headers.
 enum OperationFeatures : unsigned {
   kConsistency = 1U << 0,     // ?consistency= and ?min_revision=
   kDryRun = 1U << 1,          // ?dry_run=true only checks the change: 204, or its error
@@ -35,14 +34,14 @@ enum OperationFeatures : unsigned {
 
 enum class AuthPolicy : unsigned char {
   required,
-  allow_anonymous_read,  // the setting security.anonymous_read
-  none,                  // the handler's caller is anonymous
+  allow_anonymous_read,  // no login is needed if security.anonymous_read is enabled
+  none,  // the handler always sees an anonymous caller
 };
 
 // What a node that may be behind does with a request other than GET and HEAD (server/service/freshness.h).
 enum class StaleNodePolicy : unsigned char {
-  wait,         // until it is current; otherwise 503
-  serve_stale,  // as for a read, with X-Config-Stale. The operation cannot propose a command
+  wait,  // waits until it has caught up, or responds with 503
+  serve_stale,  // responds as to a read, with X-Config-Stale; the operation cannot propose a command
 };
 
 template <class T>
@@ -50,34 +49,37 @@ const Codec& default_codec() {
   return get_codec(TypeTag<T>());
 }
 
+// Describes one response of an operation in the OpenAPI document.
 struct ResponseSpec {
-  unsigned status = 0;  // 0: no entry
+  unsigned status = 0;  // 0 marks an unused entry
   std::string_view description;
-  std::string_view header_names{};             // further ones of openapi_common.json, separated by spaces
-  std::string_view example{};                  // JSON; default: that of the response's record
-  std::string_view content_spec{};             // of a Raw response: OpenAPI's "content", as JSON
-  const Codec& (*response_codec)() = nullptr;  // in place of that: default_codec<T> of the record with this status
+  std::string_view header_names{};  // extra headers from openapi_common.json, separated by spaces
+  std::string_view example{};  // JSON; defaults to the response record's example
+  std::string_view content_spec{};  // OpenAPI "content" of a RawResponse, as JSON
+  const Codec& (*response_codec)() = nullptr;  // default_codec<T> of the body, instead of `content_spec`
 };
 
+// The type-independent part of an Operation.
 struct OperationInfo {
   Method method = Method::get;
-  std::string_view path;  // as for http::Router
+  std::string_view path;  // in the syntax of http::Router
   std::string_view id, tag, summary, description;
-  unsigned features = 0;
+  unsigned features = 0;  // a mask of OperationFeatures
   AuthPolicy auth = AuthPolicy::required;
   StaleNodePolicy stale_policy = StaleNodePolicy::wait;
-  std::string_view raw_body_spec;  // of a raw request: OpenAPI's "requestBody", as JSON
+  std::string_view raw_body_spec;  // OpenAPI "requestBody" of a raw request, as JSON
   std::array<ResponseSpec, 3> responses{};
-  // The usual errors are 400, 414, 431, 500, 503 and 504; with a login 401, 403 and 429; with a body 408 and 413.
+  // Adjustments to the documented error statuses. The defaults are 400, 414, 431, 500, 503 and 504, plus 401, 403 and
+  // 429 with authentication, and 408 and 413 with a request body.
   std::array<unsigned, 5> extra_statuses{}, excluded_statuses{};
-  std::string_view not_found_response = "NotFound";  // the response of openapi_common.json for 404
+  std::string_view not_found_response = "NotFound";  // names the 404 response in openapi_common.json
 
-  std::array<const Codec& (*)(), 4> referenced_codecs{};  // default_codec<T> of the records that `raw_body_spec` and
-                                                          // ResponseSpec::content_spec refer to
+  // default_codec<T> of each record that `raw_body_spec` or ResponseSpec::content_spec refers to.
+  std::array<const Codec& (*)(), 4> referenced_codecs{};
 
   // Set by Operation.
   const RecordDescriptor& (*request_descriptor)() = nullptr;
-  const Codec& (*response_codec)() = nullptr;  // null for Nothing and Raw
+  const Codec& (*response_codec)() = nullptr;  // null for Empty and RawResponse
 };
 
 template <class RequestType, class ResponseType>
@@ -92,18 +94,19 @@ struct Operation : OperationInfo {
   }
 };
 
-// Whether only a node that is current handles it.
+// Returns true if a node must catch up before it handles the operation.
 constexpr bool requires_up_to_date_node(const OperationInfo& operation) {
   return operation.method != Method::get && operation.method != Method::head &&
          operation.stale_policy == StaleNodePolicy::wait;
 }
 
-// Whether the request has members, and so a JSON body.
+// Returns true if the request has at least one body member.
 bool has_json_body(const OperationInfo& operation);
 
-// Reads a parameter from its text. Errors: invalid_argument, with its name.
+// Parses `text`, which is nullopt for an absent parameter, into the bound member. Fails with invalid_argument if the
+// parameter is malformed, or required and absent.
 Result<> decode_parameter(const BoundField& bound_field, const std::optional<std::string>& text);
-// The reverse. nullopt: it is not sent.
+// Returns the text of a parameter, or nullopt if it should be omitted.
 std::optional<std::string> encode_parameter(const BoundField& bound_field);
 
 }  // namespace cc::contract

@@ -1,14 +1,14 @@
-// The table of a struct: one line for each member. From it come JSON in both directions, the parameters of a request,
-// and the description in openapi.json. The struct stays a plain struct.
+// A record is a plain struct with a descriptor that lists its members. JSON encoding and decoding, request parameters
+// and the schema in openapi.json are all derived from the descriptor:
 //
-//   Record describe(Of<Application> of) {
-//     return record(of, {.name = "Application", .example = R"({"name": "shop", "team": "sales"})"},
-//                   member<&Application::name>("name"),
-//                   member<&Application::readers>("parsers", "The parsers that read its configs").omit_empty(),
-//                   hidden<&Application::revision>());
+//   RecordDescriptor describe(TypeTag<Application> tag) {
+//     return make_record(tag, {.name = "Application", .example = R"({"name": "shop"})"},
+//                        member<&Application::name>("name"),
+//                        member<&Application::parsers>("parsers", "The parsers that read its configs").omit_empty(),
+//                        ignored_member<&Application::revision>());
 //   }
 //
-// A table that lacks a member of its struct does not compile.
+// A descriptor that omits a member does not compile. Descriptors do not copy their strings, so pass literals.
 #pragma once
 
 #include <cstddef>
@@ -31,11 +31,11 @@ struct FieldDescriptor {
   std::string_view name, description;
   std::string_view former_name{};  // see FieldBuilder::formerly()
   bool writes_former_name = false;
-  std::string_view schema_keywords;  // JSON: further keywords of its schema
-  std::string_view example;          // JSON: of a parameter
+  std::string_view schema_keywords;  // extra JSON Schema keywords, as JSON
+  std::string_view example;  // JSON; only for parameters
   const Codec* codec = nullptr;
   const RecordDescriptor* flattened_record = nullptr;
-  void* (*get_member)(void* owner) = nullptr;  // the member of this struct
+  void* (*get_member)(void* owner) = nullptr;  // returns the member's address within `owner`
 
   bool accepts_name(std::string_view candidate) const {
     return candidate == name || (!former_name.empty() && candidate == former_name);
@@ -44,7 +44,7 @@ struct FieldDescriptor {
 
 struct RecordDescriptor {
   struct Metadata {
-    std::string_view name;  // of its schema; empty: it is described in place
+    std::string_view name;  // the schema's name; if empty, the schema is inlined
     std::string_view description;
     std::string_view example;  // JSON; required for the body of a request or a response
   };
@@ -53,20 +53,21 @@ struct RecordDescriptor {
   Result<> (*validate)(const void* value) = nullptr;  // see with_validator()
 };
 
-// A line of the table of Owner.
+// Describes one member of Owner for make_record().
 template <class Owner>
 struct FieldBuilder {
   FieldDescriptor field;
 
-  // Left out if it is false, 0 or empty; it need not be sent. The default of optionals and of parameters.
+  // Omits the field if it is unset (see Codec::is_set), and accepts input without it. This is the default for
+  // optionals, query parameters and headers.
   FieldBuilder omit_empty() && { return with_presence(FieldDescriptor::Presence::omit_empty); }
-  // Always written, but it need not be sent.
+  // Always writes the field, but accepts input without it.
   FieldBuilder defaulted() && { return with_presence(FieldDescriptor::Presence::defaulted); }
-  // Always written, and refused if it is missing.
+  // Always writes the field, and rejects input without it.
   FieldBuilder required() && { return with_presence(FieldDescriptor::Presence::required); }
-  // For an optional: always there, and null if it is empty.
+  // Like required(), but for a std::optional, which is null in JSON if it is empty.
   FieldBuilder nullable() && { return with_presence(FieldDescriptor::Presence::nullable); }
-  // Further keywords of its schema, as JSON: {"maximum": 10}. They only describe: the service checks the values.
+  // Adds JSON Schema keywords, such as {"maximum": 10}. They are documentation only: the service validates the values.
   FieldBuilder schema(std::string_view schema_keywords) && {
     field.schema_keywords = schema_keywords;
     return *this;
@@ -81,7 +82,7 @@ struct FieldBuilder {
     field.writes_former_name = true;
     return *this;
   }
-  // In place of the usual Type. Requires: it is for the C++ type of the member.
+  // Overrides the default codec. `codec` must be for the member's C++ type, and outlive the descriptor.
   FieldBuilder with_codec(const Codec& codec) && {
     field.codec = &codec;
     return *this;
@@ -97,6 +98,7 @@ struct FieldBuilder {
 template <class T>
 concept HasDescriptor = requires { describe(TypeTag<T>()); };
 
+// Returns T's descriptor, which is built on first use. Thread-safe.
 template <HasDescriptor T>
 const RecordDescriptor& get_descriptor() {
   static const RecordDescriptor kDescriptor = describe(TypeTag<T>());
@@ -152,13 +154,13 @@ constexpr bool kHasAtLeastMembers = requires { T{AnyMember<Members>()...}; };
 
 }  // namespace detail
 
-// A member of the JSON body.
+// Declares a member of the JSON body. It is required unless it is a std::optional.
 template <auto pointer>
 auto member(std::string_view name, std::string_view description = {}) {
   return detail::make_field<pointer>(FieldDescriptor::Location::body, name, description, {});
 }
 
-// Parameters of a request. `example`: JSON.
+// These declare request parameters. `example` is JSON.
 template <auto pointer>
 auto path_param(std::string_view name, std::string_view description, std::string_view example) {
   return detail::make_field<pointer>(FieldDescriptor::Location::path, name, description, example);
@@ -172,21 +174,21 @@ auto header_param(std::string_view name, std::string_view description, std::stri
   return detail::make_field<pointer>(FieldDescriptor::Location::header, name, description, example);
 }
 
-// The body of a request as raw bytes, a std::string that a client sends. The server's handler takes the bytes from the
-// HTTP request, so that they are not copied. Operation::body describes them.
+// Declares the string that a client sends as the raw request body. To avoid a copy, the server's handler takes the
+// bytes directly from the HTTP request. OperationInfo::raw_body_spec documents them.
 template <auto pointer>
   requires std::same_as<detail::ValueType<pointer>, std::string>
 auto raw_body() {
   return detail::make_field<pointer>(FieldDescriptor::Location::raw_body, {}, {}, {});
 }
 
-// A member that the API does not have.
+// Declares a member that is not part of the API.
 template <auto pointer>
 FieldBuilder<detail::OwnerType<pointer>> ignored_member() {
   return {{.location = FieldDescriptor::Location::none}};
 }
 
-// The fields of a member, as if they were fields of its owner. `descriptor`: another one than that of its type.
+// Inlines the fields of a nested struct into its owner. `descriptor` overrides the nested type's own descriptor.
 template <auto pointer>
 FieldBuilder<detail::OwnerType<pointer>> flattened_member(const RecordDescriptor& descriptor) {
   return {{.flattened_record = &descriptor, .get_member = detail::access_member<pointer>}};
@@ -196,14 +198,14 @@ auto flattened_member() {
   return flattened_member<pointer>(get_descriptor<detail::ValueType<pointer>>());
 }
 
-// The same for a base.
+// Inlines the fields of a base class.
 template <class Base, class Owner>
 FieldBuilder<Owner> base_fields(TypeTag<Owner>) {
   return {{.flattened_record = &get_descriptor<Base>(),
            .get_member = [](void* owner) -> void* { return static_cast<Base*>(static_cast<Owner*>(owner)); }}};
 }
 
-// The order of the fields is that of the JSON.
+// Builds a descriptor from one field per member and base class of T. Fields are encoded in the given order.
 template <class T, std::same_as<FieldBuilder<T>>... Fields>
 RecordDescriptor make_record(TypeTag<T>, RecordDescriptor::Metadata metadata, const Fields&... fields) {
   static_assert(detail::kHasAtLeastMembers<T, Fields...> && !detail::kHasAtLeastMembers<T, Fields..., void>,
@@ -211,32 +213,33 @@ RecordDescriptor make_record(TypeTag<T>, RecordDescriptor::Metadata metadata, co
   return {.metadata = metadata, .fields = {fields.field...}};
 }
 
-// Adds a check of the whole value, which the server makes after it has read one.
+// Adds a check of the whole record. It runs after strict decoding, so only on the server.
 template <class T, Result<> (*validate)(const T&)>
 RecordDescriptor with_validator(RecordDescriptor descriptor) {
   descriptor.validate = [](const void* value) { return validate(*static_cast<const T*>(value)); };
   return descriptor;
 }
 
-// A field, and its member in a struct. The member is null if there is no struct.
+// A field with a pointer to its member in a particular struct. `value` is null if no struct was given.
 struct BoundField {
   const FieldDescriptor& field;
   void* value;
 };
-// The fields in one part of a request, with those of flattened members.
+// Returns the fields at `location`, including flattened ones, bound to the struct `value`, which may be null.
 std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor,
                                     const void* value);
-// Runs the checks of the table and of its flattened members.
+// Runs the validators of the flattened members, then the record's own. Returns the first error.
 Result<> run_validators(const RecordDescriptor& descriptor, const void* value);
-// The JSON of the member; nullopt if its presence leaves it out.
+// Returns the member as JSON, or nullopt if omit_empty() omits it.
 std::optional<json::value> encode_field(const BoundField& bound_field);
-// The field's schema, without its description.
+// Returns the field's schema, without its description.
 json::object make_field_schema(const FieldDescriptor& field, json::object& named_schemas);
-// Returns the reference to it.
+// Adds `schema` to `named_schemas`, and returns a $ref to it.
 json::object add_named_schema(json::object& named_schemas, std::string_view name, json::object schema);
 LocalizedMessage describe_kind(Codec::Kind kind);  // "a string"
 
-// These handle the members of the body, and no parameters. Only the first runs no checks.
+// These handle only body members, not parameters. decode_record() is decode_members() plus, in strict mode,
+// run_validators().
 Result<> decode_members(const RecordDescriptor& descriptor, const json::object& input, void* out, DecodeMode mode);
 Result<> decode_record(const RecordDescriptor& descriptor, const json::value& input, void* out, DecodeMode mode);
 json::value encode_record(const RecordDescriptor& descriptor, const void* value);

@@ -25,7 +25,7 @@ bool is_application_selected(const SourceOptions& options, std::string_view appl
          std::ranges::find(options.applications, application) != options.applications.end();
 }
 
-// Of an application that is not selected, only the public namespaces: the selected ones may read them.
+// For unselected applications, only public namespaces are kept, because the selected ones may read them.
 Result<ImportedConfigs> read_admin_service(const SourceOptions& options) {
   TRY(ApolloClient server, ApolloClient::connect(options));
   TRY(const std::vector<ApolloApplication> applications, server.list_applications());

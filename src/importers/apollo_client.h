@@ -26,24 +26,24 @@ struct ApolloNamespace {
 
 struct ApolloApplication {
   std::string id, name, owner, department_id, department;
-  std::map<std::string, std::string> cluster_descriptions{};  // with their descriptions
+  std::map<std::string, std::string> cluster_descriptions{};  // Keyed by cluster name.
   std::vector<ApolloNamespace> namespaces{};
 };
 
-// What the clients of an application need.
+// How the clients of an application authenticate.
 struct ClientAuthInfo {
   bool needs_credential = true;
-  std::map<std::string, std::string> secrets_by_key_id{};  // of Apollo's valid access keys, by their ID
+  std::map<std::string, std::string> secrets_by_key_id{};  // Apollo's valid access keys.
 };
 
 class ApolloClient {
  public:
-  // SourceOptions::url is the admin service, or the config service, which names it.
+  // SourceOptions::url is either the admin service or a config service through which to discover it.
   static Result<ApolloClient> connect(const SourceOptions& options);
 
   Result<std::vector<ApolloApplication>> list_applications();
   Result<ClientAuthInfo> fetch_client_auth(const std::string& application);
-  // Completes results of to_source_config().
+  // Fills in the contents of configs created by to_source_config().
   Result<> fetch_configs(std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
 
  private:
@@ -53,14 +53,14 @@ class ApolloClient {
 
 // `definition` has the format, the comment and isPublic. Without a format, the name decides.
 ApolloNamespace parse_apollo_namespace(std::string cluster, std::string name, const boost::json::value& definition);
-// Only the names and the description.
+// Returns a config with only its names and description set.
 SourceConfig to_source_config(const std::string& application, const ApolloNamespace& ns,
                               const std::string& shared_application);
 std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>& applications,
                                             const std::string& shared_application);
 // Sets content, release and draft. `release` is null if there is none.
 void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
-// Null for 404, and for the empty body that Apollo sends for what does not exist.
+// Returns null on 404, and on the empty body that Apollo sends for a missing object.
 Result<boost::json::value> fetch_apollo_json(SourceClient& client, const std::string& path);
 
 }  // namespace cc::importers

@@ -104,7 +104,7 @@ std::vector<SourceConfig> spring_pairs_to_configs(const std::vector<KvPair>& pai
   };
   std::vector<SourceConfig> out;
   std::vector<ZipEntry> files;
-  std::map<std::string, Properties> by_directory;  // by directory
+  std::map<std::string, Properties> by_directory;
   const auto make_config = [&](std::string_view directory, std::string source, std::string content, bool yaml) {
     const std::size_t comma = directory.find(',');
     const std::string profile = comma == std::string_view::npos ? "" : fmt::format("-{}", directory.substr(comma + 1));

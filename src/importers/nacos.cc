@@ -105,7 +105,7 @@ Result<NacosNamespace> select_namespace(NacosClient& server, const SourceOptions
     non_empty.push_back(ns);
     if (mappings.resolve(MappingKind::nacos_namespace, ns.id) == requested) mapped.push_back(ns);
   }
-  // Nacos refuses the request if the name is no valid ID.
+  // Nacos rejects the request if the name is not a valid ID.
   if (const auto unlisted = server.list_configs(requested); unlisted && !unlisted->empty())
     return NacosNamespace{.id = requested, .name = requested};
   const auto& candidates = mapped.empty() ? non_empty : mapped;

@@ -33,7 +33,7 @@ Result<SourceClient> connect_anonymously(const SourceOptions& options) {
   return SourceClient::create(has_path ? options.url : options.url.substr(0, slash) + "/nacos", options.ca_file);
 }
 
-// The answer without the envelope that some have. Null for 404 and for an empty body.
+// Returns the response without its envelope, if it has one. Returns null on 404 or an empty body.
 Result<json::value> fetch_nacos_json(SourceClient& server, const std::string& path) {
   TRY(const std::optional<std::string> text, server.try_get(path, kNacosLoginAdvice));
   if (!text || trim(*text).empty()) return json::value();
@@ -103,7 +103,7 @@ class NacosConfigReader {
         .time = time_field(detail, "modifyTime"),
         .comment = join_description({string_field(detail, "desc"), tags.empty() ? "" : "tags: " + tags})};
     Result<> result = read_history_and_grays(needs_history(config_));
-    // A repetition would find the config unchanged, and not add its history. So a passing fault must stop the import.
+    // A rerun would find the config unchanged and skip its history, so a transient error must abort the import.
     if (result || (result.error().code != Code::permission_denied && result.error().code != Code::not_found))
       return result;
     config_.unsupported_features.emplace_back(errors::ImportDetailsUnreadable{.cause = result.error()});
@@ -118,7 +118,7 @@ class NacosConfigReader {
     return fetch_nacos_json(
         client_, path("/v1/cs/history?", "/v3/admin/cs/history?") + "&nid=" + percent_encode(string_field(row, "id")));
   }
-  // Derby pads it with blanks.
+  // Derby pads it with spaces.
   static std::string operation_type(const json::value& row) { return std::string(trim(string_field(row, "opType"))); }
 
   Result<> read_history_and_grays(bool with_history) {
@@ -169,7 +169,7 @@ class NacosConfigReader {
     for (const std::string_view entry : split(ips, ',')) {
       if (!trim(entry).empty()) beta.ips.emplace_back(trim(entry));
     }
-    // Without addresses it reaches no client there, and would reach all here.
+    // With no IP addresses it matches no client in Nacos, but would match all of ours.
     if (!beta.ips.empty()) grays.push_back(std::move(beta));
     return {};
   }

@@ -1,4 +1,4 @@
-// A running Nacos 1, 2 or 3. The ID of its default namespace is "public" here, in all versions.
+// A client for Nacos 1, 2 and 3. It uses "public" as the ID of the default namespace in all versions.
 #pragma once
 
 #include <map>
@@ -41,7 +41,7 @@ struct NacosPermission {
 
 struct NacosAccounts {
   std::map<std::string, std::string> password_hashes;            // by user
-  std::map<std::string, std::set<std::string>> members_by_role;  // by role
+  std::map<std::string, std::set<std::string>> members_by_role;
   std::vector<NacosPermission> permissions;
 };
 
@@ -49,17 +49,16 @@ class NacosClient {
  public:
   static Result<NacosClient> connect(const SourceOptions& options);
 
-  // Those that were created. Nacos stores configs under any ID.
+  // Returns the explicitly created namespaces. Nacos also stores configs under IDs that were never created.
   const std::vector<NacosNamespace>& namespaces() const { return namespaces_; }
-  // The ID as this version takes it.
+  // Converts a namespace ID to the form that this Nacos version expects.
   std::string to_tenant(const std::string& namespace_id) const;
 
-  // "*": of all namespaces, also of those that were never created.
+  // Pass "*" to list all namespaces, including those that were never created.
   Result<std::vector<NacosConfigId>> list_configs(const std::string& namespace_id);
-  // Completes configs that have their source. One that was deleted meanwhile is not released.
+  // Fills in configs whose `source_name` is set. A config deleted since it was listed is marked as not released.
   Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
                          const HistoryFilter& needs_history) const;
-  // Whether a client without a login gets this config.
   Result<bool> allows_anonymous_read(const NacosConfigId& config_id);
   Result<NacosAccounts> fetch_accounts();
 

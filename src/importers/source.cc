@@ -27,7 +27,7 @@ std::string format_name_list(const std::set<std::string>& names) {
   return fmt::format("{}{}", fmt::join(listed, ", "), more);
 }
 
-// Selects a value of `member` in the configs: the wanted one, or the only one.
+// Returns `requested` if some config has that value of `member`, or else the only value that occurs.
 Result<std::string> select_field_value(const std::vector<SourceConfig>& configs, std::string SourceConfig::* member,
                                        const std::string& requested, const LocalizedMessage& subject) {
   std::set<std::string> existing;

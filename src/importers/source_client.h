@@ -1,5 +1,5 @@
-// A running server of another product. Only reads. Errors contain the path, but not the query, the headers or the body,
-// which may contain secrets.
+// A blocking, read-only HTTP client for another product's server. Errors include the path but not the query, headers or
+// body, which may contain secrets.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +30,7 @@ class SourceClient {
   void add_header(std::string name, std::string value);
 
   const Headers& headers() const { return headers_; }
-  // With the same headers and its own connection, for another thread.
+  // Returns a client with the same headers and its own connection, for use on another thread.
   SourceClient clone() const;
 
   // The path of the URL: "/nacos" or "".
@@ -61,13 +61,13 @@ class SourceClient {
   Headers headers_;
 };
 
-// Requests at the same time. The old server is still in production.
+// Kept low because the source server is still in production.
 inline constexpr std::size_t kMaxConcurrentRequests = 8;
 // Calls `task` for each index below `count`, on kMaxConcurrentRequests threads. Stops at the first error.
 Result<> parallel_for(std::size_t count, const std::function<Result<>(std::size_t index, std::size_t thread)>& task);
-// One for each of these threads.
+// Returns one clone for each thread of parallel_for().
 std::vector<SourceClient> clone_per_thread(const SourceClient& client);
-// Calls `read` for 0 … count - 1, on a few threads, each with its own connection. Ends at the first error.
+// Like parallel_for(), but passes `read` the calling thread's clone of `client`.
 Result<> read_in_parallel(const SourceClient& client, std::size_t count,
                           const std::function<Result<>(SourceClient&, std::size_t)>& read);
 
@@ -75,7 +75,7 @@ Result<> read_in_parallel(const SourceClient& client, std::size_t count,
 std::string string_field(const boost::json::value& object, std::string_view member);
 const boost::json::array& array_or_empty(const boost::json::value& object, std::string_view member);
 const boost::json::array& array_or_empty(const boost::json::value& value);
-// Milliseconds since 1970, or a time with its offset as Java writes it: +0800, +08:00 or Z.
+// Parses milliseconds since the epoch, or a time with a Java-style offset (+0800, +08:00 or Z).
 Timestamp time_field(const boost::json::value& object, std::string_view member);
 // Whether the member is true under one of the two names: Java's JSON libraries write isPublic as `isPublic` or
 // `public`.

@@ -27,7 +27,7 @@ bool is_repository_metadata(std::string_view name) {
   return !name.contains('/') && (name.starts_with("README") || name.starts_with("LICENSE"));
 }
 
-// Tells what the names of the files have left open.
+// Reports ambiguous file names.
 void add_ambiguity_notes(const SourceOptions& options, ImportedConfigs& result) {
   std::map<std::string, std::vector<std::string>> paths;  // by source
   std::set<std::string> directories;

@@ -20,13 +20,13 @@ constexpr std::string_view kDefaultProfile = "default";
 struct DocumentName {
   std::string_view stem, extension;  // "shop-dev", ".yml"; both are empty for a plain file
 };
-// `path`: with or without directories.
+// `path` may include directories.
 DocumentName parse_document_name(std::string_view path);
 // "application-dev.yml"; "application.yml" for an empty profile.
 std::string spring_config_name(std::string_view profile, std::string_view extension);
-// The reverse: "dev" or "". nullopt if Spring's clients get no keys from a config with this name.
+// The inverse of spring_config_name(). Returns nullopt if Spring clients get no keys from a config with this name.
 std::optional<std::string_view> parse_spring_profile(std::string_view name);
-// Empty if the file is no valid document.
+// Returns an empty result if the file is not a valid document.
 FlatDocuments parse_spring_documents(std::string_view path, std::string_view content);
 
 //   application[-PROFILE].yml   the same name in the shared application
@@ -39,7 +39,7 @@ std::vector<SourceConfig> spring_files_to_configs(const std::vector<ZipEntry>& f
 
 // A label as a segment of a path: Spring writes a slash as "(_)".
 std::string encode_spring_label(std::string_view label);
-// With the credentials of the options.
+// Creates a client that sends the credentials in `options`.
 Result<SourceClient> connect_to_spring(const std::string& url, const SourceOptions& options);
 
 }  // namespace cc::importers

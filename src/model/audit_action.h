@@ -1,5 +1,5 @@
-// The actions of the audit log. Records, commands and the API have their names, and a record of a newer node can have
-// one that is not listed here. So AuditRecord::action is a text, which can be compared with an AuditAction.
+// The actions recorded in the audit log. Records, commands and the API identify an action by name, and a newer node may
+// write names that are not listed here. AuditRecord::action is therefore a string, comparable with an AuditAction.
 #pragma once
 
 #include <array>
@@ -187,13 +187,13 @@ constexpr std::optional<AuditAction> find_audit_action(std::string_view name) no
   return std::nullopt;
 }
 
-// The name without its subject: "approve". The events of change requests and the verdicts of reviews are these words.
+// Returns the part of the name after the dot, such as "approve". Change request events and review verdicts use it.
 constexpr std::string_view audit_action_verb(AuditAction action) noexcept {
   const std::string_view name = to_string(action);
   return name.substr(name.find('.') + 1);
 }
 
-// The action of a review of a change request; nullopt if there is no such verdict.
+// Returns the action that records a review with this verdict, or nullopt if the verdict is unknown.
 constexpr std::optional<AuditAction> find_review_action(std::string_view verdict) noexcept {
   using enum AuditAction;
   for (const AuditAction action : {change_request_comment, change_request_approve, change_request_send_back,

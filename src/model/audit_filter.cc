@@ -7,7 +7,7 @@
 namespace cc {
 
 std::string AuditFilter::target_prefix() const {
-  constexpr auto kSlashesBeforeName = 3;  // number of slashes before the name in a key
+  constexpr auto kSlashesBeforeName = 3;
   const bool complete =
       target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kSlashesBeforeName;
   return complete ? target : target + "/";

@@ -1,4 +1,4 @@
-// Selects records of the audit log.
+// A filter over audit records. A record must satisfy every condition that is set.
 #pragma once
 
 #include <optional>
@@ -11,17 +11,17 @@
 namespace cc {
 
 struct AuditFilter {
-  std::string actor, action, target, outcome;     // "" is any; a target includes everything below it
-  std::optional<Timestamp> start_time, end_time;  // from <= time < to
-  bool emergencies_only = false;                  // only emergencies
-  bool config_changes_only = false;               // only changes of configs and gray releases
-  bool team_changes_only = false;                 // only the actions team.*
+  std::string actor, action, target, outcome;  // Empty matches anything. A target also matches everything under it.
+  std::optional<Timestamp> start_time, end_time;  // Matches start_time <= time < end_time.
+  bool emergencies_only = false;
+  bool config_changes_only = false;  // Includes changes to gray releases.
+  bool team_changes_only = false;  // Matches the "team.*" actions.
 
-  // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
-  // config's name also works: "dev/shop/default/app".
+  // Returns the prefix shared by all targets under `target`. "dev/shop" becomes "dev/shop/", which excludes dev/shop2.
+  // A partial config name such as "dev/shop/default/app" is used as it is.
   std::string target_prefix() const;
-  // If the target is one application of an environment: these two. It then includes the records of the change requests
-  // with configs there, whose own targets are "prod/12". Both are empty for other targets.
+  // The two parts of a target of the form "environment/application"; both are empty for other targets. Such a target
+  // also matches change requests that touch the application, although their own targets look like "prod/12".
   struct ApplicationScope {
     std::string environment{}, application{};
   };
@@ -30,11 +30,11 @@ struct AuditFilter {
   bool matches(const AuditRecord& record) const;
 };
 
-// What the flags of a filter select.
+// These are the predicates behind AuditFilter's *_only flags.
 bool is_emergency_change(const AuditRecord& record);
 bool is_config_change(const AuditRecord& record);
 bool is_team_change(const AuditRecord& record);
-// Those of a change request, for the record of one of its events; otherwise none.
+// Returns the applications touched by the change request that `record` is about. Empty for other kinds of records.
 std::set<std::string> affected_applications(const AuditRecord& record);
 
 }  // namespace cc

@@ -25,12 +25,12 @@ struct ProposedConfig {
       content{};  // as stored, possibly encrypted (model/encrypted_content.h); empty after the request is closed
   std::uint64_t size = 0;          // bytes of the stored content, also if it was not read; 0 in lists
   std::string author{};            // author of the content
-  ReleaseNumber base_release = 0;  // the published version when the change was proposed; 0 if there was none
+  ReleaseNumber base_release = 0;  // the published release when the change was proposed; 0 if there was none
   Revision base_revision = 0;
-  ReleaseNumber release_number = 0;  // the version published from it; 0 if it was not published or nothing changed
+  ReleaseNumber release_number = 0;  // the release published from it; 0 if it was not published or nothing changed
   bool masked = false;  // the content requires the permission reveal. Set by services if it was removed for the caller
   Revision draft_revision = 0;         // the revision of the draft with this content; 0: none
-  ReleaseNumber rolled_back_from = 0;  // the version that had this content, or that a removal undoes; 0: no rollback
+  ReleaseNumber rolled_back_from = 0;  // the release that had this content, or that a removal undoes; 0: no rollback
   std::string source{};                // as in ReleaseInfo
   // Of a rollback: the names of the gray releases that its publish ends.
   std::vector<std::string> gray_releases_to_abandon{};

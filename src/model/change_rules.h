@@ -1,4 +1,4 @@
-// The rules for changes of the published configs of one application, or of one shared config, in one environment.
+// The rules that govern changes to an application's published configs, or to one shared config, in one environment.
 #pragma once
 
 #include <string>
@@ -8,13 +8,14 @@
 
 namespace cc {
 
-// The environment as it is for the application: its approvals, freezes, steps and exempt include the rules of the team.
+// An Environment whose approvals, freezes, steps and exemptions have been merged with the owning team's rules.
 struct ChangeRules : Environment {
-  std::string team{};  // empty: no team adds a rule
+  std::string team{};  // The team that contributed rules, or empty.
   bool team_requires_steps = false;
 };
 
-// The stricter of both rules applies. The exemptions of the environment do not cover the steps of a team.
+// Combines both sets of rules so that the stricter one wins. If the team requires rollout steps, the environment's
+// exemptions no longer apply.
 ChangeRules merge_team_rules(Environment environment, std::string team, const TeamRules& team_rules);
 
 }  // namespace cc

@@ -1,4 +1,4 @@
-// What commits have changed, roughly: enough for a page to tell whether it must ask again.
+// A coarse summary of what commits have changed, which lets a console page decide whether to reload its data.
 #pragma once
 
 #include <algorithm>
@@ -10,11 +10,12 @@
 namespace cc {
 
 struct ChangedResource {
-  std::string kind;                          // the first part of an audit action: "config", "user"
-  std::string environment{}, application{};  // only for the kinds that concern one config
+  std::string kind;  // The first component of the audit action, such as "config" or "user".
+  std::string environment{}, application{};  // Set only for kinds that concern a single config.
   bool operator==(const ChangedResource&) const = default;
 };
 
+// A bounded set. When it overflows, it drops its items and reports that anything may have changed.
 class ChangedResourceSet {
  public:
   void add(std::string_view kind, std::string_view environment, std::string_view application) {
@@ -30,7 +31,7 @@ class ChangedResourceSet {
     items_.clear();
   }
 
-  bool is_all_changed() const { return all_changed_; }  // anything may have changed
+  bool is_all_changed() const { return all_changed_; }
   const std::vector<ChangedResource>& items() const { return items_; }
 
  private:

@@ -1,4 +1,3 @@
-// The changes of a commit, in order of revision, for all consumers (views, watchers, projections).
 #pragma once
 
 #include <vector>
@@ -7,10 +6,11 @@
 
 namespace cc {
 
-// A change that watchers receive: a new release of a config, its tombstone, or a change of its gray releases.
+// A committed change to one config: a new release, a deletion, or a change to its gray releases. Views, watchers and
+// projections receive these events in revision order.
 struct ConfigEvent {
-  Revision revision = 0;  // revision of the commit; greater than the release's if only its gray releases have changed
-  ReleasePtr release;     // release->deleted is true for a tombstone
+  Revision revision = 0;  // The commit's revision. Exceeds the release's if only gray releases changed.
+  ReleasePtr release;  // A deletion is a tombstone, which has `deleted` set.
 };
 
 }  // namespace cc

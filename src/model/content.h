@@ -1,5 +1,6 @@
-// The content of a release. It may be secret, so it converts to no string and cannot be compared: code that answers a
-// caller gets its bytes from server/service/secrets/secret_access.h, which checks the permission and notes the access.
+// The content of a release. Because it may be secret, it deliberately cannot be compared or converted to a string.
+// Request handlers get the bytes through server/service/secrets/secret_access.h, which checks the caller's permission
+// and records the access.
 #pragma once
 
 #include <concepts>
@@ -21,8 +22,8 @@ class ConfigContent {
   std::size_t size() const { return bytes_.size(); }
   bool empty() const { return bytes_.empty(); }
 
-  // For code that stores or encrypts contents, and has no caller. script/check_layers.py refuses it in services and
-  // protocols.
+  // Returns the bytes without a permission check, for storage and encryption code that acts for no caller.
+  // script/check_layers.py forbids its use in services and protocol handlers.
   const std::string& unchecked_bytes() const { return bytes_; }
 
  private:

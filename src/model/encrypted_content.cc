@@ -37,7 +37,7 @@ std::string receiver_encryption_context(std::string_view subscription_name, std:
   return fmt::format("{}/subscription/{}/{}", kVotersOnlyKeyScope, subscription_name, field);
 }
 
-// The key of a config has more slashes.
+// This cannot collide with a config address, which has more slashes.
 std::string access_key_encryption_context(std::string_view access_key_id, std::string_view environment,
                                           bool read_only) {
   return fmt::format("{}/{}", read_only ? environment : kVotersOnlyKeyScope, access_key_id);

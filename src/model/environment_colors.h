@@ -1,4 +1,4 @@
-// The colours of an environment. Each user interface chooses shades that fit its theme.
+// The colors that an environment can be labeled with. Each user interface picks shades that suit its theme.
 #pragma once
 
 #include <algorithm>

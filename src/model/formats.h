@@ -1,4 +1,4 @@
-// The formats of configs.
+// The names of the supported config formats.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@
 
 namespace cc {
 
-// With their names, in the order for lists.
+// The entries are in display order.
 inline constexpr auto kFormatNames =
     std::to_array<std::pair<Format, std::string_view>>({{Format::properties, "properties"},
                                                         {Format::yaml, "yaml"},
@@ -23,7 +23,7 @@ inline constexpr auto kFormatNames =
 
 std::vector<std::string> supported_format_names();
 
-// As format_from_extension(), but text for .env: Nacos stores such files as text, without any check.
+// Like format_from_extension(), but treats .env files as text, because Nacos stores them without validation.
 Format infer_enforced_format(std::string_view config_name) noexcept;
 
 }  // namespace cc

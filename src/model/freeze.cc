@@ -76,7 +76,7 @@ std::optional<Timestamp> active_freeze_end(const FreezeWindow& freeze, Timestamp
 
 namespace {
 
-// The active freeze time that ends last.
+// Considers only the windows that are active at `now`.
 std::optional<ActiveFreeze> find_last_ending_freeze(const std::vector<FreezeWindow>& freezes, Timestamp now) {
   std::optional<ActiveFreeze> last_ending;
   for (const FreezeWindow& freeze : freezes) {

@@ -1,4 +1,4 @@
-// Freeze times, during which published configs of an environment cannot be changed: single or weekly.
+// Freeze windows are one-off or weekly periods in which an environment's published configs cannot be changed.
 #pragma once
 
 #include <chrono>
@@ -13,34 +13,35 @@
 
 namespace cc {
 
-// Minutes since Monday 00:00 in a time zone. If `end` is before `start`, it is in the next week.
+// A range [start, end), in minutes since Monday 00:00 in `time_zone`. If `end` < `start`, it wraps into the next week.
 struct WeeklyRange {
   std::chrono::minutes start{0}, end{0};
   std::string time_zone;
-  std::vector<UtcOffset> utc_offsets{};  // load_utc_offsets(zone); the last one applies to all later times
+  std::vector<UtcOffset> utc_offsets{};  // From load_utc_offsets(). The last entry applies indefinitely.
   bool operator==(const WeeklyRange&) const = default;
 };
 
 struct FreezeWindow {
-  Timestamp starts_at{}, ends_at{};  // single: from <= time < until
+  Timestamp starts_at{}, ends_at{};  // A one-off window [starts_at, ends_at). Ignored if `weekly` is set.
   std::optional<WeeklyRange> weekly{};
   std::string reason{};
   bool operator==(const FreezeWindow&) const = default;
 };
 
-// Parses "Fri 16:00-Mon 08:00". The zone is not set.
+// Parses a range such as "Fri 16:00-Mon 08:00", or fails with invalid_argument. The caller must set the time zone.
 Result<WeeklyRange> parse_weekly_range(std::string_view text);
 std::string to_string(const WeeklyRange& weekly);
 
-// The end of the freeze time if it is active at `now`; otherwise nullopt. All machines get the same result.
+// Returns when the window ends, or nullopt if it is not active at `now`. It uses only the stored UTC offsets, so all
+// nodes get the same result.
 std::optional<Timestamp> active_freeze_end(const FreezeWindow& freeze, Timestamp now);
 
 struct ActiveFreeze {
   Timestamp ends_at{};
   std::string reason;
 };
-// The reason is that of the active freeze time that ends last. `until` is the first time without any freeze: others may
-// begin before that one ends. If there is no such time within a year, `until` is a later one.
+// Returns nullopt if no window is active at `now`. Otherwise, `reason` comes from the active window that ends last, and
+// `ends_at` is the first moment that no window covers. The search through overlapping windows stops after a year.
 std::optional<ActiveFreeze> find_active_freeze(const std::vector<FreezeWindow>& freezes, Timestamp now);
 
 }  // namespace cc

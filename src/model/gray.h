@@ -260,7 +260,7 @@ struct GrayRelease {
   bool secret = false;
   std::uint64_t size = 0;
   std::string md5{}, sha256{}, author{}, comment{};
-  ReleaseNumber base_release = 0;  // the published version when its content was set
+  ReleaseNumber base_release = 0;  // the published release when its content was set
   Revision start_revision = 0;     // revision of the commit that started it
   Revision revision = 0;           // revision of its latest change
   Revision content_revision = 0;   // of the commit that gave it this content, which was checked then

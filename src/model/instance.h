@@ -1,4 +1,4 @@
-// An instance is a running program that waits for a config, or reads it for itself: docs/users/instances.md.
+// An instance is a running program that watches a config or reads it for its own use. See docs/users/instances.md.
 #pragma once
 
 #include <chrono>
@@ -13,13 +13,13 @@
 
 namespace cc {
 
-// What is known about an instance and the content that it has got last.
+// The health of an instance since it received its latest content.
 enum class InstanceState : unsigned char {
-  applied,  // by its own report
-  refused,  // likewise
-  running,  // it has kept waiting since it got the content
-  lost,     // it has stopped waiting for longer than its usual pause, or starts again and again
-  unknown,  // it only reads, or a node that may know more has not answered
+  applied,  // It reported that it applied the content.
+  refused,  // It reported that it refused the content.
+  running,  // It has kept watching since it received the content.
+  lost,  // It has not watched for longer than its usual gap between polls, or it keeps restarting.
+  unknown,  // It only reads, or a node that may know more did not respond.
 };
 
 std::string_view to_string(InstanceState state);
@@ -33,58 +33,61 @@ struct InstanceStateCounts {
   std::uint64_t total() const { return applied + refused + running + lost + unknown; }
 };
 
-// What an instance has said about the content that it has got last.
+// What an instance itself has reported about its latest content.
 enum class ReportedApplyState : unsigned char {
-  none,      // it does not report that it has applied a content
-  pending,   // it has reported on an earlier content, but not yet on this one
-  applying,  // it works on it, which can take minutes
+  none,  // It does not send such reports.
+  pending,  // It reported on earlier content, but not yet on the latest.
+  applying,  // It is still applying the content, which can take minutes.
   applied,
   refused,
 };
 
-// What all nodes together know about one instance of one config. Times are by the clock of the node that has asked the
-// others, so the same event can differ by some milliseconds between two answers.
+// One instance of one config, merged from what all nodes know. Times are converted to the clock of the node that
+// queried the others, so the same event can differ by a few milliseconds between responses.
 struct Instance {
   std::string config_address;
-  std::string name{};        // as it has sent it; may be empty. Untrusted
-  std::string ip{};          // the one that it has sent, otherwise that of its connection
-  std::string user_agent{};  // User-Agent; may be empty
+  std::string name{};  // Self-reported and untrusted. May be empty.
+  std::string ip{};  // The self-reported address if there is one, otherwise the connection's.
+  std::string user_agent{};  // May be empty.
   std::string protocol{};    // "config-center", "consul", …
   InstanceIdentity identity{};
 
-  // Its credential is part of its identity, so nobody can speak for the instance of another one.
-  std::string principal_name{};  // the name of its user or access key; without a login, its network
-  bool is_anonymous = false;     // it has no credential
-  // The first one that its access key is for; may be empty. Unlike that of `identity`, the instance cannot choose it.
+  // The name of its user or access key or, if it is anonymous, its network. This is part of the instance's identity, so
+  // nobody can report on behalf of another principal's instance.
+  std::string principal_name{};
+  bool is_anonymous = false;
+  // The first application of its access key, if any. Unlike the application in `identity`, the instance cannot choose
+  // it.
   std::string access_key_application{};
 
-  // The content that it has got last.
+  // These fields describe the latest content that the instance received.
   ReleaseNumber release_number = 0;
   Revision revision = 0;
-  std::string gray_name{};  // "": the published release
-  Revision content_id = 0;  // content_id(); 0: not known
-  Timestamp received_at{};  // when it first got this content
+  std::string gray_name{};  // Empty if it received the published release.
+  Revision content_id = 0;  // See content_id(). 0 if unknown.
+  Timestamp received_at{};  // When it first received this content.
 
-  Revision first_seen_revision = 0;  // the latest revision at the time of its first request that a node still remembers
+  // The cluster's revision at the time of the earliest request from this instance that any node still remembers.
+  Revision first_seen_revision = 0;
   Timestamp first_seen_at{}, last_seen_at{};
 
-  bool is_watcher = false;  // it has waited for changes, or asked for them: a long silence means that it has ended
-  bool is_waiting = false;  // now
-  // It has several open waits, so it may be several programs with the same address and credential.
+  bool is_watcher = false;  // It has watched or polled for changes, so a long silence means that it has exited.
+  bool is_waiting = false;  // It has a watch open right now.
+  // It has several watches open, so it may really be several programs that share an IP address and a credential.
   bool has_concurrent_watches = false;
-  // Its last sign of life: a wait that began or ended, a report, or a request that names the content that it has. A
-  // program that ends at each start also reads, so a read without such a name is none.
+  // The last sign of life: the start or end of a watch, a report, or a request that identifies the content it already
+  // has. Unconditional reads do not count, because a crash-looping program makes those too.
   Timestamp last_alive_at{};
-  Timestamp last_unconditional_read_at{};  // its last read without such a name
-  Timestamp last_disconnect_at{};          // when it, or a proxy, last broke off a wait
-  // When it has started again: a wait broke off, and the next request was a fresh read. The last few, oldest first.
+  Timestamp last_unconditional_read_at{};
+  Timestamp last_disconnect_at{};  // When the instance or a proxy last aborted a watch.
+  // The last few restarts, oldest first. A restart is an aborted watch followed by an unconditional read.
   std::vector<Timestamp> restart_times{};
-  std::chrono::milliseconds max_poll_gap{};  // the longest usual time between two of its waits
+  std::chrono::milliseconds max_poll_gap{};  // The longest gap between two watches that is normal for it.
 
   ReportedApplyState reported_state = ReportedApplyState::none;
   InstanceState state = InstanceState::unknown;
 
-  // What a GrayRule calls it.
+  // Returns the name by which a GrayRule refers to this instance.
   const std::string& name_or_ip() const { return name.empty() ? ip : name; }
 };
 

@@ -1,4 +1,4 @@
-// What a change of several configs does to their keys: "redis.timeout 200 → 500 in 15 configs".
+// Summarizes a change to several configs by key, as in "redis.timeout 200 → 500 in 15 configs".
 #pragma once
 
 #include <cstdint>
@@ -8,18 +8,19 @@
 
 namespace cc {
 
-// The same change of one key in one or more configs. The texts are escaped and shortened for display.
+// An identical change to one key in one or more configs. The strings are escaped and truncated for display.
 struct KeyChangeSummary {
   std::string key;
-  std::optional<std::string> before{}, after{};  // nullopt if the key does not exist
+  std::optional<std::string> before{}, after{};  // nullopt if the key is absent on that side.
   std::uint32_t config_count = 0;
-  std::string config_address{};  // its address, if there is only one
+  std::string config_address{};  // Set only if config_count is 1.
 };
 
 struct KeyDiffSummary {
-  std::vector<KeyChangeSummary> keys{};    // those of most configs first, then changed values, then by key
-  std::uint32_t omitted_key_count = 0;     // changes that `keys` has no room for
-  std::uint32_t omitted_config_count = 0;  // configs whose change it does not describe
+  // Sorted by descending config count, then with modified values first, then by key.
+  std::vector<KeyChangeSummary> keys{};
+  std::uint32_t omitted_key_count = 0;  // The number of changes that did not fit into `keys`.
+  std::uint32_t omitted_config_count = 0;  // The number of configs that the summary does not cover.
 };
 
 }  // namespace cc

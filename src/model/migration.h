@@ -1,7 +1,7 @@
-// What the cluster remembers of imports from other products.
+// The records that the cluster keeps about migrations from other products.
 //
-// A source is a product, and the part of it if that is known: "apollo", "nacos:public". It has no address, because one
-// server has many.
+// A source is a product name, optionally followed by the part that was migrated: "apollo", "nacos:public". It does not
+// include a network address, because one server can have many.
 #pragma once
 
 #include <cstddef>
@@ -10,28 +10,29 @@
 
 namespace cc {
 
-// Of a migration that names no source.
+// Recorded for a migration that does not specify its source.
 inline constexpr std::string_view kUnknownMigrationSource = "unknown";
-// In one import. Applying them delays all other changes.
+// The limit per import, because applying an import delays all other changes.
 inline constexpr std::size_t kMaxImportedReleases = 5000;
 
-// "apollo", "nacos", "consul" or "spring"; empty for any other source.
+// Returns "apollo", "nacos", "consul" or "spring", or an empty view for any other source.
 std::string_view migration_source_product(std::string_view source);
-// False only if they are known to differ.
+// Returns true unless the sources are known to differ. For example, "nacos" and "unknown" both match "nacos:public".
 bool is_same_migration_source(std::string_view a, std::string_view b);
 
-// "apollo/zhang". No user and no access key can have such a name. requires: `source` has a product
+// Returns a name such as "apollo/zhang", which cannot collide with a local user or access key.
+// REQUIRES: migration_source_product(source) is not empty.
 std::string make_imported_author(std::string_view source, std::string_view author_name);
-// If so, the time of the release is that in the other product, and not that of its commit.
+// A release with an imported author carries its timestamp from the source product, not the time of its commit.
 bool is_imported_author(std::string_view author);
 
 struct MigratedConfig {
   std::string address, source;
-  bool modified_locally = false;  // it has a newer release or a tombstone
+  bool modified_locally = false;  // The config has been republished or deleted here since the migration.
   bool deleted = false;
 };
 
-// One step of a migration that is done. The client chooses both texts.
+// A checkpoint for a completed migration step. The client chooses both strings.
 struct ImportMark {
   std::string name, value;
 };

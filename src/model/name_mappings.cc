@@ -22,7 +22,7 @@ bool is_nacos_name_char(char c) {
          c == '.' || c == ':';
 }
 
-// Nacos takes the letters of all scripts.
+// Nacos accepts letters from any script.
 bool is_nacos_name(std::string_view name) {
   if (std::ranges::all_of(name, is_nacos_name_char)) return true;
   const auto is_allowed = [](char c) { return static_cast<unsigned char>(c) >= 0x80 || is_nacos_name_char(c); };
@@ -65,7 +65,7 @@ Result<> validate_external_name(MappingKind kind, std::string_view name) {
     return fail(errors::MappedNameTooLong{.what = localize_noun(subject), .limit = SizeLimits{}.max_config_name_bytes});
   if (kind == MappingKind::consul_datacenter) return validate_name(name, subject);
   if (kind == MappingKind::spring_label)
-    return validate_display_text(name, subject);  // a branch of Git may contain '/'
+    return validate_display_text(name, subject);  // A Git branch may contain '/'.
   if (is_nacos_name(name)) return {};
   return fail(errors::InvalidMappedName{.what = localize_noun(subject), .name = name});
 }

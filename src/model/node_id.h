@@ -1,4 +1,4 @@
-// The ID of a node for operators: raft.node_id.
+// The operator-facing identity of a node, set by raft.node_id.
 #pragma once
 
 #include <compare>
@@ -15,22 +15,22 @@
 
 namespace cc {
 
-// A name such as "node-a", or a number. It never changes, even if the node loses its data directory. Empty or 0 for no
-// node.
+// A name such as "node-a", or a number. It stays the same even if the node loses its data directory. An empty ID, which
+// the number 0 also produces, means "no node".
 class NodeId {
  public:
   NodeId() = default;
   template <std::same_as<int> Number>
   NodeId(Number number) : text_(number == 0 ? std::string() : std::to_string(number)) {}
-  // invalid_argument unless it is a number from 1 to 2^32, or a name: at most 63 letters, digits, "-", "_" and ".",
-  // beginning with a letter and not ending in ".". The error contains `field_name`.
+  // Accepts a number from 1 to 2^32, or a name of at most 63 letters, digits, "-", "_" and "." that starts with a
+  // letter and does not end in ".". Otherwise fails with invalid_argument, mentioning `field_name`.
   static Result<NodeId> parse(std::string_view text, std::string_view field_name);
-  // requires: `text` is empty or valid for parse()
+  // REQUIRES: `text` is empty or would be accepted by parse().
   static NodeId from_unchecked(std::string text);
 
   const std::string& text() const { return text_; }
   bool empty() const { return text_.empty(); }
-  std::uint64_t number() const;  // 0 for a name
+  std::uint64_t number() const;  // Returns 0 unless the ID is numeric.
 
   friend bool operator==(const NodeId&, const NodeId&) = default;
   // Numbers are sorted by value, before names.
@@ -40,10 +40,10 @@ class NodeId {
   std::string text_;
 };
 
-// raft.site. invalid_argument unless it is empty, or at most 63 letters, digits, "-", "_" and ".".
+// Validates raft.site. Fails with invalid_argument unless it consists of 0 to 63 letters, digits, "-", "_" and ".".
 Result<> validate_site_name(std::string_view text);
 
-// A JSON number if the ID is a number, 0 for no node; otherwise a string.
+// Encodes a name as a JSON string, a numeric ID as a JSON number, and an empty ID as 0.
 boost::json::value to_json(const NodeId& node);
 
 }  // namespace cc

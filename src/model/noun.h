@@ -1,4 +1,4 @@
-// The nouns by which checks name what they check.
+// Translates the nouns with which validation errors refer to their input.
 #pragma once
 
 #include <string_view>
@@ -7,8 +7,8 @@
 
 namespace cc {
 
-// "user name" as the phrase noun_user_name of model/errors.toml. A text without a phrase, such as the name of a field,
-// stays as it is. Checks take the text and call this only when they fail, so that a valid name costs nothing.
+// Returns the phrase in model/errors.toml for an English noun: "user name" yields noun_user_name. A string without a
+// phrase, such as a field name, is returned unchanged. Validators call this only on failure, to keep success cheap.
 ErrorValue localize_noun(std::string_view english_noun);
 
 }  // namespace cc

@@ -11,25 +11,25 @@
 namespace cc {
 
 struct ProjectionStatus {
-  // One of the servers of the projection, as this node sees it.
+  // One of the external servers, as seen from this node.
   struct Endpoint {
     std::string address;  // host:port
     std::string role;     // "primary", "replica", or "" if it does not respond
     Revision revision = 0;
-    std::string error;  // why it does not respond
+    std::string error;  // Why the server is unreachable, if it is.
   };
 
   struct ConnectionCounts {
     std::uint64_t open = 0, in_use = 0;
   };
 
-  bool is_writer = false;  // whether this node writes it, as the leader
-  Revision revision = 0;   // everything up to this revision is copied
+  bool is_writer = false;  // True if this node, as the leader, writes the projection.
+  Revision revision = 0;  // All changes up to this revision have been copied.
   std::uint64_t lag_revisions = 0;
-  std::chrono::milliseconds lag{0};  // age of the oldest change that is not copied yet
-  std::string error;                 // why the projection is stopped; "" if it is running
+  std::chrono::milliseconds lag{0};  // The age of the oldest change not yet copied.
+  std::string error;  // Why the projection has stopped, or empty while it runs.
   std::vector<Endpoint> endpoints;
-  // Since this node started.
+  // These count from the start of this process.
   std::uint64_t batch_count = 0, error_count = 0, connect_count = 0, rewind_count = 0;
   ConnectionCounts connections{};
 };

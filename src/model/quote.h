@@ -1,4 +1,3 @@
-// Quotes untrusted text in messages.
 #pragma once
 
 #include <string>
@@ -6,7 +5,7 @@
 
 namespace cc {
 
-// escape_unprintable() in quotation marks, cut after 80 bytes.
+// Makes untrusted text safe for a message: escapes it, truncates it to 80 bytes, and wraps it in double quotes.
 std::string quote_for_message(std::string_view text);
 
 }  // namespace cc

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kMaxSourceUrlBytes = 300, kMaxSourceUserBytes = 100, kMaxCommitBytes = 64;
 
-// Keeps the host and the path, and the scheme if it is that of the web.
+// Keeps the host and the path, and the scheme if it is http or https.
 std::string strip_credentials(std::string_view url) {
   url = trim(url);
   const std::size_t slashes = url.find("://");
@@ -22,7 +22,8 @@ std::string strip_credentials(std::string_view url) {
                                   : url.starts_with("http://") ? "http://"
                                                                : "";
   if (has_scheme) url.remove_prefix(slashes + 3);
-  // A password can contain each separator. If the sign is in a query instead, what follows it can be a token.
+  // An '@' after '?' or '#' is ambiguous: either a password precedes it, or it is in a query and a token may follow.
+  // Neither side is safe to keep.
   const std::size_t at = url.rfind('@'), query = url.find_first_of("?#");
   if (at != std::string_view::npos && query < at) return "";
   url = url.substr(0, query).substr(at + 1);

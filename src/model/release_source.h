@@ -1,4 +1,4 @@
-// Where the content of a release comes from: a repository, a commit, and the run of a pipeline.
+// The provenance of a release: the repository, commit and CI pipeline run that produced it.
 #pragma once
 
 #include <string>
@@ -6,30 +6,31 @@
 
 namespace cc {
 
-// Each text is empty if it is not known.
+// Unknown fields are empty.
 struct ReleaseSource {
-  std::string repository{};  // "https://github.com/acme/configs"; without a scheme if the remote is not on the web
-  std::string commit{};      // hex
-  std::string run_url{};     // the URL of the job
-  std::string user{};        // who started the job
-  bool verified = false;     // taken from the signed token of the job, and not stated by the client
+  std::string repository{};  // For example, "https://github.com/acme/configs". Non-HTTP remotes have no scheme.
+  std::string commit{};  // Lowercase hex.
+  std::string run_url{};  // The URL of the CI job.
+  std::string user{};  // The user who started the job.
+  bool verified = false;  // True if the fields come from the job's signed token, not just from the client.
   bool operator==(const ReleaseSource&) const = default;
 };
 
-// Makes an untrusted source fit to be stored and shown: short, printable, and without credentials in its URLs.
+// Makes an untrusted source safe to store and display: truncates and escapes it, and strips credentials from URLs.
 ReleaseSource sanitize_release_source(ReleaseSource source);
 
-// The stored form, a JSON object. It is never empty: the empty text means that a content has no source.
+// Returns the stored form, a JSON object. It is never the empty string, which is reserved for "no source".
 std::string serialize_release_source(const ReleaseSource& source);
-ReleaseSource parse_release_source(const std::string& text);
+ReleaseSource parse_release_source(const std::string& text);  // Malformed input yields empty fields.
 
-// What a pipeline says about its request, in the header X-Config-Pipeline.
+// The metadata that a pipeline sends in the X-Config-Pipeline header.
 struct PipelineRun {
   ReleaseSource source{};
-  bool force = false;  // it may undo what people did
+  bool force = false;  // Allows the pipeline to undo changes that people made.
 };
 inline constexpr const char* kPipelineHeader = "X-Config-Pipeline";
-// "repository=…&commit=…&run=…&force=false". Both clean the source. Unknown and invalid parts are ignored.
+// The header has the form "repository=…&commit=…&run=…&force=false". Both functions sanitize the source, and parsing
+// ignores unknown or invalid parameters.
 std::string format_pipeline_header(const PipelineRun& run);
 PipelineRun parse_pipeline_header(std::string_view text);
 

@@ -1,4 +1,4 @@
-// Roles, their permissions, and their scopes.
+// The access control model: roles, permissions, scopes, users and access keys.
 #pragma once
 
 #include <array>
@@ -15,26 +15,26 @@
 
 namespace cc {
 
-// unknown: what a client makes of a role of a newer server. It allows nothing, and cannot be parsed.
+// Clients use `unknown` for a role introduced by a newer server. It allows nothing, and parse_role() never returns it.
 enum class Role { admin, developer, publisher, operator_, viewer, emergency, secrets, keys, auditor, unknown };
-std::string_view to_string(Role role) noexcept;  // "operator" for operator_
+std::string_view to_string(Role role) noexcept;  // Returns "operator" for Role::operator_.
 Result<Role> parse_role(std::string_view text);
 
 enum class Permission {
-  read,    // published content, history, lists
-  reveal,  // the content of secret configs; only where there is also `read`
+  read,  // Read published content, history and lists.
+  reveal,  // Read secret content. Effective only together with `read`.
   read_draft,
   edit_draft,
-  publish,              // publish, roll back, import
-  remove,               // delete a config
-  manage_applications,  // applications, clusters
+  publish,  // Publish, roll back and import.
+  remove,  // Delete a config.
+  manage_applications,  // Manage applications and their clusters.
   manage_environments,
-  manage_users,  // users and grants
-  manage_keys,   // access keys
+  manage_users,  // Manage users and grants.
+  manage_keys,  // Manage access keys.
   read_audit,
-  operate,    // cluster, backups, maintenance
-  emergency,  // publish past approvals and freeze times
-  inspect,    // see users, teams, access keys, rules, who has access, and change requests without their contents
+  operate,  // Manage nodes, backups and maintenance.
+  emergency,  // Bypass approvals and freeze windows.
+  inspect,  // View users, teams, access keys, rules, access reports, and change requests without their contents.
 };
 std::string_view to_string(Permission permission) noexcept;
 inline constexpr std::array kAllPermissions{
@@ -43,13 +43,20 @@ inline constexpr std::array kAllPermissions{
     Permission::manage_users, Permission::manage_keys, Permission::read_audit,          Permission::operate,
     Permission::emergency,    Permission::inspect};
 
-// admin: all permissions. publisher: read, drafts, publish, remove. developer: read, drafts. viewer: read. operator:
-// operate, read_audit; can read only the status, no configs. auditor: inspect, read_audit. The others are additions
-// to these roles, with one permission each: emergency, secrets (reveal), keys (manage_keys).
+// Returns true if `role` includes `permission`:
+//
+//   admin      everything
+//   viewer     read
+//   developer  read, read_draft, edit_draft
+//   publisher  read, read_draft, edit_draft, publish, remove
+//   operator   operate, read_audit (sees status, but no configs)
+//   auditor    inspect, read_audit
+//
+// The other roles are add-ons with one permission each: emergency, secrets (reveal) and keys (manage_keys).
 bool role_allows(Role role, Permission permission) noexcept;
 
-// Whether a role for the applications of a team has the permission also for the shared configs that the team owns.
-// Not `reveal`: an encrypted value of another shared config could be copied into one of them.
+// Returns true if a grant on a team's applications extends this permission to the shared configs that the team owns.
+// `reveal` is excluded, or the team could decrypt a value from any other shared config by copying it into its own.
 constexpr bool applies_to_owned_configs(Permission permission) noexcept {
   return permission == Permission::read_draft || permission == Permission::edit_draft ||
          permission == Permission::publish || permission == Permission::remove;
@@ -58,9 +65,9 @@ constexpr bool applies_to_owned_configs(Permission permission) noexcept {
 // The scope of a grant. Empty fields match everything. Environment and application may be combined.
 struct Scope {
   std::string environment, application;
-  std::string team{};  // the applications of this team; not together with `application`
+  std::string team{};  // Selects this team's applications. Mutually exclusive with `application`.
   auto operator<=>(const Scope&) const = default;
-  std::string to_string() const;  // "everywhere", "environment prod", "environment prod, application shop"
+  std::string to_string() const;  // For example, `everywhere` or `environment "prod", application "shop"`.
 };
 
 struct Grant {
@@ -72,65 +79,68 @@ struct Grant {
 struct User {
   std::string name;
   std::string display_name;
-  // Argon2id, or imported bcrypt; never sent to clients. Encrypted in the state. Empty: none, or this is an observer.
+  // An Argon2id or imported bcrypt hash, stored encrypted and never sent to clients. Empty if the user has no password,
+  // and on observers.
   std::string password_hash;
   bool disabled = false;
-  std::vector<Grant> grants;  // its own; teams give more: Memberships (model/team.h)
+  std::vector<Grant> grants;  // Direct grants only. MembershipIndex (model/team.h) adds those from teams.
   Timestamp created_at{};
-  Revision token_epoch = 0;  // a change, such as a new password, ends all sessions
+  Revision token_epoch = 0;  // Changing it, as a password change does, ends all of the user's sessions.
   Revision revision = 0;
+  // The ID of the linked single sign-on or LDAP account, or empty.
   std::string
-      external_account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
-  std::vector<std::string> groups{};  // of that account at its last login or check; sorted
-  Timestamp password_reset_at{};  // when its password was set on the machine of a node; 0: it was set in another way
-  bool disabled_by_directory = false;  // and not by an administrator; so it ends when the account is active again
+      external_account{};
+  std::vector<std::string> groups{};  // The external account's groups as of the last login or check, sorted.
+  Timestamp password_reset_at{};  // When the password was reset locally on a node, or zero if it was set otherwise.
+  // True if LDAP, rather than an administrator, disabled the user. This is undone when the account is active again.
+  bool disabled_by_directory = false;
 };
 
-// A credential for programs. With the role viewer, the usual case: reads and watches its applications and the shared
-// one. With another role: has the permissions of that role in its scope, and sees what such users see; for pipelines.
+// A credential for programs. Most have the viewer role, and can read and watch their own applications and the shared
+// application. Pipelines use other roles, which give the same access as a user with that role in the same scope.
 struct AccessKey {
-  std::string id;           // public part, "ck_…"
-  std::string secret_hash;  // SHA-256 hex of the whole key text, or a rule (model/workload_rule.h)
-  std::string token;        // the whole key. Encrypted in the state. Empty: this node cannot decrypt it
+  std::string id;  // The public part, "ck_…".
+  std::string secret_hash;  // The hex SHA-256 of `token`, or an encoded rule (model/workload_rule.h).
+  std::string token;  // The full credential, stored encrypted. Empty if this node cannot decrypt it.
   std::string description;
-  std::vector<std::string> applications;  // sorted; empty for all, and then there is an environment
-  std::string environment;                // empty for all
-  std::vector<std::string> allowed_ips;   // CIDR ranges or single addresses; empty for any
+  std::vector<std::string> applications;  // Sorted. Empty means all, which requires `environment` to be set.
+  std::string environment;  // Empty means all environments.
+  std::vector<std::string> allowed_ips;  // CIDR ranges or single addresses. Empty allows any.
   std::optional<Timestamp> expires_at;
   bool revoked = false;
   std::string created_by;
   Timestamp created_at{};
   Revision revision = 0;
   Role role = Role::viewer;
-  bool paused = false;           // not valid at the moment: it depends on its creator, who may not create it now
-  bool can_read_secrets = true;  // reads secret configs and encrypted values; only with the role viewer
-  bool delegated = false;        // created with the role keys, not by an administrator of its scope
-  std::string name{};            // for people; may be empty, need not be unique, and never changes
+  bool paused = false;  // Suspended, because it depends_on_creator() and the creator has lost a permission.
+  bool can_read_secrets = true;  // Covers secret configs and encrypted values. Only for the viewer role.
+  bool delegated = false;  // Created through the `keys` role, not by an administrator of its scope.
+  std::string name{};  // An optional, immutable label, which need not be unique.
 
-  // Only the keys that administrators create for applications outlast the permissions of their creator.
+  // Returns true if the access key works only while its creator would still be allowed to create it.
   bool depends_on_creator() const { return delegated || role != Role::viewer; }
 };
 
-// What history, audit records and messages call an access key: "key:ck_5c0e", with a name "key:shop-ci:ck_5c0e".
+// Returns how history, audit records and messages refer to an access key: "key:ck_5c0e" or "key:shop-ci:ck_5c0e".
 std::string format_access_key_actor(std::string_view id, std::string_view name);
-// The reverse. The parts refer to `actor`; both are empty if it is no access key.
 struct AccessKeyActor {
   std::string_view id, name;
 };
+// Inverts format_access_key_actor(). Returns views into `actor`, which are empty if it is not an access key.
 AccessKeyActor parse_access_key_actor(std::string_view actor);
 
-// Whether an access key is in its last 14 days, or in the last third of its life if that is shorter. Never for one that
-// was made for less than a day, or has expired.
+// Returns true during an access key's last 14 days, or the last third of its lifetime if that is shorter. Returns false
+// if it has already expired or its whole lifetime is under a day.
 bool is_expiring_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now);
 
-// What a user needs in each scope of an access key to create it.
+// Returns the permissions that a user needs, in each of an access key's scopes, to create it.
 std::vector<Permission> key_creation_permissions(Role role, bool can_read_secrets);
 
-// Whether `is_missing` is true for one of these permissions in one of the key's scopes.
+// Returns true if `is_missing` holds for any of key_creation_permissions() in any of the access key's scopes.
 bool is_missing_key_creation_permission(const AccessKey& key,
                                         const std::function<bool(Permission, const Scope&)>& is_missing);
 
-// The scopes of an access key: one for each application, or one for all of them.
+// Returns one scope per application, or a single environment-wide scope if `applications` is empty.
 std::vector<Scope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications);
 
 }  // namespace cc

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kRolloutPrefix = "rollout-";
 
-// A share, and the instances beside it.
+// The reach of one step, as (share, instance count).
 using Exposure = std::pair<std::uint32_t, std::uint32_t>;
 
 std::vector<Exposure> step_exposures(const RequiredRolloutSteps& steps) {

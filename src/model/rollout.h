@@ -1,5 +1,5 @@
-// A rollout is a gray release with steps that the rule of an environment has made of a change:
-// docs/users/gray-releases.md.
+// A rollout is a gray release that starts automatically because the environment requires changes to go out in steps.
+// See docs/users/gray-releases.md.
 #pragma once
 
 #include <chrono>
@@ -13,7 +13,7 @@ namespace cc {
 
 struct GraySteps;  // model/gray.h
 
-// The steps that an environment requires for each change. The members are those of GraySteps.
+// The steps that an environment requires for every change. See GraySteps for the meaning of the fields.
 struct RequiredRolloutSteps {
   std::uint32_t instance_count = 0;
   std::vector<std::uint32_t> shares{};
@@ -23,33 +23,32 @@ struct RequiredRolloutSteps {
   static RequiredRolloutSteps from_gray_steps(const GraySteps& steps);
   GraySteps to_gray_steps() const;
 };
-// Whether a content reaches, at each time after the start, no more instances with `steps` than with `required`, and is
-// promoted no earlier.
+// Returns true if `steps` is at least as cautious as `required`: it never exposes more instances at any point in time,
+// and it does not promote earlier.
 bool satisfies_required_steps(const RequiredRolloutSteps& steps, const RequiredRolloutSteps& required);
-// Steps that are as careful as each of the two: one of them, if it is.
+// Returns steps that satisfy both arguments, preferring one of the two if it satisfies the other.
 RequiredRolloutSteps merge_required_steps(const RequiredRolloutSteps& first, const RequiredRolloutSteps& second);
-// "1,10%,50%,100% every 1m"
+// Formats the steps as in "1,10%,50%,100% every 1m".
 std::string to_string(const RequiredRolloutSteps& steps);
 
-// "rollout-42", after the revision that starts it. No other gray release can have such a name.
+// Returns the name of the rollout that starts at `revision`, such as "rollout-42". These names are reserved.
 std::string make_rollout_name(std::uint64_t revision);
-// That revision; nullopt if the name is not that of a rollout.
+// Inverts make_rollout_name(). Returns nullopt for the name of any other gray release.
 std::optional<std::uint64_t> parse_rollout_revision(std::string_view gray_name);
 
-// What has become of a rollout.
 struct RolloutStatus {
   enum class Phase : unsigned char { rolling_out, paused, published, abandoned };
   struct ConfigRelease {
     std::string address;
-    std::uint64_t release_number = 0;  // of its release; 0 until it is published
+    std::uint64_t release_number = 0;  // 0 until the config is published.
   };
 
-  std::string name{};  // empty after a dry run
+  std::string name{};  // Empty after a dry run.
   Phase phase = Phase::rolling_out;
   std::vector<ConfigRelease> configs{};
-  std::uint64_t revision = 0;  // of its end; until then of its start
-  std::string reason{};        // why it waits, is paused, or was abandoned
-  std::string ended_by{};      // a user, an access key, or "system"
+  std::uint64_t revision = 0;  // The revision at which it ended or, while in progress, started.
+  std::string reason{};  // Why it is waiting, paused or abandoned.
+  std::string ended_by{};  // A user, an access key, or "system".
 };
 std::string_view to_string(RolloutStatus::Phase phase);
 

@@ -7,7 +7,7 @@
 
 namespace cc {
 
-// Scope::to_string() as a value of an error.
+// Returns a translatable equivalent of Scope::to_string(), for use in errors.
 inline ErrorValue localize_scope(const Scope& scope) {
   std::vector<LocalizedMessage> parts;
   if (!scope.environment.empty()) parts.push_back(errors::NamedEnvironment{.name = scope.environment});

@@ -1,4 +1,4 @@
-// Where a caller has a permission, in a form that needs no knowledge of users and teams.
+// The scopes in which a caller holds a permission, flattened so that checks need no knowledge of users or teams.
 #pragma once
 
 #include <set>
@@ -8,7 +8,8 @@
 
 namespace cc {
 
-using ScopeSet = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
+// A set of (environment, application) pairs, in which an empty string matches anything.
+using ScopeSet = std::set<std::pair<std::string, std::string>>;
 
 inline bool is_in_scopes(const ScopeSet& scopes, std::string_view environment, std::string_view application) {
   const auto has = [&](std::string_view env, std::string_view app) {

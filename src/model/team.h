@@ -1,4 +1,4 @@
-// Teams: who belongs to them, the roles that this gives, and their rules. docs/users/teams.md.
+// Teams, their members, the grants that membership confers, and their change rules. See docs/users/teams.md.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +16,15 @@
 
 namespace cc {
 
-// A user, or a group of the directory or the provider. Names are compared exactly.
+// A user, or a group from LDAP or single sign-on. Names are compared exactly.
 struct TeamMember {
   std::string name;
-  bool is_admin = false;  // runs the team: has team_admin_grant() it
+  bool is_admin = false;  // Team administrators also get team_admin_grant().
   auto operator<=>(const TeamMember&) const = default;
 };
 
-// What a team requires for its applications in one environment, in addition to the rules of the environment. The
-// members are those of Environment.
+// Rules that a team imposes on its applications in one environment, on top of the environment's own. See Environment
+// for the meaning of the fields.
 struct TeamRules {
   std::string environment;
   std::uint32_t approvals = 0;
@@ -33,54 +33,56 @@ struct TeamRules {
   bool operator==(const TeamRules&) const = default;
 };
 
-// Its applications are those that name it: Application::team.
+// A team does not list its applications. They refer to it through Application::team.
 struct Team {
   std::string name;
   std::string description{};
-  std::vector<TeamMember> members{};  // users that exist, by name
-  std::vector<TeamMember> groups{};   // by name
-  std::vector<Grant> grants{};        // all members have them; the scope need not be the team
-  std::vector<TeamRules> rules{};     // by environment; only those that require something
+  std::vector<TeamMember> members{};  // Existing users, sorted by name.
+  std::vector<TeamMember> groups{};  // Sorted by name.
+  std::vector<Grant> grants{};  // Every member gets these. Their scope can extend beyond the team.
+  std::vector<TeamRules> rules{};  // Sorted by environment. Entries that require nothing are omitted.
   Revision revision = 0;
   Timestamp created_at{};
   bool operator==(const Team&) const = default;
 };
 
-// The role admin for the applications of the team, in all environments.
+// Returns a grant of the admin role on the team's applications, in all environments.
 Grant team_admin_grant(const std::string& team_name);
 
-// What a member of the team has by being one.
+// Returns the grants that membership in `team` confers.
 std::vector<Grant> team_member_grants(const Team& team, bool is_admin);
 
-// The team whose rules apply to the shared config with this name; empty: none. A config without an owner has the rules
-// of the one that it can override for clients: "redis-prod.yaml" and "redis.properties" those of "redis.yaml".
+// Returns the team whose rules govern a shared config, as a view into `owners`, or an empty view. An unowned config
+// inherits the rules of a config that it can override in clients: "redis-prod.yaml" and "redis.properties" both inherit
+// from "redis.yaml".
 std::string_view find_governing_team(const TeamByConfigName& owners, const std::string& config_name);
 
 // A grant, and why a user has it.
 struct GrantWithSource {
   Grant grant;
-  std::string team{};   // empty: it is the user's own
-  std::string group{};  // that makes the user a member of the team; empty: the team names the user
+  std::string team{};  // The team that confers the grant, or empty for a direct grant.
+  std::string group{};  // The group through which the user is in the team, or empty for a direct member.
   auto operator<=>(const GrantWithSource&) const = default;
 };
 
-// Finds the teams of users, at a cost that does not depend on the number of teams. Does not look at User::disabled.
+// Looks up a user's teams in time independent of the number of teams. Ignores User::disabled. Immutable, and safe to
+// read from any thread.
 class MembershipIndex {
  public:
   struct Membership {
     const Team* team = nullptr;
-    std::string_view group{};  // empty: the team names the user
+    std::string_view group{};  // Empty for a direct member.
     bool is_admin = false;
   };
 
-  // requires: `teams` outlives this object, unchanged
+  // `teams` must outlive the index and must not be modified.
   explicit MembershipIndex(const std::vector<Team>& teams);
 
   // A team occurs once for each way in which the user belongs to it.
   std::vector<Membership> find_memberships(const User& user) const;
-  // The user's own grants, then those of its teams. A grant occurs once for each reason.
+  // Returns the user's direct grants, followed by those from teams. A grant appears once per source.
   std::vector<GrantWithSource> grants_with_sources(const User& user) const;
-  // The same without reasons, each once. All permissions of a user follow from these.
+  // Returns the user's direct and team grants without duplicates. They determine all of the user's permissions.
   std::vector<Grant> effective_grants(const User& user) const;
 
  private:

@@ -11,15 +11,15 @@
 
 namespace cc {
 
-// The offset of a zone from UTC, starting at a time.
+// A zone's offset from UTC, in effect from `starts_at` until the next entry in the list.
 struct UtcOffset {
   Timestamp starts_at{};
   std::chrono::seconds offset{0};
   bool operator==(const UtcOffset&) const = default;
 };
 
-// The offsets of a zone such as "Europe/Berlin" for twenty years after `since`, from the database of this machine.
-// Returns invalid_argument if the zone is unknown.
+// Reads the offsets of a zone such as "Europe/Berlin" for the twenty years after `since` from this machine's time zone
+// database. Fails with invalid_argument if the zone is unknown.
 Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone_name, Timestamp since);
 
 }  // namespace cc

@@ -133,7 +133,7 @@ Result<> validate_name(std::string_view name, std::string_view field_name, std::
   if (name == "." || name == "..") {
     return fail(errors::NameOnlyDots{.what = localize_noun(field_name), .name = name});
   }
-  // Each read checks names, and most are of this kind.
+  // Fast path: every read validates names, and most are plain ASCII.
   if (std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~' && c != '/'; })) return {};
   TRYV(validate_display_text(name, field_name));
   char32_t last = 0;

@@ -1,4 +1,5 @@
-// The basic types: config keys, formats, releases, and the rules for names.
+// The core value types: config addresses, formats, releases, environments and applications. The parse and validate
+// functions fail with invalid_argument.
 #pragma once
 
 #include <compare>
@@ -18,20 +19,20 @@
 
 namespace cc {
 
-using Revision = std::uint64_t;       // the cluster-wide number of a commit; 0 is before the first
-using ReleaseNumber = std::uint64_t;  // number of a release within its config: 1, 2, 3 …
+using Revision = std::uint64_t;  // The cluster-wide sequence number of a commit. 0 precedes the first.
+using ReleaseNumber = std::uint64_t;  // The sequence number of a release within its config, starting at 1.
 
 enum class Format { properties, yaml, json, toml, xml, text, env };
 
 std::string_view to_string(Format format) noexcept;
 Result<Format> parse_format(std::string_view text);
-// The format for the file extension (.properties .yaml .yml .json .toml .xml .env); text for any other.
+// Recognizes .properties, .yaml, .yml, .json, .toml, .xml and .env, ignoring case. Anything else is Format::text.
 Format format_from_extension(std::string_view config_name) noexcept;
-// "application/yaml", "application/json", "text/plain; charset=utf-8", ...
+// Returns the Content-Type for a format, such as "application/yaml" or "text/plain; charset=utf-8".
 std::string_view media_type(Format format) noexcept;
 
-// The parts of a config key or of a prefix of one, separated by slashes. Environment, application and cluster are only
-// set if a '/' follows them; `name` is the rest. Nothing is validated; the parts are views into the text.
+// Unvalidated views into a config address, or into a prefix of one. Each of the first three is set only if a '/'
+// follows it, and `name` holds the remainder.
 struct ConfigAddressParts {
   std::string_view environment, application, cluster, name;
 };
@@ -44,65 +45,67 @@ struct ConfigAddress {
   std::string cluster;
   std::string name;
 
-  // "prod/order-service/default/application.yaml". Returns the errors of validate().
+  // Parses and validates an address such as "prod/order-service/default/application.yaml".
   static Result<ConfigAddress> parse(std::string_view text);
-  static ConfigAddress from_parts(const ConfigAddressParts& parts);  // does not validate
+  static ConfigAddress from_parts(const ConfigAddressParts& parts);  // Does not validate.
   std::string to_string() const;
   auto operator<=>(const ConfigAddress&) const = default;
 };
 
 struct SizeLimits {
-  std::uint64_t max_content_bytes = 1u << 20;    // bytes of one config
-  std::uint64_t max_transfer_bytes = 64u << 20;  // bytes of all configs of one import or export
-  std::size_t max_name_bytes = 128;              // bytes of an environment, application, cluster, user name
-  std::size_t max_config_name_bytes = 512;       // bytes of a config's name
-  std::size_t max_comment_bytes = 4096;          // bytes of a comment or description
+  std::uint64_t max_content_bytes = 1u << 20;  // Limits one config.
+  std::uint64_t max_transfer_bytes = 64u << 20;  // Limits the total of one import or export.
+  std::size_t max_name_bytes = 128;  // Limits environment, application, cluster and user names.
+  std::size_t max_config_name_bytes = 512;
+  std::size_t max_comment_bytes = 4096;  // Limits comments and descriptions.
 
   constexpr std::size_t max_address_bytes() const {
     return 3 * (max_name_bytes + 1) + max_config_name_bytes;
-  }  // bytes of a config key as text
+  }
 };
 
-// Environment, application, cluster, user, team names: printable UTF-8 without '/', control characters or
-// leading/trailing blanks; not empty, not "." or "..". The error contains `field_name`.
+// Validates the name of an environment, application, cluster, user or team. It must be printable UTF-8 without '/' or
+// surrounding whitespace, and must not be empty, "." or "..". The error mentions `field_name`.
 Result<> validate_name(std::string_view name, std::string_view field_name,
                        std::size_t max_bytes = SizeLimits{}.max_name_bytes);
-// Checks a config's name: the rules above apply to each segment between slashes.
+// Checks the total length, and applies validate_name() to each '/'-separated segment.
 Result<> validate_config_name(std::string_view name);
 Result<> validate(const ConfigAddress& address);
-// One line of readable text, such as a display name or an owner: without control characters and invisible characters;
-// may be empty.
+// Validates one line of text, such as a display name. It may be empty, but must be UTF-8 without control or invisible
+// characters.
 Result<> validate_display_text(std::string_view text, std::string_view field_name);
 
 class GrayReleases;  // model/gray.h
 
-// ReleaseInfo::declared_type of a config that was a namespace of Apollo. It answers for no other namespace.
+// The ReleaseInfo::declared_type of a config migrated from an Apollo namespace. Such a config is served only for that
+// namespace.
 inline constexpr std::string_view kApolloDeclaredType = "apollo";
 bool is_nacos_config_type(std::string_view type) noexcept;
-// Checks these members of a ReleaseInfo, which are sent in headers. Both may be empty.
+// Checks that these two ReleaseInfo fields are safe to send in HTTP headers. Either may be empty.
 Result<> validate_nacos_metadata(std::string_view declared_type, std::string_view encrypted_data_key);
 
-// A release without its content: one entry of a history.
+// A release's metadata without its content, as listed in a config's history.
 struct ReleaseInfo {
-  std::string address_text;  // ConfigAddress::to_string()
-  ReleaseNumber number = 0;  // for a tombstone: the last published version
-  Revision revision = 0;     // revision of the commit that published (or deleted) it
-  bool deleted = false;      // whether it is a tombstone, with empty content and checksums
+  std::string address_text;  // The result of ConfigAddress::to_string().
+  ReleaseNumber number = 0;  // A tombstone keeps the number of the last published release.
+  Revision revision = 0;  // The commit that published or deleted it.
+  bool deleted = false;  // True for a tombstone, whose content and checksums are empty.
   Format format = Format::text;
-  bool secret = false;           // must not be copied in plain text; the next release of the config is secret, too
-  std::uint64_t size_bytes = 0;  // of the content
-  std::string md5, sha256;       // lower-case hex
+  bool secret = false;  // Secret content must not be copied in plaintext. The next release inherits the flag.
+  std::uint64_t size_bytes = 0;  // The size of the content.
+  std::string md5, sha256;  // Checksums of the content, in lowercase hex.
   std::string author, comment;
   Timestamp published_at{};
   std::optional<ReleaseNumber> rolled_back_from;
-  std::string draft_author{};   // the author of the draft, if `author` published another user's draft; else ""
-  std::string warnings_json{};  // accepted at the publication: a JSON array of {"code","line","column"}; "" for none
-  std::uint64_t change_request_id = 0;  // the change request that published it; 0 if there is none
-  std::string emergency_reason{};  // the reason for bypassing approvals and freeze times; "" if it was not an emergency
-  std::string source_json{};       // the pipeline that wrote it (model/release_source.h); "" if there is none
-  // The type for clients of Nacos if it is not the format, or kApolloDeclaredType; else "". Later releases inherit it.
+  std::string draft_author{};  // Set only if `author` published another user's draft.
+  std::string warnings_json{};  // Warnings accepted on publish: a JSON array of {"code","line","column"}, or empty.
+  std::uint64_t change_request_id = 0;  // The change request that published it, or 0.
+  std::string emergency_reason{};  // Why approvals and freezes were bypassed. Empty unless they were.
+  std::string source_json{};  // The pipeline that published it (model/release_source.h), or empty.
+  // The type reported to Nacos clients if it differs from `format`, or kApolloDeclaredType, or empty. Later releases
+  // inherit it.
   std::string declared_type{};
-  std::string encrypted_data_key{};  // of a content that a client of Nacos has encrypted; else ""
+  std::string encrypted_data_key{};  // Set only if a Nacos client encrypted the content itself.
   bool operator==(const ReleaseInfo&) const = default;
 };
 
@@ -111,90 +114,96 @@ struct ReleaseInfo {
 struct Release : ReleaseInfo {
   ConfigAddress address;
   ConfigContent content;
-  std::string etag;  // "\"<revision>\"", including the quotation marks; with a suffix for other forms of the release
-  // Only set in the current release; 0 in releases that are read from the history.
-  Revision create_revision = 0;    // revision of the first release since the last deletion of the config
-  std::uint64_t consul_flags = 0;  // a number that clients store with the config (Consul's Flags)
-  // The release with its encrypted values in plain text, for callers with the permission to see them. Null if no
-  // value is encrypted.
+  std::string etag;  // The revision in double quotes. Variants of a release, such as `revealed_copy`, add a suffix.
+  // The next two fields are set only in a config's current release. They are 0 in releases read from the history.
+  Revision create_revision = 0;  // The revision of the first release since the config was last deleted.
+  std::uint64_t consul_flags = 0;  // An opaque number that Consul clients store with the config (Flags).
+  // A copy with the inline encrypted values decrypted, for callers who may see them. Null if there are no such values.
   std::shared_ptr<const Release> revealed_copy = nullptr;
-  bool is_revealed = false;  // whether it is such a copy
+  bool is_revealed = false;  // True if this is another release's `revealed_copy`.
   // The gray releases of the config, which some instances get instead. Null if there are none.
   std::shared_ptr<const GrayReleases> gray_releases = nullptr;
-  std::string gray_name{};  // name of the gray release with this content, or ""
-  // Whether `content` requires the permission `reveal`.
+  std::string gray_name{};  // The gray release that this content belongs to, or empty.
+  // Returns true if reading `content` requires Permission::reveal.
   bool requires_reveal() const { return (secret || is_revealed) && !deleted; }
-  bool operator==(const Release&) const = delete;  // that of ReleaseInfo ignores the content
+  bool operator==(const Release&) const = delete;  // The inherited operator would ignore the content.
 };
 using ReleasePtr = std::shared_ptr<const Release>;
 
+// Unpublished content of a config, which applications do not see.
 struct Draft {
   std::string address;
   Format format = Format::text;
   std::string content;
-  std::uint64_t size_bytes = 0;    // size of the content, also in lists without the content
-  ReleaseNumber base_release = 0;  // the release on which the draft is based; 0 if there is none
-  Revision revision = 0;           // revision of the commit that saved it
+  std::uint64_t size_bytes = 0;  // The size of the content. Also set in listings, which omit `content`.
+  ReleaseNumber base_release = 0;  // The release that the draft is based on, or 0.
+  Revision revision = 0;  // The commit that saved it.
   std::string md5, author;
   Timestamp saved_at{};
-  bool secret = false;  // publishing the draft makes the config secret
+  bool secret = false;  // If true, publishing the draft makes the config secret.
 };
 
 struct Environment {
   std::string name, description;
   Revision revision = 0;
   Timestamp created_at{};
-  std::uint32_t sort_order = 0;  // position in lists, from 1; 0 for after all environments with a position
-  std::string color;             // one of kEnvironmentColors, or ""
-  bool production = false;       // changes affect users: user interfaces highlight the environment
+  std::uint32_t sort_order = 0;  // The 1-based position in lists. Environments with 0 come last.
+  std::string color;  // One of kEnvironmentColors, or empty.
+  bool production = false;  // Changes here affect real users, so user interfaces highlight it.
+  // The codes of the warnings that block publishing (documents/lint/check.h), or "all".
   std::vector<std::string>
-      refuse_warnings{};        // codes of warnings that block a publication (documents/lint/check.h), or "all"
-  std::uint32_t approvals = 0;  // number of approvals that a change of its published configs requires; 0 for none
+      refuse_warnings{};
+  std::uint32_t approvals = 0;  // The number of approvals required to change a published config.
   std::vector<FreezeWindow> freezes{};
-  std::optional<RequiredRolloutSteps> steps{};  // each change of a published config is rolled out in these steps
+  std::optional<RequiredRolloutSteps> steps{};  // If set, changes to published configs roll out in these steps.
+  // Applications whose writes through other products' protocols skip `steps` and take effect immediately.
   std::vector<std::string>
-      exempt_applications{};  // applications for which writes by other protocols go at once despite `steps`
+      exempt_applications{};
   bool operator==(const Environment&) const = default;
 };
 struct RequiredStepsUpdate {
   std::optional<RequiredRolloutSteps> value{};  // nullopt removes the rule
 };
-// Absent members stay as they are.
+// A partial update of an Environment. Fields that are nullopt are left unchanged.
 struct EnvironmentUpdate {
   std::string name;
   std::optional<std::string> description{};
-  std::optional<std::uint64_t> sort_order{};  // 0: none
-  std::optional<std::string> color{};         // "": none
+  std::optional<std::uint64_t> sort_order{};  // 0 clears the position.
+  std::optional<std::string> color{};  // An empty string clears the color.
   std::optional<bool> production{};
-  std::optional<std::vector<std::string>> refuse_warnings{};  // see Environment
+  std::optional<std::vector<std::string>> refuse_warnings{};
   std::optional<std::uint64_t> approvals{};
-  std::optional<std::vector<FreezeWindow>> freezes{};  // replaces all freeze times; without offsets of time zones
+  std::optional<std::vector<FreezeWindow>> freezes{};  // Replaces the whole list. UTC offsets are not set yet.
   std::vector<FreezeWindow> added_freezes{};
   std::optional<RequiredStepsUpdate> steps{};
-  std::optional<std::vector<std::string>> exempt_applications{};  // replaces all
+  std::optional<std::vector<std::string>> exempt_applications{};  // Replaces the whole list.
 };
+// Maps a config name, in any cluster, to the team that owns the config.
 using TeamByConfigName =
-    std::map<std::string, std::string>;  // the name of a config, in all clusters → the team that owns it
+    std::map<std::string, std::string>;
 struct Application {
   std::string name;
-  std::string team;  // empty: none
+  std::string team;  // The owning team, or empty.
   std::string description;
   Revision revision = 0;
   Timestamp created_at{};
-  std::vector<std::string> parsers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
-  TeamByConfigName config_teams{};     // only the shared application has any
+  std::vector<std::string> parsers{};  // The libraries that parse its configs, such as "spring-boot@3.5", if known.
+  TeamByConfigName config_teams{};  // Empty except in the shared application.
+  // The sorted environments in which its configs can be read without a credential.
   std::vector<std::string>
-      anonymous_read_environments{};  // the environments in which it is read without a credential; sorted
+      anonymous_read_environments{};
+  // When a config that the caller may read last changed. Computed for listings, and not stored.
   std::optional<Timestamp>
-      last_changed_at{};  // not stored; in lists: the last change of a config that the caller may read
+      last_changed_at{};
   bool operator==(const Application&) const = default;
 };
 // Patterns for environment-specific keys (documents/keys/key_patterns.h), for one application or for all.
 struct EnvironmentKeyPatterns {
-  std::string application;  // "" for all
+  std::string application;  // Empty means all applications.
   std::vector<std::string> patterns;
   Revision revision = 0;
 };
+// A variant of an application's configs within an environment, typically for one site. Unrelated to the Raft cluster.
 struct Cluster {
   std::string environment, application, name, description;
   Revision revision = 0;
@@ -202,21 +211,21 @@ struct Cluster {
   bool operator==(const Cluster&) const = default;
 };
 
-// An entry of the audit log: user, action, target and client address. `before_json` and `after_json` are JSON objects
-// as text. They contain no secrets and no contents of configs, only their checksums and versions.
+// An entry in the audit log. `before_json` and `after_json` are serialized JSON objects. They never contain secrets or
+// config contents, only checksums and release numbers.
 struct AuditRecord {
   std::uint64_t id = 0;
   Timestamp time{};
   std::string actor, client_ip, request_id;
-  std::string action;   // "config.publish", "user.create", "login", ...
-  std::string target;   // config key, user name, ...
-  std::string outcome;  // "done" or the error code
-  std::string message;  // error message of a refusal
+  std::string action;  // The name of an AuditAction, such as "config.publish".
+  std::string target;  // The object acted on, such as a config address or a user name.
+  std::string outcome;  // "done", or the name of the error code.
+  std::string message;  // The error message if the request was rejected. See format_audit_message().
   std::string before_json, after_json;
-  Revision revision = 0;            // 0 if nothing has changed
-  std::uint64_t attempt_count = 1;  // number of identical attempts that are combined in this record
-  std::string node{};               // the node that has made the record
-  std::string comment{};            // not stored; that of the change of a config, while the history has it
+  Revision revision = 0;  // 0 if the action changed nothing.
+  std::uint64_t attempt_count = 1;  // The number of identical attempts merged into this record.
+  std::string node{};  // The node that created the record.
+  std::string comment{};  // A config change's comment. Not stored here, but looked up while the history has it.
 };
 
 }  // namespace cc

@@ -1,4 +1,3 @@
-// Which rules of an environment a change makes weaker.
 #pragma once
 
 #include <string>
@@ -8,8 +7,8 @@
 
 namespace cc {
 
-// Of "approvals", "freezes", "refuse_warnings", "steps" and "exempt", those that permit more afterwards. Freeze times
-// that are over at `now` do not count; one that is replaced by another does.
+// Returns which of "approvals", "freezes", "refuse_warnings", "steps" and "exempt" are more permissive in `after`.
+// Removing a freeze window or changing its times counts as weakening, unless the window has already ended at `now`.
 std::vector<std::string> find_weakened_rules(const Environment& before, const Environment& after, Timestamp now);
 
 }  // namespace cc

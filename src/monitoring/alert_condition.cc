@@ -22,7 +22,7 @@ struct Operator {
   Precedence precedence;
   double (*apply)(double, double) = nullptr;  // a comparison returns 0 or 1
 };
-// Longer signs first, because "<=" begins with "<".
+// Longer operators come first, because "<=" begins with "<".
 constexpr auto kOperators = std::to_array<Operator>({
     {"or", kUnion},
     {"and", kFilter},

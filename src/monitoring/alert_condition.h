@@ -1,12 +1,13 @@
-// The condition of an alert rule that a node evaluates itself: a part of PromQL, for the current values of one node.
+// The subset of PromQL in which a node's own alert rules are written. It sees only that node's current metric values.
 //
 //   config_center_raft_has_leader == 0
 //   config_center_http_connections / config_center_http_connections_max > 0.8
 //   config_center_raft_peer_lag{peer!="3"} > 1000 and config_center_raft_peer_reachable == 1
 //
-// Operators, from the strongest: * /, then + -, then == != < <= > >=, then `and` and `unless`, then `or`. Parentheses
-// group. An operator combines series that have the same labels. A number, or a series without labels, is combined with
-// every series of the other side; `or` is the exception, it adds the series whose labels its left side lacks.
+// From highest to lowest precedence, the operators are * /, then + -, then == != < <= > >=, then `and` and `unless`,
+// then `or`. Parentheses group. An operator pairs series with identical labels, and pairs a number or an unlabeled
+// series with every series on the other side. The exception is `or`, which adds the right-hand series whose labels are
+// missing on the left.
 #pragma once
 
 #include <map>
@@ -20,30 +21,32 @@ namespace cc::monitoring {
 
 using LabelMap = std::map<std::string, std::string>;
 
-// One series of a metrics page.
+// The current value of one time series.
 struct MetricSample {
   std::string name;
   LabelMap labels;
   double value = 0;
 };
+// Parses the Prometheus text format, skipping comments and malformed lines.
 std::vector<MetricSample> parse_exposition(std::string_view text);
 
+// A node of the expression tree. It is a binary operator if `op` is set, a selector if `metric_name` is set, and
+// otherwise a constant.
 struct AlertCondition {
   struct LabelMatcher {
     std::string label, value;
     bool must_equal = true;
   };
-  // One of: an operator with two operands, a metric with its matchers, a number.
   std::string op;
   std::vector<AlertCondition> operands;
   std::string metric_name;
   std::vector<LabelMatcher> matchers;
   double constant = 0;
 
-  // The series for which the condition is true, each with the value of its first comparison.
+  // Returns the series for which the condition holds, each with the value tested by its first comparison.
   std::vector<MetricSample> evaluate(const std::vector<MetricSample>& samples) const;
 };
-// Returns invalid_argument if the syntax is wrong, or if no node exports a metric with these labels.
+// Fails with invalid_argument on a syntax error, or if a metric or label is not in the metric catalog.
 Result<AlertCondition> parse_alert_condition(std::string_view text);
 
 }  // namespace cc::monitoring

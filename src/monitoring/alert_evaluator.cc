@@ -70,7 +70,7 @@ std::string to_json(const AlertNotification& notification, const std::string& ge
          {"labels", to_object(alert.labels)},
          {"annotations", to_object(alert.annotations)},
          {"startsAt", format_timestamp(alert.starts_at)},
-         {"endsAt", alert.firing ? "0001-01-01T00:00:00Z" : format_timestamp(alert.ends_at)},  // as Go has "none"
+         {"endsAt", alert.firing ? "0001-01-01T00:00:00Z" : format_timestamp(alert.ends_at)},  // Go's zero time.
          {"generatorURL", generator_url},
          {"fingerprint", sha256_hex(boost::json::serialize(to_object(alert.labels))).substr(0, 16)}});
   }

@@ -1,5 +1,5 @@
-// Evaluates alert rules: an alert is pending, then firing, and finally resolved. Uses no clock and no network: the
-// caller passes the metrics and the time.
+// Tracks alerts as they go from pending to firing to resolved. The caller supplies the metrics and the time, and sends
+// the notifications. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -16,23 +16,23 @@ namespace cc::monitoring {
 struct Alert {
   LabelMap labels, annotations;
   Timestamp starts_at;
-  Timestamp ends_at{};  // zero while it fires
+  Timestamp ends_at{};  // Zero while the alert is firing.
   bool firing = true;
 };
 
-// All alerts of one rule. They are sent together, for any number of series.
+// The alerts of one rule, which are sent as a single message.
 struct AlertNotification {
   std::string rule_name;
   std::vector<Alert> alerts;
-  bool is_firing() const;  // whether at least one alert fires
+  bool is_firing() const;  // Returns true if any of the alerts is firing.
 };
-// The JSON format of Alertmanager's webhooks (version 4), so that the same receivers can be used. `generator_url`: the
-// node's address.
+// Encodes an Alertmanager webhook payload (version 4), so that existing receivers work. `generator_url` is this node's
+// URL.
 std::string to_json(const AlertNotification& notification, const std::string& generator_url);
 
 class AlertEvaluator {
  public:
-  // `node_labels`: labels that identify the node and are added to every alert.
+  // `node_labels` identify this node, and are added to every alert.
   AlertEvaluator(AlertRules rules, LabelMap node_labels)
       : rules_(std::move(rules)), node_labels_(std::move(node_labels)) {}
 
@@ -45,11 +45,11 @@ class AlertEvaluator {
  private:
   struct AlertState {
     Alert alert;
-    SteadyTime active_since;  // start of the condition
+    SteadyTime active_since;  // When the condition became true.
     bool firing = false;
   };
   struct RuleState {
-    std::map<LabelMap, AlertState> alerts;  // by the labels of the series
+    std::map<LabelMap, AlertState> alerts;  // Keyed by the labels of the series.
     SteadyTime last_sent_at{};
   };
   AlertNotification evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<MetricSample>& samples,
@@ -57,7 +57,7 @@ class AlertEvaluator {
 
   AlertRules rules_;
   LabelMap node_labels_;
-  std::map<std::string, RuleState> rule_states_;  // by rule name
+  std::map<std::string, RuleState> rule_states_;  // Keyed by rule name.
 };
 
 }  // namespace cc::monitoring

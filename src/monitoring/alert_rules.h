@@ -35,10 +35,10 @@ struct AlertRule {
 struct AlertRules {
   std::chrono::milliseconds evaluation_interval{15'000}, repeat_interval{std::chrono::hours(4)};
   std::vector<std::string> webhook_urls;
-  std::string webhooks_file;  // "": none; the caller reads the file
+  std::string webhooks_file;  // Optional. The caller, not the parser, reads this file.
   std::vector<AlertRule> rules;
 };
-// Returns invalid_argument with the place of each error, and with its line if the text is that of a `file_name`.
+// Fails with invalid_argument, listing the location of every problem. With a `file_name`, this includes line numbers.
 Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file_name = {});
 
 }  // namespace cc::monitoring

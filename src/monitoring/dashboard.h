@@ -50,7 +50,7 @@ struct Panel {
   std::string unit = "short";
   std::optional<std::chrono::milliseconds> refresh_interval;
   std::optional<double> max_value, warning_threshold, critical_threshold;
-  int width = 0;  // 0: default for the type
+  int width = 0;  // In grid columns, out of 24. 0 selects the default for the panel type.
 };
 
 struct Dashboard {
@@ -60,13 +60,14 @@ struct Dashboard {
   std::vector<Panel> panels;
 };
 
-// Returns invalid_argument with the line of each key that is unknown, missing or not applicable.
+// Fails with invalid_argument, listing the line of every key that is unknown, missing or inapplicable.
 Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file_name);
-// The same for a mapping in another file. What it does not set keeps its value.
+// Reads a template that is embedded in another YAML file, reporting errors to `fields`. Omitted settings keep their
+// values in `dashboard`.
 void read_dashboard(YamlFieldReader& fields, Dashboard& dashboard);
-Result<std::chrono::milliseconds> parse_refresh_interval(std::string_view text);  // a duration above 0
+Result<std::chrono::milliseconds> parse_refresh_interval(std::string_view text);  // Rejects zero.
 
-// The dashboard as Grafana's JSON. `uid` (at most 40 characters) must never change, because links contain it.
+// Returns the dashboard in Grafana's JSON format. `uid` has at most 40 characters and must be stable, as links use it.
 std::string render_dashboard(const Dashboard& dashboard, std::string_view uid);
 
 }  // namespace cc::monitoring

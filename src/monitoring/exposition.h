@@ -1,4 +1,4 @@
-// One scrape: collects values and writes Prometheus's text format (with prometheus-cpp).
+// Collects the values for one scrape, and renders them in the Prometheus text format. Not thread-safe.
 #pragma once
 
 #include <memory>
@@ -20,7 +20,7 @@ class ExpositionBuilder {
   ExpositionBuilder(const ExpositionBuilder&) = delete;
   ExpositionBuilder& operator=(const ExpositionBuilder&) = delete;
 
-  // `name` must be in the catalog with exactly these labels. Otherwise the program aborts.
+  // Aborts the process unless the metric catalog declares `name` with exactly these labels, in this order.
   void add(std::string_view name, double value, const Labels& labels = {});
   void add(std::string_view name, const Histogram::Snapshot& snapshot, const Labels& labels = {});
   std::string render() const;

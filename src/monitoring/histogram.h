@@ -1,5 +1,5 @@
-// A latency histogram, written by one thread and read by any thread. observe() needs no lock, only a few relaxed
-// stores.
+// A lock-free latency histogram. Only one thread may call observe(). Any thread may call snapshot(), whose counts and
+// sum are not read atomically as a whole.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@ namespace cc::monitoring {
 
 class Histogram {
  public:
-  // Upper bounds in seconds; the last bucket is +Inf.
+  // These are inclusive upper bounds. One additional bucket covers everything above them.
   static constexpr std::array<double, 15> kBucketBoundsSeconds = {
       0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5};
 
@@ -25,8 +25,8 @@ class Histogram {
   }
 
   struct Snapshot {
-    std::array<std::uint64_t, kBucketBoundsSeconds.size() + 1> bucket_counts{};  // not cumulative
-    double sum_seconds = 0;                                                      // seconds
+    std::array<std::uint64_t, kBucketBoundsSeconds.size() + 1> bucket_counts{};  // Not cumulative.
+    double sum_seconds = 0;
     Snapshot& operator+=(const Snapshot& other) {
       for (std::size_t i = 0; i < bucket_counts.size(); ++i)
         bucket_counts[i] += other.bucket_counts[i];

@@ -1,5 +1,5 @@
-// The responses of one I/O thread, by route, method and status. Only that thread adds values; any thread can read them.
-// The thread takes the lock only for a new combination.
+// Response counts and latencies for one I/O thread. Only that thread may call record(), which locks only for a new
+// combination of route, method and status.
 #pragma once
 
 #include <atomic>
@@ -17,12 +17,13 @@ namespace cc::monitoring {
 
 class RequestStats {
  public:
-  // `duration` is empty if the duration does not measure the server, as for long polls.
+  // Omit `duration` if it does not reflect server latency, as for long polls. An empty `route` is recorded as "none".
   void record(std::string_view route, std::string_view method, unsigned status,
               std::optional<std::chrono::nanoseconds> duration);
 
   using RouteMethodStatus =
-      std::tuple<std::string, std::string, unsigned>;  // route ("none" when no route matched), method, status
+      std::tuple<std::string, std::string, unsigned>;
+  // Adds this object's totals to the two maps. May be called from any thread.
   void merge_into(std::map<RouteMethodStatus, std::uint64_t>& counts,
                   std::map<std::string, Histogram::Snapshot>& latency_by_route) const;
 
@@ -35,7 +36,7 @@ class RequestStats {
              std::tuple<std::string_view, std::string_view, unsigned>(b);
     }
   };
-  mutable Mutex mutex_;  // protects insertions while another thread reads; the owner thread reads without it
+  mutable Mutex mutex_;  // Guards insertions against readers on other threads. The owner reads without it.
   std::map<RouteMethodStatus, std::atomic<std::uint64_t>, KeyLess> counts_;
   std::map<std::string, Histogram, std::less<>> latency_by_route_;
 };

@@ -6,14 +6,14 @@
 
 namespace cc::monitoring {
 
-// The page with all runbooks in the documentation that each node serves.
+// The URL path at which every node serves the runbooks.
 inline constexpr std::string_view kRunbooksPath = "/docs/runbooks.html";
 
-// The path and anchor of an alert's runbook: "/docs/runbooks.html#hostdown". The prefix "ConfigCenter" of the name is
-// optional. Empty if there is no such runbook.
+// Returns a link such as "/docs/runbooks.html#hostdown", or "" if the alert has no runbook. `alert_name` may omit the
+// "ConfigCenter" prefix.
 std::string runbook_path(std::string_view alert_name);
 
-// All runbooks as one HTML page that needs no other file. It has the same anchors as the page of the nodes.
+// Renders all runbooks as a self-contained HTML page, with the same anchors as the page at kRunbooksPath.
 std::string render_runbooks_page();
 
 }  // namespace cc::monitoring

@@ -37,7 +37,6 @@ Result<std::string> read_service_account_file(const Path& file) {
   return std::string(trim(*text));
 }
 
-// null if it is not JSON.
 json::value parse_json_or_null(std::string_view text) {
   boost::system::error_code parse_error;
   return json::parse(text, parse_error);

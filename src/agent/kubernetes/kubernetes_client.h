@@ -16,28 +16,30 @@
 
 namespace cc::agent {
 
-// For a short series of requests. Make a new one for the next series: the kubelet renews the token and the CA file.
-// When the server has not responded, all later requests fail immediately with that error. Blocking; not thread-safe.
+// Create a client for each short series of requests, because the kubelet rotates the token and CA file. Once the server
+// fails to respond, all later requests fail immediately with the same error. A request that RBAC denies fails with
+// permission_denied, naming the missing rule. Requests block. Not thread-safe.
 class KubernetesClient {
  public:
-  // Uses KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT, and the files token, ca.crt and namespace in
-  // CONFIG_CENTER_SERVICE_ACCOUNT_FOLDER or at their usual place. Sends nothing. Empty `namespace_name`: that of the
-  // pod.
+  // Creates a client without contacting the server. Reads KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, and the
+  // files token, ca.crt and namespace from CONFIG_CENTER_SERVICE_ACCOUNT_FOLDER or the standard directory. An empty
+  // `namespace_name` selects the pod's namespace.
   static Result<KubernetesClient> in_cluster(std::string namespace_name = {});
 
   // The user name of the service account: "system:serviceaccount:NAMESPACE:NAME".
   const std::string& service_account() const { return service_account_; }
 
-  // Returns not_found if the object does not exist. All requests return permission_denied with the missing RBAC rule.
+  // Fails with not_found if the object does not exist.
   Result<boost::json::value> get(const ResourceRef& resource);
-  // `object` needs no kind and no name. Returns the stored object, or already_exists.
+  // Returns the stored object, or fails with already_exists. `object` may omit its kind and name.
   Result<boost::json::value> create(const ResourceRef& resource, boost::json::object object);
-  // A JSON merge patch. Returns already_exists if it has a metadata.resourceVersion that is not the current one.
+  // Applies a JSON merge patch (RFC 7396) and returns the updated object. Fails with already_exists if the patch has an
+  // outdated metadata.resourceVersion.
   Result<boost::json::value> patch(const ResourceRef& resource, const boost::json::value& merge_patch);
-  Result<> remove(const ResourceRef& resource);  // succeeds if it does not exist
-  // A list with `items`, from the cache of the server.
+  Result<> remove(const ResourceRef& resource);  // Succeeds if the object does not exist.
+  // Returns a PodList from the API server's cache.
   Result<boost::json::value> list_pods(std::string_view label_selector);
-  // An Event that `kubectl describe` shows for the workload. `live_object`: the workload as it was read.
+  // Creates an Event that `kubectl describe` shows for the workload. `live_object` is the result of get(workload).
   Result<> add_warning_event(const ResourceRef& workload, const boost::json::value& live_object,
                              std::string_view reason, std::string_view message);
 
@@ -52,11 +54,11 @@ class KubernetesClient {
   std::optional<Error> connection_error_;
 };
 
-// The member at this path of names, or null.
+// Follows a path of member names. Returns a pointer into `object`, or null if a member is missing.
 const boost::json::value* find_nested(const boost::json::value& object, std::initializer_list<std::string_view> path);
-// The same for a string; empty if there is none.
+// Typed variants of find_nested(). They return an empty value, 0 or false if the member is missing or of another type.
 std::string nested_string(const boost::json::value& object, std::initializer_list<std::string_view> path);
-std::int64_t nested_int(const boost::json::value& object, std::initializer_list<std::string_view> path);  // or 0
+std::int64_t nested_int(const boost::json::value& object, std::initializer_list<std::string_view> path);
 bool nested_bool(const boost::json::value& object, std::initializer_list<std::string_view> path);
 std::span<const boost::json::value> nested_array(const boost::json::value& object,
                                                  std::initializer_list<std::string_view> path);

@@ -99,7 +99,7 @@ std::string compute_data_checksum(const ObjectData& data, std::string_view salt)
   return to_hex(digest.finish());
 }
 
-// Of all that decides the content and the labels, beside the configs themselves.
+// Hashes everything other than the configs that determines the content and labels.
 std::string hash_settings(const ObjectSettings& object, const AgentSettings& agent_settings) {
   std::string text = fmt::format("{}\n{}\n{}", fmt::join(object.variable_selectors, " "), object.variable_prefix,
                                  fmt::join(agent_settings.profiles, " "));
@@ -178,12 +178,12 @@ void ManagedObject::set_failed_rollout(std::optional<FailedRollout> failure) {
   is_failure_stored_ = false;
 }
 
-// The same for agents that would write the same. The timeline tells clusters of config-center apart.
+// Agents that would write the same content have the same ID. The timeline distinguishes config-center clusters.
 std::string ManagedObject::writer_id() const {
   return sha256_hex(settings_hash_ + desired_->position.timeline).substr(0, kWriterIdLength);
 }
 
-// After a start, the configs can come from the last copy, or from a node that is behind.
+// At startup, the configs can come from the disk cache or from a lagging node.
 Result<> ManagedObject::check_not_stale() const {
   const Revision written = parse_uint(get_annotation(live_object_, kRevisionAnnotation), "revision").value_or(0);
   const std::string timeline = get_annotation(live_object_, kTimelineAnnotation);
@@ -312,7 +312,7 @@ Result<> ManagedObject::store_data(KubernetesClient& client, const ObjectData& d
       if (!has_same_data && nested_bool(live_object_, {"immutable"}))
         return fail(errors::KubernetesImmutable{.object = resource().to_string()});
       json::object patch, metadata;
-      // With the version, nothing is overwritten that read_live_object() has not checked.
+      // The resourceVersion prevents overwriting anything that read_live_object() has not checked.
       metadata["resourceVersion"] = nested_string(live_object_, {"metadata", "resourceVersion"});
       metadata["labels"] = std::move(labels);
       metadata["annotations"] = std::move(annotations);

@@ -1,8 +1,8 @@
-// One ConfigMap or Secret of the agent, and its snapshots (pod_template.h).
+// A ConfigMap or Secret that the agent manages, together with its snapshots (see pod_template.h).
 //
-// The object has the last good content. A new content is `wanted`, and only in a snapshot, until its rollouts have
-// succeeded. Pods can still fail then, so the earlier content is kept for a while. The annotations of the object have
-// all that the agent must know after its own restart.
+// The object holds the last good content. Newly rendered content is "pending" until it is promoted to "desired", and
+// then lives only in a snapshot until its rollouts succeed. Pods can still fail after that, so the previous content is
+// retained during a probation period. The object's annotations hold all the state that the agent needs after a restart.
 #pragma once
 
 #include <map>
@@ -18,20 +18,23 @@
 
 namespace cc::agent {
 
-// The contents of a rollout that has failed. They are not tried again until one of them changes.
+// The contents of a failed rollout. They are not retried until one of them changes.
 struct FailedRollout {
-  std::map<std::string, std::string> checksums;  // by ResourceRef::text()
+  std::map<std::string, std::string> checksums;  // Keyed by ResourceRef::to_string().
   std::string reason;
 };
 
+// Not thread-safe. Methods that take a client block on API requests.
 class ManagedObject {
  public:
-  ManagedObject(const ObjectSettings& settings, const AgentSettings& agent_settings);  // the settings must outlive this
+  // Both arguments must outlive this object.
+  ManagedObject(const ObjectSettings& settings, const AgentSettings& agent_settings);
 
   const ObjectSettings& settings() const { return *settings_; }
   const ResourceRef& resource() const { return settings_->resource; }
 
-  // Makes the next content. Returns whether it differs from the one before. Invalid configs leave that one in place.
+  // Renders the pending content and returns whether it changed. If the configs are invalid, keeps the previous content
+  // and sets render_error().
   bool render(const ConfigSet& configs);
   const std::optional<Error>& render_error() const { return render_error_; }
   bool has_pending_content() const { return pending_.has_value(); }
@@ -39,32 +42,35 @@ class ManagedObject {
   void promote_pending();
   bool has_content() const { return desired_.has_value(); }
 
-  // Reads the object, and returns an error if this agent must not write it. All that follows requires its success.
-  // requires: has_content()
+  // Reads the object from the cluster. Fails if this agent must not write it, for example because it has another owner
+  // or a newer revision. Requires has_content(), and must succeed before the methods below are called.
   Result<> read_live_object(KubernetesClient& client);
-  // Creates the snapshots that are needed, and writes the object. `use_snapshots`: a workload can be pointed at them.
-  // `in_place`: some reader cannot, so the object gets a new content at once. That is also so without the permission
-  // to create objects.
+  // Creates a snapshot if needed, and writes the object. Set `use_snapshots` if a workload can be pointed at snapshots.
+  // Set `in_place` if some consumer cannot, so that the object itself gets the new content immediately. That also
+  // happens if the agent is not permitted to create snapshots.
   Result<> write(KubernetesClient& client, bool use_snapshots, bool in_place);
-  // Why the last write() has made no snapshot though it should.
+  // Returns the error that kept the last write() from creating a snapshot.
   const std::optional<Error>& snapshot_error() const { return snapshot_error_; }
-  PodContentRef pod_content() const;  // after write()
+  PodContentRef pod_content() const;  // Call after write().
 
   bool is_rolling_out() const { return !failed_rollout_ && desired_ && last_good_ && desired_->data != *last_good_; }
-  Result<> commit_rollout(KubernetesClient& client);  // the wanted content is good
+  // Writes the desired content to the object and makes it the last good content.
+  Result<> commit_rollout(KubernetesClient& client);
+  // The last good content is in probation from commit_rollout() until end_probation().
   bool is_in_probation() const {
     return !previous_contents_.empty();
-  }  // the good content, from commit_rollout() until end_probation()
+  }
   void end_probation() { previous_contents_.clear(); }
-  // Makes the earlier content the good one. Returns false if none is known. Then call set_failed_rollout().
+  // Makes the previous content the last good one, or returns false if none is known. On success the caller must call
+  // set_failed_rollout().
   bool roll_back();
-  // Requires that no pod needs another content than the good one. A snapshot that may not be deleted is forgotten.
+  // Requires that all pods use the last good content. Stops tracking snapshots that the agent may not delete.
   Result<> delete_old_snapshots(KubernetesClient& client);
 
   std::string desired_checksum() const;
   std::string last_good_checksum() const;
   const std::optional<FailedRollout>& failed_rollout() const { return failed_rollout_; }
-  void set_failed_rollout(std::optional<FailedRollout> failure);  // write() stores it
+  void set_failed_rollout(std::optional<FailedRollout> failure);  // The next write() persists it.
 
  private:
   struct RenderedContent {
@@ -75,7 +81,7 @@ class ManagedObject {
 
   struct PreviousContent {
     std::string checksum;
-    std::optional<ObjectData> data;  // after a restart, only a snapshot has it
+    std::optional<ObjectData> data;  // After a restart, known only if its snapshot can be read.
   };
 
   std::vector<PreviousContent> rollback_candidates(const ObjectData& data) const;
@@ -92,15 +98,16 @@ class ManagedObject {
   std::optional<RenderedContent> pending_, desired_;
   std::optional<Error> render_error_, snapshot_error_;
   std::optional<ObjectData> last_good_;
+  // The last trusted content, followed by the most recently replaced good content if that differs.
   std::vector<PreviousContent>
-      previous_contents_;           // the last trusted content, and the last good one if that is another
-  boost::json::value live_object_;  // null: it does not exist
-  std::string stored_writer_id_;    // empty until this agent has written the object, or found it as it should be
-  // Of a Secret's checksum: who may read only pods must not be able to test guesses of a password. It is stored in
-  // the Secret, and kept here for the case that the Secret is deleted.
+      previous_contents_;
+  boost::json::value live_object_;  // Null if the object does not exist.
+  std::string stored_writer_id_;  // Empty until this agent has written the object or found it up to date.
+  // Salts a Secret's checksum, so that someone who can read only pods cannot test password guesses against it. Stored
+  // in the Secret, and cached here in case the Secret is deleted.
   std::string salt_;
   std::set<std::string> snapshots_;
-  bool has_snapshot_ = false;  // of the target
+  bool has_snapshot_ = false;  // Whether target_data() has a snapshot.
   std::optional<FailedRollout> failed_rollout_;
   bool is_failure_stored_ = true;
 };

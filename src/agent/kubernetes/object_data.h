@@ -1,4 +1,4 @@
-// Makes the keys and values of a ConfigMap or Secret from configs.
+// Renders the data of a ConfigMap or Secret from configs.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@
 
 namespace cc::agent {
 
-// Returns an error for a missing config, a secret config in a ConfigMap, two values with one key, and for all that
-// Kubernetes would refuse. Placeholders never name variables of this process, which is not the application.
+// Fails on a missing config, a secret config in a ConfigMap, a duplicate key, or anything that Kubernetes would reject.
+// Placeholders never resolve to environment variables, because the agent's environment is not the application's.
 Result<ObjectData> render_object_data(const ObjectSettings& object, const ConfigSet& configs,
                                       const std::vector<std::string>& profiles);
 

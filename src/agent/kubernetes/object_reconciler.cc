@@ -17,13 +17,13 @@ namespace {
 namespace json = boost::json;
 using RolloutPhase = WorkloadStatus::Phase;
 
-// Changes that follow each other start one rollout.
+// Changes in quick succession share one rollout.
 constexpr std::chrono::seconds kDebounceDelay{3}, kMaxDebounceDelay{30};
 constexpr std::chrono::seconds kRolloutPollInterval{2};
-// A pod without a readiness probe is available at once, also if it ends a moment later.
+// A pod without a readiness probe is available immediately, even if it exits a moment later.
 constexpr std::chrono::seconds kMinStableTime{5};
 
-// What may succeed without a person is no refusal: that would stop a gray release.
+// Transient errors are not reported as refusals, because a refusal would stop a gray release.
 OutputStatus failure_status(const ResourceRef& resource, const Error& error) {
   const bool is_transient =
       error.is<errors::KubernetesNoResponse>() || error.is<errors::KubernetesObjectNewer>() ||
@@ -60,7 +60,7 @@ void ObjectReconciler::render_objects(const ConfigSet& configs, bool configs_cha
     const bool differs = (configs_changed || object.render_error()) && object.render(configs);
     if (object.settings().restart_workloads.empty()) object.promote_pending();
     if (differs && object.has_pending_content()) last_change_at_ = now;
-    must_wait |= object.has_pending_content() && !object.is_pending_last_good();  // a rollback goes at once
+    must_wait |= object.has_pending_content() && !object.is_pending_last_good();  // Rollbacks are not debounced.
   }
   if (!first_change_at_) first_change_at_ = now;
   if (must_wait && now < std::min(last_change_at_ + kDebounceDelay, *first_change_at_ + kMaxDebounceDelay)) return;
@@ -140,7 +140,7 @@ Result<> ObjectReconciler::patch_pod_template(KubernetesClient& client, const Re
   workload.was_seen = true;
   const auto patch = make_template_patch(workload.live_object, contents);
   if (!patch) return {};
-  // Pods get no half of a change. The way back is always open.
+  // Never roll out half of a change, but always allow a rollback.
   if (rolling_out && invalid != nullptr)
     return fail(errors::KubernetesRestartWaits{.object = invalid->resource().to_string()});
   TRY(workload.live_object, client.patch(workload_ref, *patch));
@@ -173,7 +173,7 @@ std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& c
       is_abandoned |= !pod_checksum.empty() && pod_checksum != object.last_good_checksum();
     }
     if (is_new) return failure;
-    // A StatefulSet waits for such a pod for ever, also when its template has changed again.
+    // A StatefulSet waits for such a pod forever, even after its template changes again.
     const ResourceRef stuck{.kind = ResourceKind::pod, .name = nested_string(pod, {"metadata", "name"})};
     if (!is_abandoned || workload_ref.kind != ResourceKind::stateful_set ||
         !stuck.name.starts_with(workload_ref.name + "-"))
@@ -235,7 +235,7 @@ bool ObjectReconciler::poll_rollout(KubernetesClient& client, const ResourceRef&
   if (!status.has_pods) workload.probation_until.reset();
   if (!workload.is_watched) return false;
   if (!workload.complete_since) workload.complete_since = steady_now();
-  // Pods that have failed are available again between their ends.
+  // Crash-looping pods look available between crashes.
   const SteadyTime stable = *workload.complete_since + kMinStableTime;
   if (status.has_pods && steady_now() < (workload.failure_reason.empty() ? stable : stable + probation_period_))
     return false;
@@ -245,7 +245,7 @@ bool ObjectReconciler::poll_rollout(KubernetesClient& client, const ResourceRef&
   return false;
 }
 
-// Accepts its content and deletes its old snapshots, when its workloads have got so far.
+// Commits the object's content and deletes its old snapshots once its workloads have rolled out.
 void ObjectReconciler::finish_rollout(KubernetesClient& client, ObjectEntry& object) {
   if (!object.sync_result || !object.managed.has_content()) return;
   bool has_old_pods = false, in_probation = false;
@@ -278,7 +278,7 @@ ObjectReconciler::ReconcileResult ObjectReconciler::log_and_summarize() {
   }
   for (const auto& [name, workload] : workloads_) {
     record("cannot restart the workload", name, workload.sync_result);
-    // What needs a person is checked with each resync.
+    // Rollouts that need human intervention are checked only at each resync.
     if ((workload.is_watched || workload.probation_until) && workload.sync_result && workload.failure_reason.empty() &&
         workload.status.phase != RolloutPhase::paused)
       state.requeue_at = steady_now() + kRolloutPollInterval;
@@ -298,7 +298,7 @@ ObjectReconciler::ReconcileResult ObjectReconciler::reconcile(const ConfigSet& c
       entry.sync_result = fail(client.error());
     return log_and_summarize();
   }
-  // After a refusal, a second round goes back. It can refuse only other contents, so the rounds end.
+  // After a refusal, another pass rolls back. Each pass can refuse only different contents, so the loop terminates.
   for (bool has_refused = true; std::exchange(has_refused, false);) {
     read_live_resources(*client);
     write_objects(*client);
@@ -330,7 +330,7 @@ OutputStatus ObjectReconciler::object_status(const ResourceRef& resource) const 
   const auto add = [&](OutputStatus other) {
     if (other.state > worst.state) worst = std::move(other);
   };
-  // What is known is about the content before it.
+  // The rollout state below describes the previous content.
   if (managed.has_pending_content()) {
     add({.state = ApplyState::applying});
     return worst;

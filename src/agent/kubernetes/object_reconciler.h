@@ -19,41 +19,45 @@
 
 namespace cc::agent {
 
+// Not thread-safe.
 class ObjectReconciler {
  public:
   struct ReconcileResult {
-    bool all_written = true;                 // false: something has failed, and must be retried
-    std::optional<SteadyTime> requeue_at{};  // a rollout is watched, or is about to start
+    bool all_written = true;  // False if something failed and must be retried.
+    // When to reconcile again, if a rollout is being watched or is about to start.
+    std::optional<SteadyTime> requeue_at{};
   };
 
-  // Some programs need long to start, and then fail.
+  // Covers programs that start slowly and then fail.
   static constexpr std::chrono::milliseconds kProbationPeriod = std::chrono::minutes(2);
 
-  // For `probation_period` after a rollout, pods that fail still refuse its contents. The settings must outlive this.
+  // A pod failure within `probation_period` after a rollout still causes its contents to be refused. `settings` must
+  // outlive this object.
   ObjectReconciler(const AgentSettings& settings, std::chrono::milliseconds probation_period);
 
-  // Writes the objects that are missing or differ, points the pod templates at their contents, and checks the rollouts
-  // once, without waiting. After a failed rollout, the templates get the last good contents again. `configs_changed`:
-  // the configs differ from those of the last call. Failures are logged.
+  // Writes missing or outdated objects, points the pod templates at their contents, and polls each rollout once.
+  // Reverts the templates of a failed rollout to the last good contents. Blocks on API requests, but does not wait for
+  // rollouts. Logs failures. Set `configs_changed` if `configs` differs from the previous call.
   ReconcileResult reconcile(const ConfigSet& configs, bool configs_changed);
 
-  OutputStatus object_status(const ResourceRef& resource) const;  // of an object, after the last update
+  // Returns the status as of the last reconcile(). `resource` must be one of the configured objects.
+  OutputStatus object_status(const ResourceRef& resource) const;
 
  private:
   struct ObjectEntry {
     ManagedObject managed;
-    Result<> sync_result{};  // of reading or writing it
+    Result<> sync_result{};  // The result of the last read or write.
   };
   struct WorkloadEntry {
-    std::vector<std::size_t> object_indexes;  // indexes of those that restart it
-    boost::json::value live_object;           // null: it does not exist
+    std::vector<std::size_t> object_indexes;  // The entries of `objects_` that restart this workload.
+    boost::json::value live_object;  // Null if the workload does not exist.
     Result<> sync_result;
     WorkloadStatus status;
-    bool is_watched = false;                    // until it is complete with the contents that it has now
-    std::optional<SteadyTime> complete_since;   // while it is watched
-    std::optional<SteadyTime> probation_until;  // after that
+    bool is_watched = false;  // True until its current contents are fully rolled out.
+    std::optional<SteadyTime> complete_since;  // Meaningful while `is_watched`.
+    std::optional<SteadyTime> probation_until;  // Set when the watch ends.
     bool was_seen = false;
-    std::string failure_reason;  // of contents that have no better predecessor
+    std::string failure_reason;  // Stays set if there is no content to roll back to.
   };
 
   void render_objects(const ConfigSet& configs, bool configs_changed);
@@ -71,7 +75,7 @@ class ObjectReconciler {
   const std::chrono::milliseconds probation_period_;
   std::vector<ObjectEntry> objects_;
   std::map<ResourceRef, WorkloadEntry> workloads_;
-  std::optional<SteadyTime> first_change_at_;  // of those that wait for the quiet time
+  std::optional<SteadyTime> first_change_at_;  // Start of the current debounce window.
   SteadyTime last_change_at_{};
   FailureLog failure_log_;
 };

@@ -103,7 +103,7 @@ bool mounts_with_sub_path(const json::value& workload, const ResourceRef& object
 std::optional<json::object> make_template_patch(const json::value& workload, std::span<const PodContentRef> contents) {
   const json::value before = pod_spec(workload);
   json::value spec = before;
-  // The notes are annotations of the workload itself: the checksum with which its template has named the object.
+  // `workload_annotations` records the checksum at which the template last referred to the object by its own name.
   json::object annotations, workload_annotations;
   for (const PodContentRef& content : contents) {
     const std::string annotation = checksum_annotation_key(content.object);
@@ -135,7 +135,7 @@ std::optional<json::object> make_template_patch(const json::value& workload, std
     if (member.value() != before.at(member.key())) lists[member.key()] = member.value();
   if (!lists.empty()) {
     pod["spec"] = std::move(lists);
-    // A merge patch replaces whole lists. With the version, it cannot undo a change of an image.
+    // A merge patch replaces whole lists. The resourceVersion keeps it from undoing a concurrent image change.
     metadata["resourceVersion"] = nested_string(workload, {"metadata", "resourceVersion"});
   }
   if (!metadata.empty()) patch["metadata"] = std::move(metadata);

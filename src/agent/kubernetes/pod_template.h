@@ -1,7 +1,7 @@
-// How the pod template of a workload names ConfigMaps and Secrets. No I/O.
+// Inspects and patches the references to ConfigMaps and Secrets in a workload's pod template. Performs no I/O.
 //
-// A snapshot is an immutable copy of an object, whose name ends in a checksum: shop-3f2a9c01de. A pod keeps the
-// snapshot with which it was created.
+// A snapshot is an immutable copy of an object, with a checksum appended to its name: shop-3f2a9c01de. A pod keeps the
+// snapshot that it was created with.
 #pragma once
 
 #include <optional>
@@ -18,22 +18,24 @@ namespace cc::agent {
 ResourceRef snapshot_resource(const ResourceRef& object, std::string_view checksum);
 bool is_snapshot_name(const ResourceRef& object, std::string_view name);
 
-// The annotation of templates and pods that has the checksum of this object.
+// Returns the key of the annotation that holds the object's checksum on templates and pods.
 std::string checksum_annotation_key(const ResourceRef& object);
 
-// Whether volumes or variables name the object or one of its snapshots.
+// Returns whether a volume or environment variable refers to the object or one of its snapshots.
 bool workload_uses_object(const boost::json::value& workload, const ResourceRef& object);
+// Returns whether a container mounts the object with subPath, in which case running pods never see updates.
 bool mounts_with_sub_path(const boost::json::value& workload, const ResourceRef& object);
 
-// The content that the pods shall get from one object.
+// Identifies the content that pods should get from one object.
 struct PodContentRef {
   ResourceRef object;
   std::string checksum;
-  bool is_in_snapshot = false, is_in_object = false;  // at least one
+  bool is_in_snapshot = false, is_in_object = false;  // At least one is true.
 };
 
-// The merge patch that gives the pods these contents; nothing if they have them. A patch prefers snapshots. But
-// it restores the name of the object for a content that had it, so that the way back replaces no healthy pod.
+// Returns the merge patch that gives the pods `contents`, or nullopt if none is needed. Prefers snapshots, except that
+// content previously referenced by the object's own name gets that name back, so that a rollback does not replace
+// healthy pods.
 std::optional<boost::json::object> make_template_patch(const boost::json::value& workload,
                                                        std::span<const PodContentRef> contents);
 

@@ -1,4 +1,4 @@
-// A Secret with random values that are made only once.
+// A Secret with random values that are generated only once.
 #pragma once
 
 #include <map>
@@ -10,8 +10,9 @@
 
 namespace cc::agent {
 
-// Creates the Secret with `labels` if it is missing, and gives each of `keys` that it lacks 64 random hexadecimal
-// digits. Never changes a value, also if others do the same at the same time. Returns the keys that it has added.
+// Creates the Secret with `labels` if necessary, and sets each missing key to 64 random hex digits. Returns the added
+// keys. Blocks. Never overwrites a value, even with concurrent callers, because updates are conditional on the
+// resourceVersion.
 Result<std::vector<std::string>> ensure_random_keys(KubernetesClient& client, const std::string& secret_name,
                                                     const std::vector<std::string>& keys,
                                                     const std::map<std::string, std::string>& labels);

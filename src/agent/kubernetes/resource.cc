@@ -12,7 +12,7 @@
 namespace cc::agent {
 namespace {
 
-constexpr std::size_t kMaxResourceNameLength = 253;  // also of a key
+constexpr std::size_t kMaxResourceNameLength = 253;  // Also applies to data keys.
 
 constexpr std::array kWorkloadKinds{ResourceKind::deployment, ResourceKind::stateful_set, ResourceKind::daemon_set,
                                     ResourceKind::rollout};

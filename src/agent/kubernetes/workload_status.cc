@@ -35,7 +35,7 @@ std::string_view pause_reason(const json::value& workload) {
   return "";
 }
 
-// Whether a paused Rollout goes on by itself.
+// Returns whether a paused Rollout will resume automatically.
 bool is_timed_pause(const json::value& rollout) {
   const std::string cause = nested_string(rollout, {"status", "message"});
   if (cause == "BlueGreenPause") {
@@ -68,7 +68,7 @@ WorkloadStatus parse_argo_rollout_status(const json::value& rollout) {
           .has_pods = true};
 }
 
-// One end proves little: many programs end once while a sidecar or a database is not ready.
+// One exit proves little: many programs exit once while a sidecar or database is not ready.
 std::optional<std::string> find_container_failure(const json::value& status) {
   if (nested_bool(status, {"ready"})) return std::nullopt;  // also an init container that has succeeded
   const std::string waiting = nested_string(status, {"state", "waiting", "reason"});
@@ -112,7 +112,7 @@ std::string pod_label_selector(const json::value& workload) {
 }
 
 std::optional<std::string> find_pod_failure(const json::value& pod) {
-  // The containers of such a pod end for other reasons, such as an eviction.
+  // The containers of such a pod exit for unrelated reasons, such as an eviction.
   if (find_nested(pod, {"metadata", "deletionTimestamp"}) != nullptr ||
       nested_string(pod, {"status", "phase"}) == "Failed")
     return std::nullopt;

@@ -14,20 +14,21 @@ struct WorkloadStatus {
   enum class Phase {
     unobserved,  // its controller has not seen the latest template yet
     progressing,
-    paused,    // it goes on only after a person has acted
+    paused,  // it needs human intervention to continue
     stalled,   // past its progress deadline, or aborted
     complete,  // all pods have the latest template, and are available
   };
   Phase phase = Phase::complete;
-  std::string reason{};  // for held and stuck
+  std::string reason{};  // Set for `paused` and `stalled`.
   bool has_pods = false;
 };
 WorkloadStatus parse_workload_status(ResourceKind kind, const boost::json::value& workload);
 
-// The matchLabels of its selector, as a labelSelector of the API.
+// Formats the workload's spec.selector.matchLabels as a labelSelector parameter.
 std::string pod_label_selector(const boost::json::value& workload);
 
-// Why the pod cannot run: a container has ended twice, or lacks a key of an object. It quotes no output of the pod.
+// Describes the failure if one of the pod's containers has exited twice, is crash-looping, or needs a key that an
+// object does not have. Never quotes the pod's output.
 std::optional<std::string> find_pod_failure(const boost::json::value& pod);
 
 }  // namespace cc::agent

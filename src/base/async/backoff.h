@@ -1,4 +1,4 @@
-// Exponential backoff between attempts to reach a failed server: 100 ms to 2 s, with random jitter.
+// Exponential backoff with jitter, from 100 ms up to 2 s, for retrying a failed server. Not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@ namespace cc {
 class Backoff {
  public:
   void reset() { next_delay_ = kInitialDelay; }
-  // Returns early when a stop is requested.
+  // Blocks for 50% to 100% of the current delay, and doubles the delay. Returns early if a stop is requested.
   void wait(const std::stop_token& stop) {
     const auto half = next_delay_ / 2;
     const std::chrono::milliseconds delay = half + half * rng_() / decltype(rng_)::max();

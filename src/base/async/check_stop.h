@@ -1,4 +1,3 @@
-// For long work that can be stopped: call it between two parts.
 #pragma once
 
 #include <stop_token>
@@ -8,7 +7,7 @@
 
 namespace cc {
 
-// unavailable once a stop is requested.
+// Fails with unavailable if a stop has been requested. Long-running work calls this between steps.
 inline Result<> check_not_stopped(const std::stop_token& stop) {
   if (!stop.stop_requested()) return {};
   return fail(errors::StopRequested{});

@@ -1,5 +1,4 @@
-// The time limit of an operation, which can also be cancelled. Long operations check it regularly. A value;
-// thread-safe.
+// A time limit combined with a stop token, which long-running operations poll. Copyable and thread-safe.
 #pragma once
 
 #include <chrono>
@@ -11,12 +10,13 @@ namespace cc {
 
 class Deadline {
  public:
-  Deadline() = default;  // never passes
+  Deadline() = default;  // Never expires.
   // `clock` must outlive the deadline.
   Deadline(const Clock& clock, SteadyTime expires_at, std::stop_token stop = {});
 
+  // Returns true once the time has passed or a stop has been requested.
   bool is_expired() const;
-  // The longest time to wait for something: zero if the deadline has passed, a day if there is none.
+  // Returns the time left, capped at one day so that it can always be used as a timeout. Returns zero once expired.
   std::chrono::milliseconds remaining() const;
 
  private:

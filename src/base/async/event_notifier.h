@@ -19,14 +19,13 @@ class EventNotifier {
     notified_.notify_all();
   }
 
-  // The number of notifications so far.
   std::uint64_t notification_count() const {
     const MutexLock lock(mutex_);
     return notification_count_;
   }
 
-  // Waits until there were more notifications than `last_seen_count`, for `timeout`, or until a stop is requested.
-  // Returns the number of notifications; pass it to the next call, so that none is missed.
+  // Blocks until the notification count exceeds `last_seen_count`, `timeout` elapses, or a stop is requested. Returns
+  // the current count. Pass it to the next call so that no notification is missed.
   std::uint64_t wait(std::uint64_t last_seen_count, std::chrono::milliseconds timeout, const std::stop_token& stop) {
     MutexLock lock(mutex_);
     notified_.wait_for(lock, stop, timeout, [&]() REQUIRES(mutex_) { return notification_count_ > last_seen_count; });

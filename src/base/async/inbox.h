@@ -1,4 +1,4 @@
-// Messages from other threads to an I/O thread. Messages that arrive together wake it once.
+// An unbounded queue that delivers messages from any thread to an I/O thread, with one wakeup per batch.
 #pragma once
 
 #include <functional>
@@ -15,14 +15,14 @@ namespace cc {
 template <class Message>
 class Inbox {
  public:
-  // `on_message` runs on the I/O thread, for each message in the order of post(). requires: the io_context no longer
-  // runs when the inbox is destroyed
+  // `on_message` is called on the thread that runs `io`, in the order in which the messages were posted.
+  // REQUIRES: `io` has stopped running by the time the inbox is destroyed.
   Inbox(boost::asio::io_context& io, std::function<void(Message)> on_message)
       : io_(io), on_message_(std::move(on_message)) {}
   Inbox(const Inbox&) = delete;
   Inbox& operator=(const Inbox&) = delete;
 
-  void post(Message message) {  // thread-safe
+  void post(Message message) {  // Thread-safe.
     {
       const MutexLock lock(mutex_);
       messages_.push_back(std::move(message));

@@ -1,4 +1,3 @@
-// Sleeps; returns early when a stop is requested.
 #pragma once
 
 #include <chrono>
@@ -8,8 +7,9 @@
 
 namespace cc {
 
+// Blocks for `duration`, or until a stop is requested.
 inline void interruptible_sleep(std::chrono::milliseconds duration, const std::stop_token& stop) {
-  Mutex mutex;  // only for the wait
+  Mutex mutex;  // Guards nothing, but the condition variable needs one.
   StoppableCondVar stopped;
   MutexLock lock(mutex);
   stopped.wait_for(lock, stop, duration, [] { return false; });

@@ -16,7 +16,7 @@ namespace {
 
 const Logger kLog{"task"};
 
-// "" if the task was cancelled, which is not an error.
+// Returns "" if the task was cancelled, which is not an error.
 std::string exception_message(const std::exception_ptr& exception) {
   try {
     std::rethrow_exception(exception);

@@ -1,4 +1,4 @@
-// Coroutines: their type, their ownership, and running blocking work outside of the I/O threads.
+// The coroutine type, ownership of running coroutines, and a way to move blocking work off the I/O threads.
 //
 // Coroutines are started only by a TaskGroup, whose owner cancels and joins it. Do not hold a lock, or an iterator into
 // shared data, across co_await.
@@ -27,28 +27,27 @@ namespace asio = boost::asio;
 template <class T = void>
 using Task = asio::awaitable<T>;
 
-// Owns coroutines: cancel() cancels all that it started, join() waits for them. Not thread-safe: spawn, cancel, join
-// and the tasks run on one executor.
+// Owns a set of running coroutines. Not thread-safe: call all methods on the executor that runs the tasks.
 class TaskGroup {
  public:
   explicit TaskGroup(asio::any_io_executor executor);
-  ~TaskGroup();  // requires: size() == 0, or the executor has stopped permanently
+  ~TaskGroup();  // REQUIRES: size() == 0, or the executor has stopped permanently.
   TaskGroup(const TaskGroup&) = delete;
   TaskGroup& operator=(const TaskGroup&) = delete;
 
-  // `name` is logged when the task ends with an exception.
+  // Starts `task`. If it throws, the exception is logged with `name`, which is not copied and must outlive the task.
   void spawn(std::string_view name, Task<> task);
-  void cancel();
-  Task<> join();
+  void cancel();  // Requests cancellation of all running tasks, without waiting for them.
+  Task<> join();  // Completes when no task is running.
   std::size_t size() const { return cancel_signals_.size(); }
 
  private:
   asio::any_io_executor executor_;
   std::list<asio::cancellation_signal> cancel_signals_;
-  asio::steady_timer join_timer_;  // cancelled whenever a task ends
+  asio::steady_timer join_timer_;  // Cancelled when the last task ends, which wakes join().
 };
 
-// offload() without a result. It is no template, so that the handlers of Asio are compiled once, not for each caller.
+// Like offload(), but without a result. It is not a template, so Asio's handlers are compiled only once.
 Task<> run_on_executor(asio::any_io_executor executor, std::function<void()> work);
 
 // Runs `work` on `context`, a thread pool for blocking work (SQL, password hashing, files) or the io_context of another

@@ -15,12 +15,13 @@ struct TimeSliceLimiter::State {
   asio::io_context& context;
   const Clock& clock;
   const std::chrono::microseconds budget_per_round;
-  std::optional<SteadyTime> round_started_at{};  // of this round; nothing if no work has asked for a turn in it
+  std::optional<SteadyTime> round_started_at{};  // Unset until the first try_acquire() of a round.
   std::deque<std::move_only_function<void()>> waiters{};
 
   bool has_budget() const { return clock.now() - *round_started_at < budget_per_round; }
 
-  // A posted handler runs after those that are ready now, and after the loop has looked for new events.
+  // The posted handler marks the end of the round: it runs after the handlers that are ready now, and after the loop
+  // has polled for new events.
   static void start_round(const std::shared_ptr<State>& state) {
     state->round_started_at = state->clock.now();
     asio::post(state->context, [weak = std::weak_ptr(state)] {

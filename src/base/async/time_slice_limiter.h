@@ -1,9 +1,9 @@
-// Limits the time that one kind of work takes in each round of an event loop. A round serves each ready connection, so
-// without it the hundred uploads of one client would all be ahead of each read of another.
+// Limits the time that one kind of work may use in each round (iteration) of an event loop. A round serves every ready
+// connection, so without a limit, one client's hundred uploads would run ahead of each read by another client.
 //
-//   if (!turns.try_acquire()) co_await turns.acquire();
+//   if (!limiter.try_acquire()) co_await limiter.acquire();
 //
-// Only for the thread of its io_context.
+// Not thread-safe: use it only on the thread that runs its io_context.
 #pragma once
 
 #include <chrono>
@@ -18,13 +18,14 @@ namespace cc {
 
 class TimeSliceLimiter {
  public:
-  // A piece of work lasts from its turn until its coroutine next waits. The last one of a round can exceed
-  // `budget_per_round`.
+  // Admitted work runs until its coroutine next suspends, so the last work admitted in a round can overrun
+  // `budget_per_round`. `context` and `clock` must outlive the limiter.
   TimeSliceLimiter(asio::io_context& context, const Clock& clock, std::chrono::microseconds budget_per_round);
 
-  // Whether this round has time left, and nobody waits.
+  // Returns true if the caller may run now: this round has budget left and nobody is queued. There is no release.
   bool try_acquire();
-  // Waits for a later round, in order of arrival. It cannot be cancelled. requires: try_acquire() has just failed
+  // Waits in FIFO order for a later round. The wait cannot be cancelled.
+  // REQUIRES: try_acquire() has just returned false, which guarantees that another round is scheduled.
   Task<> acquire();
 
  private:

@@ -1,4 +1,3 @@
-// Waiting in tests.
 #pragma once
 
 #include <chrono>
@@ -6,8 +5,8 @@
 
 namespace cc {
 
-// Waits until `condition` returns true, and does not call it again after that. The limit only ends tests that have
-// failed. What the condition reads may change at any time, so it must read each value once.
+// Test helper that polls `condition` until it first returns true. Returns false after 150 seconds, which only a failing
+// test should reach. Other threads may change what `condition` reads, so it must read each value only once.
 template <class Condition>
 bool eventually(Condition condition) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(150);

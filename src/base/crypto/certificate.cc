@@ -26,7 +26,6 @@ const X509* get_certificate(const ssl_ctx_st* context) {
   return context == nullptr ? nullptr : SSL_CTX_get0_certificate(context);
 }
 
-// Why the certificate is not valid at that time; "" if it is valid.
 Result<> check_valid_at(const X509* certificate, Timestamp now) {
   const auto not_before = to_timestamp(X509_get0_notBefore(certificate)),
              not_after = to_timestamp(X509_get0_notAfter(certificate));

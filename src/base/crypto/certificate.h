@@ -1,4 +1,4 @@
-// The validity and the names of a TLS certificate.
+// Inspects the validity period and names of X.509 certificates.
 #pragma once
 
 #include <optional>
@@ -16,24 +16,26 @@ namespace cc {
 
 struct CertificateInfo {
   std::optional<Timestamp> not_before, not_after;
-  std::vector<std::string> alt_names;               // host names and addresses: "*.example.com", "10.0.0.5"
-  std::string common_name{};                        // CN of the subject
-  std::vector<std::string> organizational_units{};  // OU of the subject
+  std::vector<std::string> alt_names;  // DNS names and IP addresses: "*.example.com", "10.0.0.5".
+  std::string common_name{};  // The subject's CN.
+  std::vector<std::string> organizational_units{};  // The subject's OU entries.
 
-  bool matches_host(std::string_view host) const;  // checks it as a client that connects to `host`
-  bool has_name(std::string_view name) const;  // exactly, as its common name or in `alt_names`; wildcards do not count
+  // Matches `host` against `alt_names` as a TLS client would: case is ignored, and "*." matches one label.
+  bool matches_host(std::string_view host) const;
+  // Returns true if `name` equals the common name or one of `alt_names`. Wildcards are not expanded.
+  bool has_name(std::string_view name) const;
 };
 CertificateInfo certificate_info(const x509_st* certificate);
 
-// Reads the certificate in `context`; nothing if there is none.
+// Both return nullopt if `context` is null or has no certificate.
 std::optional<CertificateInfo> certificate_info(const ssl_ctx_st* context);
 std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context);
 
-// For reloading certificates. Refuses the certificate of `renewed` if it is not valid now, unless the current one,
-// which expires at `current_expires_at`, is invalid, too.
+// Guards a certificate reload. Fails if the certificate in `renewed` is expired or not yet valid, unless the current
+// certificate has expired too, or its expiry is unknown.
 Result<> validate_renewal_period(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed, Timestamp now);
-// For reloading certificates. Refuses `renewed` if the current certificate is for one of `hosts`, and `renewed` is
-// neither for one of them nor for any name of the current one.
+// Guards a certificate reload. Fails if `current` matches one of `hosts`, whereas `renewed` matches none of them and
+// shares no alternative name with `current`.
 Result<> validate_renewal_names(const CertificateInfo& current, const CertificateInfo& renewed,
                                 const std::vector<std::string>& hosts);
 

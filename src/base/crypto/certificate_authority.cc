@@ -78,7 +78,7 @@ bool add_extension(X509* certificate, X509* issuer, int nid, const char* value) 
   return added;
 }
 
-// Sets the names directly. OpenSSL would parse a text, and a crafted name could then add another one.
+// Builds the extension directly. With OpenSSL's text syntax, a crafted name could inject another name.
 bool add_subject_names(X509* certificate, const std::vector<std::string>& names) {
   const GeneralNamesPtr alt_names(GENERAL_NAMES_new());
   for (const std::string& name : names) {
@@ -104,7 +104,7 @@ void set_time(ASN1_TIME* time, Timestamp timestamp) {
                 std::chrono::system_clock::to_time_t(std::chrono::time_point_cast<std::chrono::seconds>(timestamp)));
 }
 
-// Everything except the extensions, which differ between an authority and a server.
+// Leaves the issuer, extensions and signature to the caller, since they differ between a CA and a leaf.
 X509Ptr make_base_certificate(std::string_view name, EVP_PKEY* key, Timestamp now, std::chrono::days validity) {
   X509Ptr certificate(X509_new());
   std::array<unsigned char, 16> serial{};

@@ -18,26 +18,26 @@ namespace cc {
 inline constexpr const char* kInstalledCaFile = "/etc/ssl/config-center/ca.pem";
 
 struct CertificateAndKey {
-  std::string certificate_pem, key_pem;  // PEM
+  std::string certificate_pem, key_pem;
 };
 
-// Makes a self-signed certificate. It is valid from an hour before `now`, since clocks differ. With the
-// `existing_key_pem` of an earlier authority of the same name, certificates signed by either are valid with both, so
-// the authority can be renewed without downtime.
+// Creates a self-signed CA certificate, backdated by an hour to allow for clock skew. Generates a P-256 key unless
+// `existing_key_pem` is given. To renew a CA without downtime, pass its name and key: certificates signed by either the
+// old or the new CA then verify against both.
 Result<CertificateAndKey> make_certificate_authority(std::string_view common_name, Timestamp now,
                                                      std::chrono::days validity,
                                                      std::string_view existing_key_pem = "");
 
-// Signs a certificate for a host, as server and as client. `names`: host names and IP addresses, at least one.
-// `organizational_unit`: the OU of its subject; empty: none.
+// Generates a key and a certificate for both server and client authentication. `names` lists host names and IP
+// addresses, and must not be empty. A non-empty `organizational_unit` becomes the subject's OU.
 Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names,
                                             Timestamp now, std::chrono::days validity,
                                             std::string_view organizational_unit = "");
 
-// Reads the first certificate in the text. invalid_argument if there is none.
+// Parses the first certificate in `pem`. Fails with invalid_argument if there is none.
 Result<CertificateInfo> parse_certificate(std::string_view pem);
 
-// Whether the authority has signed the certificate, and the key belongs to the certificate.
+// Returns true if the CA signed the certificate and the private key matches it. Does not check expiry.
 bool is_signed_by(const CertificateAndKey& certificate, std::string_view authority_pem);
 
 }  // namespace cc

@@ -1,4 +1,4 @@
-// Hashes, encodings and random data (OpenSSL, libsodium, zlib). Nothing here fails.
+// Hashes, encodings and random data, on top of OpenSSL, libsodium and zlib. The free functions are thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -9,16 +9,16 @@
 
 namespace cc {
 
-std::string md5(std::string_view bytes);  // 16 raw bytes
+std::string md5(std::string_view bytes);  // Returns 16 raw bytes.
 std::string md5_hex(std::string_view bytes);
 std::string sha256_hex(std::string_view bytes);
-std::string sha256(std::string_view bytes);  // 32 raw bytes
-// Hashes data that comes in several pieces.
+std::string sha256(std::string_view bytes);  // Returns 32 raw bytes.
+// Computes a hash incrementally. Not thread-safe.
 class Digest {
  public:
   ~Digest();
   void update(std::string_view bytes);
-  std::string finish();  // raw bytes; once
+  std::string finish();  // Returns the raw digest. Call it only once.
 
  protected:
   explicit Digest(const char* algorithm);
@@ -36,11 +36,11 @@ class Md5 final : public Digest {
   Md5() : Digest("MD5") {}
 };
 
-std::string hmac_sha256(std::string_view key, std::string_view bytes);  // 32 raw bytes
+std::string hmac_sha256(std::string_view key, std::string_view bytes);  // Returns 32 raw bytes.
 std::uint32_t crc32(std::string_view bytes) noexcept;
 
-// 128-bit hash with a random key of this process: an attacker cannot construct collisions. For maps in memory only;
-// never store it.
+// A 128-bit SipHash-2-4 under a random per-process key, so an attacker cannot construct collisions. Use it only for
+// in-memory maps, and never persist it.
 struct Hash128 {
   std::uint64_t high = 0, low = 0;
   bool operator==(const Hash128&) const = default;
@@ -50,24 +50,25 @@ struct Hash128 {
   };
 };
 Hash128 hash128(std::string_view bytes) noexcept;
-// SipHash-2-4 with a fixed, public key. The same on all machines and in all versions, so it may be stored. Collisions
-// can be constructed.
+// Computes SipHash-2-4 with a fixed, public key. The result is stable across machines and versions, so it may be
+// persisted, but an attacker can construct collisions.
 std::uint64_t hash64(std::string_view bytes) noexcept;
-// SipHash-2-4 as a message authentication code: without the secret, nobody can compute it or construct collisions.
+// Computes SipHash-2-4 as a MAC: without `secret`, nobody can compute the result or construct collisions.
 std::uint64_t keyed_hash64(std::string_view secret, std::string_view bytes) noexcept;
 
+// The decoders return nullopt for malformed input. Hex is lowercase, and base64url has no padding.
 std::string to_hex(std::string_view bytes);
 std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
-std::string to_base64url(std::string_view bytes);  // without padding
+std::string to_base64url(std::string_view bytes);
 std::optional<std::string> from_base64url(std::string_view text);
 
-// Takes the same time for any difference.
+// Compares without leaking the position of a mismatch through timing. It does leak whether the lengths differ.
 bool constant_time_equals(std::string_view a, std::string_view b) noexcept;
 
-// Cryptographically secure.
+// All three use a cryptographically secure generator.
 std::string random_bytes(std::size_t count);
-std::string random_id();                          // 26 characters, sorts by time; for request ids, key ids, token ids
-std::string random_password(std::size_t length);  // letters and digits that are easy to tell apart
+std::string random_id();  // Returns 26 characters that sort by time, like a ULID.
+std::string random_password(std::size_t length);  // Uses letters and digits that are easy to tell apart.
 
 }  // namespace cc

@@ -7,9 +7,9 @@
 namespace cc {
 
 std::string derive_public_key(std::string_view secret);
-// The same bytes always get the same signature.
+// Signing is deterministic: the same secret and bytes always yield the same signature.
 std::string sign_with_secret(std::string_view secret, std::string_view bytes);
-// False also for a malformed key or signature, and for another encoding of the same signature.
+// Also returns false if the key or signature is malformed, or if the signature's encoding is not canonical.
 bool verify_signature(std::string_view public_key, std::string_view bytes, std::string_view signature);
 
 }  // namespace cc

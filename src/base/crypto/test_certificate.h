@@ -18,10 +18,10 @@ class TestCertificateAuthority {
   TestCertificateAuthority& operator=(const TestCertificateAuthority&) = delete;
 
   std::string ca_file() const { return (directory_ / "ca.pem").string(); }
-  // Writes <name>.pem and <name>.key for 127.0.0.1 and localhost, replacing existing files. Valid from an hour ago
-  // until in `validity_seconds`. `organizational_unit`: the OU of the subject.
   std::string certificate_file(const std::string& name) const { return (directory_ / (name + ".pem")).string(); }
   std::string key_file(const std::string& name) const { return (directory_ / (name + ".key")).string(); }
+  // Writes <name>.pem and <name>.key, replacing existing files. The certificate is valid from an hour ago until
+  // `validity_seconds` from now. `alt_names` uses OpenSSL's subjectAltName syntax.
   void issue(const std::string& name, const std::string& alt_names = "IP:127.0.0.1,DNS:localhost",
              long validity_seconds = 3600, const std::string& organizational_unit = "");
 

@@ -10,7 +10,7 @@
 
 namespace cc {
 
-// A pointer to each text, and a null pointer at the end. Valid while `strings` is unchanged.
+// Returns a null-terminated array of pointers into `strings`, valid until `strings` is modified or destroyed.
 inline std::vector<char*> make_argv(std::vector<std::string>& strings) {
   std::vector<char*> pointers;
   pointers.reserve(strings.size() + 1);
@@ -20,7 +20,7 @@ inline std::vector<char*> make_argv(std::vector<std::string>& strings) {
   return pointers;
 }
 
-// The environment of this process as "NAME=VALUE", with `overrides` added; they replace variables of the same name.
+// Returns this process's environment as "NAME=VALUE" strings, with `overrides` added or replacing existing values.
 inline std::vector<std::string> build_environ(const std::map<std::string, std::string>& overrides) {
   std::vector<std::string> out;
   for (char** entry = environ; *entry != nullptr; ++entry) {

@@ -55,7 +55,7 @@ Path parent_directory(const Path& path) {
   return path.has_parent_path() ? path.parent_path() : Path(".");
 }
 
-// Short enough for any file system that accepts the name of `path`.
+// The name is short and independent of the original, which may already be at the file system's length limit.
 Path make_sibling_temp_path(const Path& path) {
   return parent_directory(path) / (".config-center-" + to_hex(random_bytes(6)));
 }

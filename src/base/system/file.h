@@ -1,4 +1,7 @@
-// Reading and writing files. Errors name the path.
+// Blocking file I/O. The classes are movable and not thread-safe.
+//
+// Errors include the path. A failed system call generally maps to not_found (ENOENT), already_exists (EEXIST),
+// unavailable (no permission, or a full, read-only or failing disk), or otherwise internal.
 #pragma once
 
 #include <cstdint>
@@ -17,22 +20,23 @@ using Path = std::filesystem::path;
 
 Result<std::string> read_file(const Path& path);
 
-// Atomic: writes a temporary file, syncs it and renames it. Readers see the old content or the new one. For files
-// that users name, use OutputFile.
+// Replaces a file atomically and durably, by syncing and renaming a temporary file. Readers see either the old or the
+// new content. The umask does not apply to `mode`. For paths chosen by the user, use OutputFile instead.
 Result<> write_file(const Path& path, std::string_view content, unsigned mode = 0644);
 
-// Appends to a file, or creates it. Synced. After an error the file has its old length, if the disk permits that.
+// Appends to a file, creating it if needed, and syncs it. If that fails, tries to truncate it to its previous length.
 Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode);
 
-// For large files: calls `on_chunk` with one piece of the content after the other. unavailable once `stop` is
+// Streams a file through `on_chunk`. Each chunk is valid only during the call. Fails with unavailable if a stop is
 // requested.
 Result<> read_file_in_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
                              const std::stop_token& stop = {});
-// Synced; `target_path` must not exist, and does not exist after an error. unavailable once `stop` is requested.
+// Copies a file and syncs the copy. Fails with already_exists if `target_path` exists, and with unavailable if a stop
+// is requested. A failure leaves no partial copy behind.
 Result<> copy_file(const Path& source_path, const Path& target_path, unsigned mode = 0644,
                    const std::stop_token& stop = {});
 
-// A file opened for reading. It stays readable when it is removed or replaced. Movable.
+// Reads a file sequentially. Reads continue to work if the file is deleted or replaced after open().
 class FileReader {
  public:
   static Result<FileReader> open(const Path& path);
@@ -40,7 +44,7 @@ class FileReader {
   FileReader(FileReader&& other) noexcept : path_(std::move(other.path_)), fd_(std::exchange(other.fd_, -1)) {}
   FileReader& operator=(FileReader&&) = delete;
 
-  Result<std::size_t> read(char* buffer, std::size_t size);  // 0 at the end of the file
+  Result<std::size_t> read(char* buffer, std::size_t size);  // Returns the number of bytes read, or 0 at EOF.
 
  private:
   FileReader(Path path, int fd) : path_(std::move(path)), fd_(fd) {}
@@ -48,67 +52,69 @@ class FileReader {
   int fd_;
 };
 
-// A new file for large content. Written data is flushed to the disk continuously, as by flush_dirty_pages(). Movable.
+// Writes a large new file sequentially, calling flush_dirty_pages() after every MiB.
 class FileWriter {
  public:
-  static Result<FileWriter> create(const Path& path, unsigned mode = 0644);  // already_exists
-  ~FileWriter();  // removes the file unless finish() was called
+  // Fails with already_exists if `path` exists.
+  static Result<FileWriter> create(const Path& path, unsigned mode = 0644);
+  ~FileWriter();  // Deletes the file unless finish() succeeded.
   FileWriter(FileWriter&& other) noexcept : path_(std::move(other.path_)), fd_(std::exchange(other.fd_, -1)) {}
   FileWriter& operator=(FileWriter&&) = delete;
 
   Result<> write(std::string_view bytes);
-  Result<> finish();  // syncs the file; call it once, at the end
+  Result<> finish();  // Syncs the file and its directory. Call it once, after the last write().
 
  private:
   FileWriter(Path path, int fd) : path_(std::move(path)), fd_(fd) {}
   Path path_;
   int fd_;
-  std::size_t unflushed_bytes_ = 0;  // bytes
+  std::size_t unflushed_bytes_ = 0;
 };
 
 Result<> sync_file(const Path& path);
-// Starts writing the file's data to the disk, and waits for it. Call it after each part of a large file: one sync at
-// the end would block other writers for long. It does not make the data durable: see sync_file().
+// Writes the file's dirty pages to disk and waits for them. Call it periodically while writing a large file, because
+// one big sync at the end would stall other writers. It does not make the data durable; sync_file() does.
 Result<> flush_dirty_pages(const Path& path);
+// Renames a file within one file system, replacing `target_path`, and syncs the target's directory.
 Result<> move_file(const Path& source_path,
-                   const Path& target_path);  // within one file system; replaces `target_path`; synced
+                   const Path& target_path);
 
-// An output file that the user has named. A regular file is replaced atomically, as by write_file(), and keeps its mode
-// and owner; symbolic links are followed. A device, a pipe, a file of another owner or with several hard links is
-// written in place. Movable.
+// Writes to a path chosen by the user, following symbolic links. A regular file is replaced atomically, as by
+// write_file(), and keeps its mode and owner. Where that is impossible (devices, pipes, hard links, ACLs, or an owner
+// that cannot be preserved), open() truncates the file and it is written in place.
 class OutputFile {
  public:
   // A new file gets `mode` minus the umask.
   static Result<OutputFile> open(const Path& path, unsigned mode = 0666);
-  ~OutputFile();  // keeps the old content unless finish() was called
+  ~OutputFile();  // Without finish(), the old content survives, unless the file is written in place.
   OutputFile(OutputFile&& other) noexcept;
   OutputFile& operator=(OutputFile&&) = delete;
 
   Result<> write(std::string_view bytes);
-  Result<> finish();  // call it once, at the end
+  Result<> finish();  // Syncs and commits the content. Call it once, after the last write().
 
  private:
   OutputFile(Path path, Path temp_path, int fd) : path_(std::move(path)), temp_path_(std::move(temp_path)), fd_(fd) {}
-  Path path_;       // with links followed
-  Path temp_path_;  // the temporary file that will replace it; empty if it is written in place
+  Path path_;  // The destination, with symbolic links resolved.
+  Path temp_path_;  // The file that will replace path_, or empty when writing in place.
   int fd_;
 };
 Result<> write_output_file(const Path& path, std::string_view content, unsigned mode = 0666);
 
-// Deletes a directory with its content, or a file. No error if it does not exist.
+// Deletes a file, or a directory recursively. Succeeds if `path` does not exist.
 Result<> remove_tree(const Path& path);
 
 // Creates all missing directories, and syncs each.
 Result<> make_directories(const Path& path, unsigned mode = 0755);
 Result<> sync_directory(const Path& path);
-Result<std::uint64_t> free_disk_bytes(const Path& path);        // bytes available to an unprivileged process
-std::uint64_t directory_size_bytes(const Path& path) noexcept;  // total size of the files in it; 0 if it does not exist
+Result<std::uint64_t> free_disk_bytes(const Path& path);  // Counts only space available to unprivileged users.
+std::uint64_t directory_size_bytes(const Path& path) noexcept;  // Recursive. Returns 0 if `path` is missing.
 
-// A new directory under $TMPDIR. The destructor removes it with its content. Movable.
+// Owns a new directory under $TMPDIR, and deletes it recursively on destruction.
 class TempDirectory {
  public:
   static Result<TempDirectory> create();
-  TempDirectory() : TempDirectory(create().value()) {}  // throws; for tests
+  TempDirectory() : TempDirectory(create().value()) {}  // For tests only: throws on failure.
   ~TempDirectory();
   TempDirectory(TempDirectory&& other) noexcept : path_(std::exchange(other.path_, {})) {}
   TempDirectory& operator=(TempDirectory&&) = delete;

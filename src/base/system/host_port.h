@@ -1,4 +1,3 @@
-// Listening addresses as host:port.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +9,11 @@
 namespace cc {
 
 struct HostAndPort {
-  std::string host;  // without the brackets of an IPv6 address
+  std::string host;  // IPv6 addresses have no brackets here.
   std::uint16_t port = 0;
 };
 
-// Parses host:port, or [host]:port for IPv6. invalid_argument for anything else.
+// Parses host:port, or [host]:port for IPv6. Fails with invalid_argument for anything else.
 Result<HostAndPort> parse_host_and_port(std::string_view text);
 // Formats host:port, or [host]:port for IPv6.
 std::string format_host_and_port(std::string_view host, std::uint16_t port);

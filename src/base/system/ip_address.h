@@ -10,10 +10,10 @@ namespace cc {
 
 using IpAddress = std::array<unsigned char, 16>;
 
-// "10.0.0.7", "fd00::7", "fe80::1%eth0". Nothing if it is not an address.
+// Parses an address such as "10.0.0.7", "fd00::7" or "fe80::1%eth0", ignoring the zone. Returns nullopt if invalid.
 std::optional<IpAddress> parse_ip(std::string_view text) noexcept;
 
 bool is_ipv4(const IpAddress& address) noexcept;
-std::string to_string(const IpAddress& address);  // "10.0.0.7", "fd00::7"
+std::string to_string(const IpAddress& address);  // Formats IPv4 addresses without the ::ffff: prefix.
 
 }  // namespace cc

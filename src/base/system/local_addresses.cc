@@ -20,7 +20,7 @@
 namespace cc {
 namespace {
 
-// "" if it is not an IP address.
+// Returns "" unless `address` is an IP address.
 std::string format_sockaddr(const sockaddr* address) {
   if (address == nullptr || (address->sa_family != AF_INET && address->sa_family != AF_INET6)) return "";
   std::array<char, NI_MAXHOST> text{};

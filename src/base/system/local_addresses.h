@@ -9,20 +9,20 @@
 
 namespace cc {
 
-std::string local_host_name();  // "localhost" if it has none
+std::string local_host_name();  // Falls back to "localhost".
 
-// IP addresses of its network interfaces.
+// The IP addresses of this machine's network interfaces.
 struct LocalAddresses {
   std::vector<std::string> loopback, non_loopback;
 };
-LocalAddresses list_local_addresses();
+LocalAddresses list_local_addresses();  // Returns empty lists on failure.
 
-// Whether packets to this address stay on this machine at the moment. It sends nothing. Unlike list_local_addresses(),
-// it works without netlink sockets, which the systemd unit of a node forbids. Returns unavailable if the kernel cannot
-// be asked.
+// Returns whether packets to `address` currently stay on this machine, without sending any. Unlike
+// list_local_addresses(), it needs no netlink socket, which a node's systemd unit forbids. Fails with unavailable if
+// the route lookup fails unexpectedly.
 Result<bool> is_local_address(const IpAddress& address);
 
-// Resolves a name with the system's resolver; empty if it is unknown. Blocks, for seconds if DNS does not respond.
+// Returns the host's IP addresses from the system resolver, or none on failure. Can block for seconds if DNS is down.
 std::vector<std::string> resolve_host(const std::string& host_name);
 
 }  // namespace cc

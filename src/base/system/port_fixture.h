@@ -15,8 +15,8 @@
 
 namespace cc {
 
-// A free port that is reserved until the process ends. It is below the ports that the system assigns to connections.
-// Other tests see the reservation as a socket with an abstract name, the same as in tests/harness/ports.py.
+// Returns a free port below the ephemeral range, reserved until the process exits. The reservation is a deliberately
+// leaked abstract Unix socket, which other test processes and tests/harness/ports.py respect.
 inline std::uint16_t reserve_free_port() {
   const auto bind_to = [](int socket, const auto& address) {
     return ::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
@@ -37,7 +37,7 @@ inline std::uint16_t reserve_free_port() {
   }
 }
 
-// 127.0.0.1 with a port of reserve_free_port().
+// Returns "127.0.0.1:<port>" with a port from reserve_free_port().
 inline std::string reserve_loopback_endpoint() {
   return fmt::format("127.0.0.1:{}", reserve_free_port());
 }

@@ -15,7 +15,7 @@ locale_t new_utf8_locale() {
   return ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
 }
 
-// glibc takes the directory only from LOCPATH. Child processes must not see it: their glibc is another one.
+// glibc takes the directory only from LOCPATH. Child processes must not inherit it, as they use a different glibc.
 locale_t load_utf8_locale(const Path& directory) {
   std::optional<std::string> previous;
   if (const char* const value = std::getenv("LOCPATH")) previous = value;
@@ -32,7 +32,7 @@ locale_t load_utf8_locale(const Path& directory) {
 }  // namespace
 
 std::optional<Path> portable_runtime_dir() {
-  // AT_BASE is the address of the loader, or 0 if the kernel has started the loader itself, as the launcher asks it to.
+  // AT_BASE is the address of the loader, or 0 if the loader was executed directly, which is what the launcher does.
   if (::getauxval(AT_BASE) != 0) return std::nullopt;
   Dl_info libc{};
   if (::dladdr(reinterpret_cast<void*>(&::getauxval), &libc) == 0) return std::nullopt;
@@ -44,7 +44,7 @@ std::optional<Path> portable_runtime_dir() {
 
 Path executable_path(std::error_code& error) {
   error.clear();
-  // There, /proc/self/exe is the loader.
+  // In the portable package, /proc/self/exe is the loader.
   if (const auto directory = portable_runtime_dir()) return (*directory / "../../bin/config-center").lexically_normal();
   return std::filesystem::read_symlink("/proc/self/exe", error);
 }

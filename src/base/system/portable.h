@@ -1,5 +1,5 @@
-// The program of the package for any Linux brings its libraries, their loader and their data:
-// docs/operators/packaging.md.
+// Support for the portable package, which runs on any Linux distribution by bundling its shared libraries, their data
+// and the dynamic loader. See docs/operators/packaging.md.
 #pragma once
 
 #include <system_error>
@@ -12,14 +12,14 @@
 
 namespace cc {
 
-// The directory of these files. None if the program uses the libraries of the system.
+// Returns the directory of the bundled files, or nullopt if this process uses the system's libraries.
 std::optional<Path> portable_runtime_dir();
 
-// The file that starts this program.
+// Returns the path to execute to start this program again. In the portable package, that is the launcher.
 Path executable_path(std::error_code& error);
 
-// The characters of the locale C.UTF-8, for uselocale(). Null if it is not installed. In the portable program, the
-// first call changes the environment for a moment: no other thread may run.
+// Returns a shared C.UTF-8 locale (LC_CTYPE only) for uselocale(), or null if it is not installed. In the portable
+// package, the first call briefly modifies the environment, so it must happen before other threads start.
 locale_t utf8_locale();
 
 }  // namespace cc

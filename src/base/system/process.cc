@@ -22,9 +22,8 @@
 namespace cc {
 namespace {
 
-constexpr std::chrono::milliseconds kCancelPollInterval{200};  // between two checks whether the deadline was cancelled
+constexpr std::chrono::milliseconds kCancelPollInterval{200};
 
-// One end of a pipe.
 class PipeEnd {
  public:
   PipeEnd() = default;

@@ -12,7 +12,7 @@
 namespace cc {
 
 struct ProcessResult {
-  int exit_code = 0;  // as in a shell: 128 + the signal that terminated it
+  int exit_code = 0;  // 128 + N if the process was killed by signal N, as in a shell.
   std::string stdout_text, stderr_text;
   bool succeeded() const { return exit_code == 0; }
 };
@@ -20,9 +20,11 @@ struct ProcessResult {
 // Environment variables, added to those of this process or replacing them.
 using EnvironmentVariables = std::map<std::string, std::string>;
 
-// `arguments`: the program, by name or path, and its arguments; no shell is involved. Other users can see them: pass
-// secrets in `variables` or `stdin_text`. Blocks. not_found if there is no such program. timeout if it has not ended at
-// the deadline; then it is killed with all its child processes.
+// Runs a program without a shell, and blocks until it exits. `arguments[0]` is its path, or a name to look up in PATH.
+// Arguments are visible to other users, so pass secrets in `variables` or `stdin_text`.
+//
+// A non-zero exit code is not an error. Fails with not_found if the program does not exist. If `deadline` expires while
+// its stdout or stderr is still open, kills its whole process group and fails with timeout.
 Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std::string_view stdin_text,
                                   const Deadline& deadline, const EnvironmentVariables& variables = {});
 

@@ -17,7 +17,7 @@ namespace {
 
 using Limit = std::optional<std::uint64_t>;
 
-// Nothing for "max" and "-1", and for a missing file.
+// Returns nullopt for "max", "-1" or a missing file.
 Limit read_limit(const Path& file, std::size_t field_index = 0) {
   const std::string text = read_file(file).value_or("");
   const auto fields = split(trim(text), ' ');

@@ -1,4 +1,4 @@
-// How much of the machine this process may use.
+// Detects the CPU, memory and file limits of this process, and derives defaults from them.
 #pragma once
 
 #include <cstddef>
@@ -9,28 +9,27 @@
 
 namespace cc {
 
-// The lowest limits of the control groups of this process (container, systemd service) and of their parents.
+// The tightest limits among this process's cgroups (container, systemd service) and their ancestors, if any.
 struct CgroupLimits {
-  std::optional<std::uint64_t> memory_bytes;  // bytes
-  std::optional<std::uint64_t> cpu_count;     // the CPU quota, rounded up
+  std::optional<std::uint64_t> memory_bytes;
+  std::optional<std::uint64_t> cpu_count;  // The CPU quota, rounded up to whole CPUs.
 };
-// Reads cgroup v1 and v2. `root`: the directory that contains proc and sys.
+// Supports cgroup v1 and v2. `root` is the directory that contains proc/ and sys/.
 CgroupLimits read_cgroup_limits(const Path& root = "/");
 
-// Bytes that this process may use: the machine's memory, or the lower limit of its control group.
+// Returns the physical memory or the cgroup's memory limit, whichever is lower.
 std::uint64_t memory_limit_bytes();
 
 struct ResourceLimits {
   std::uint64_t cpu_count = 1, memory_bytes = 0, max_open_files = 0;
 };
-// How many threads should work in parallel: one for each processor, but only as many as memory and files allow. 1
-// to 64.
+// Returns one thread per CPU, reduced so that each has 64 MiB and 64 file descriptors, and clamped to [1, 64].
 unsigned default_thread_count(const ResourceLimits& available);
-// The same for this process, by its CPU affinity, its control groups and its hard limit of open files.
+// Uses this process's CPU affinity, cgroup limits and hard limit on open files, as of the first call.
 unsigned default_thread_count();
 
-// The size of a cache that each I/O thread has: `desired_bytes` bytes, or less on machines with little memory per
-// processor.
+// Returns the capacity for a cache that exists once per I/O thread: `desired_bytes`, capped so that
+// default_thread_count() such caches use at most 1/32 of the memory limit.
 std::size_t per_thread_cache_bytes(std::size_t desired_bytes);
 
 }  // namespace cc

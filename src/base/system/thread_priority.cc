@@ -28,7 +28,7 @@ constexpr int kSlowdownFactor = 8;
 
 struct ThreadUsage {
   bool is_idle = false;
-  nanoseconds cpu_time{0};  // processor time
+  nanoseconds cpu_time{0};
   long preemptions = 0;
   steady_clock::time_point sampled_at;
   int busy_intervals_left = 0;  // intervals for which the machine still counts as busy

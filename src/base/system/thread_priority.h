@@ -10,13 +10,13 @@ void set_background_priority();
 // Gives the calling thread idle priority: it runs only when no other thread needs the processor.
 void set_idle_priority();
 
-// Whether the calling thread preempts others when it wakes (SCHED_OTHER, from Linux 6.12 on with the shortest time
-// slice), or waits for them (SCHED_BATCH). Needs no privilege, and does nothing if it is not permitted.
+// Sets whether the calling thread preempts others when it wakes (SCHED_OTHER, with the minimum time slice on Linux 6.12
+// and later) or waits its turn (SCHED_BATCH). Needs no privileges, and ignores failures.
 void set_wakeup_preemption(bool enabled);
 
-// Throttles long work. Call it about once per millisecond: it is cheap, and does nothing on a thread without idle
-// priority. While other threads are busy, it sleeps most of the time. Idle priority alone is not enough: the threads
-// share caches, memory and often the core, and slow each other down. Returns whether it slept.
+// Sleeps as needed to hold an idle-priority thread to 1/8 of a CPU while the machine is busy, and returns whether it
+// throttled. Idle priority alone is not enough, because threads still compete for caches, memory and often the core. It
+// is cheap, so call it about once per millisecond of work. Does nothing unless set_idle_priority() was called.
 bool throttle_background_work();
 
 }  // namespace cc

@@ -1,4 +1,3 @@
-// An owned file descriptor.
 #pragma once
 
 #include <unistd.h>
@@ -7,7 +6,7 @@
 
 namespace cc {
 
-// Closes the descriptor when it is destroyed. A negative one, as from a failed call, is left alone. Movable.
+// Owns a file descriptor and closes it on destruction. A negative value, as from a failed open(), owns nothing.
 class UniqueFd {
  public:
   explicit UniqueFd(int fd = -1) : fd_(fd) {}

@@ -1,10 +1,10 @@
-// Appends a character as UTF-8.
 #pragma once
 
 #include <string>
 
 namespace cc {
 
+// Appends the UTF-8 encoding of `code_point`, which is not validated.
 inline void append_utf8(std::string& out, char32_t code_point) {
   const auto append_byte = [&](char32_t bits) { out.push_back(static_cast<char>(bits)); };
   if (code_point < 0x80) {

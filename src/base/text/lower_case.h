@@ -7,7 +7,6 @@
 
 namespace cc {
 
-// Changes only the letters of ASCII.
 inline std::string to_ascii_lower(std::string_view text) {
   std::string out(text);
   for (char& c : out)

@@ -5,7 +5,7 @@
 
 namespace cc {
 
-// From left to right; a replacement is not searched again. An empty `pattern` matches nothing.
+// Replaces matches from left to right, without rescanning inserted text. An empty `pattern` matches nothing.
 inline std::string replace_all(std::string_view text, std::string_view pattern, std::string_view replacement) {
   std::string out;
   for (auto pos = text.find(pattern); !pattern.empty() && pos != std::string_view::npos; pos = text.find(pattern)) {

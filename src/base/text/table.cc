@@ -131,7 +131,7 @@ void TextTable::remove_column(std::size_t column) {
 }
 
 std::string TextTable::render(std::size_t max_width, const std::vector<std::string_view>& optional_columns) const {
-  constexpr std::size_t kMinLastColumnWidth = 20;  // of the last column
+  constexpr std::size_t kMinLastColumnWidth = 20;
   TextTable fitted = *this;
   for (std::size_t i = header_.size(); i-- > 1 && !rows_.empty();)
     if (std::ranges::all_of(rows_, [i](const auto& row) { return row[i].empty(); })) fitted.remove_column(i);

@@ -1,4 +1,5 @@
-// Parsing and formatting: durations, sizes, times, UTF-8.
+// String utilities, and parsing and formatting of durations, sizes and timestamps. The parsers fail with
+// invalid_argument on malformed input.
 #pragma once
 
 #include <chrono>
@@ -12,42 +13,42 @@
 
 namespace cc {
 
-// "250ms", "30s", "5m", "24h", "7d". The unit is required.
+// Parses a duration of up to 100 years, such as "250ms", "30s", "5m", "24h" or "7d". The unit is required.
 Result<std::chrono::milliseconds> parse_duration(std::string_view text);
-std::string format_duration(std::chrono::milliseconds duration);
+std::string format_duration(std::chrono::milliseconds duration);  // Uses the largest unit that is exact.
 
-// "512", "64KiB", "1MiB", "2GiB" (also KB, MB, GB as powers of ten), in bytes.
+// Parses a size such as "512", "64KiB", "1MiB" or "2GiB" into bytes. KB, MB and GB are powers of ten.
 Result<std::uint64_t> parse_size(std::string_view text);
-std::string format_size(std::uint64_t bytes);
+std::string format_size(std::uint64_t bytes);  // Rounds for display, as in "1.5 MiB". Not for parse_size().
 
-// RFC 3339 in UTC with milliseconds: "2026-01-02T03:04:05.678Z".
+// Formats as RFC 3339 in UTC with milliseconds: "2026-01-02T03:04:05.678Z".
 std::string format_timestamp(Timestamp time);
+// Parses an RFC 3339 time that ends in "Z", or a bare date, which means midnight UTC.
 Result<Timestamp> parse_timestamp(std::string_view text);
 
-// A decimal number without other characters. `field_name` names it in the error.
+// Parses a string that consists only of decimal digits. `field_name` identifies the input in the error message.
 Result<std::uint64_t> parse_uint(std::string_view text, std::string_view field_name);
-// The error of parse_uint().
+// Returns the error with which parse_uint() rejects `text`.
 std::unexpected<Error> invalid_uint_error(std::string_view text, const ErrorValue& field_name);
-// The same as above, where `field_name` is a phrase of the catalog rather than a name.
+// This overload takes a translatable phrase from the error catalog as `field_name`.
 template <std::convertible_to<LocalizedMessage> FieldName>
 Result<std::uint64_t> parse_uint(std::string_view text, const FieldName& field_name) {
   if (const auto number = parse_uint(text, "")) return *number;
   return invalid_uint_error(text, field_name);
 }
 
-// Some editors write it at the beginning of UTF-8 files.
+// Some editors put this at the start of UTF-8 files.
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
-// Offset of the first byte that is not valid UTF-8, or npos.
+// Returns the offset of the first byte that is not valid UTF-8, or npos.
 std::size_t find_invalid_utf8(std::string_view text) noexcept;
 
-// Escapes untrusted text for logs, messages and terminals: control characters and invalid UTF-8 become \xNN, characters
-// in `extra_escapes` get a backslash. Text longer than `max_bytes` bytes is cut at a character boundary and ends in
-// "…".
+// Escapes untrusted text for logs, messages and terminals. Control characters and invalid UTF-8 become \xNN, and
+// characters in `extra_escapes` get a backslash. Output beyond `max_bytes` is replaced by "…", at a character boundary.
 std::string escape_unprintable(std::string_view text, std::size_t max_bytes = std::string_view::npos,
                                std::string_view extra_escapes = {});
 
-// For ASCII; other characters are returned unchanged.
+// These two fold the case of ASCII letters only.
 constexpr char to_ascii_lower(char c) noexcept {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
 }
@@ -59,14 +60,15 @@ constexpr bool equals_ignore_case(std::string_view a, std::string_view b) noexce
   return true;
 }
 
+// Returns views into `text`, including empty parts, so the result always has at least one element.
 std::vector<std::string_view> split(std::string_view text, char separator);
-std::string_view trim(std::string_view text) noexcept;
+std::string_view trim(std::string_view text) noexcept;  // Strips spaces, tabs, CR and LF from both ends.
 
 // Encodes all bytes except RFC 3986 "unreserved" as %XX; keeps '/' when `keep_slash`.
 std::string percent_encode(std::string_view text, bool keep_slash = false);
-Result<std::string> percent_decode(std::string_view text);
+Result<std::string> percent_decode(std::string_view text);  // Does not turn '+' into a space.
 
-// The candidate with the smallest edit distance, or "" if none is similar: for "did you mean".
+// Returns the candidate with the smallest Levenshtein distance, or "" if none is close. Used for "did you mean" hints.
 std::string_view find_closest_match(std::string_view word, const std::vector<std::string_view>& candidates);
 
 }  // namespace cc

@@ -30,14 +30,14 @@ const icu::Normalizer2* nfc_normalizer() {
   return icu::Normalizer2::getNFCInstance(error);
 }
 
-// Without case, compatibility forms and invisible characters.
+// Also folds compatibility forms and removes invisible characters (NFKC_Casefold).
 icu::UnicodeString fold_case(const icu::UnicodeString& text) {
   UErrorCode error = U_ZERO_ERROR;
   const icu::Normalizer2* const normalizer = icu::Normalizer2::getNFKCCasefoldInstance(error);
   return normalizer == nullptr ? text : normalizer->normalize(text, error);
 }
 
-// Equal for confusable texts.
+// Confusable strings have the same skeleton (UTS #39).
 icu::UnicodeString confusable_skeleton(const icu::UnicodeString& text) {
   static const USpoofChecker* const checker = [] {
     UErrorCode error = U_ZERO_ERROR;

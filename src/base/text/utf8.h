@@ -8,13 +8,13 @@ namespace cc {
 
 struct Utf8Char {
   char32_t code_point = 0;
-  std::size_t byte_length = 0;  // its length; 0: invalid UTF-8
-  // The distance to the next character: one byte for invalid UTF-8.
+  std::size_t byte_length = 0;  // 0 if the input is not valid UTF-8.
+  // Returns the offset of the next character. Invalid input is skipped one byte at a time.
   constexpr std::size_t bytes_to_advance() const noexcept { return byte_length == 0 ? 1 : byte_length; }
 };
 
-// The first character of `text`, which must not be empty. Strict (RFC 3629): refuses overlong forms, surrogates and
-// characters above U+10FFFF.
+// Decodes the first character of `text`, which must not be empty. Following RFC 3629, it treats overlong forms,
+// surrogates and code points above U+10FFFF as invalid.
 constexpr Utf8Char decode_first_utf8_char(std::string_view text) noexcept {
   const auto byte_at = [&](std::size_t i) { return static_cast<char32_t>(static_cast<unsigned char>(text[i])); };
   const auto is_continuation = [&](std::size_t i) { return i < text.size() && (byte_at(i) & 0xC0) == 0x80; };
@@ -31,7 +31,7 @@ constexpr Utf8Char decode_first_utf8_char(std::string_view text) noexcept {
   return {(c & 0x07) << 18 | (byte_at(1) & 0x3F) << 12 | (byte_at(2) & 0x3F) << 6 | (byte_at(3) & 0x3F), 4};
 }
 
-// U+0000 to U+001F, U+007F to U+009F.
+// Returns true for the C0 and C1 control characters and DEL.
 constexpr bool is_control_char(char32_t c) noexcept {
   return c < 0x20 || (c >= 0x7F && c < 0xA0);
 }

@@ -42,7 +42,7 @@ std::string format_last_used(const contract::AccessKeyResponse& info) {
   return info.missing_nodes.empty() ? tr("never") : tr("unknown");
 }
 
-// Empty if all nodes have answered.
+// Empty if all nodes have responded.
 std::string format_incomplete_usage_warning(const contract::AccessKeyResponse& info) {
   std::vector<std::string> nodes;
   nodes.reserve(info.missing_nodes.size());

@@ -20,7 +20,7 @@ namespace {
 struct AppOptions {
   contract::PutApplicationRequest change;  // with the options that need no conversion
   std::vector<std::string> parsers;
-  std::vector<std::string> allow_anonymous_environments, deny_anonymous_environments;  // environments
+  std::vector<std::string> allow_anonymous_environments, deny_anonymous_environments;
   std::optional<std::string> config;  // with it, the team is that of this config
   ListOptions page;
   bool with_configs = false;
@@ -69,7 +69,7 @@ Result<> show_application(Session& session, const std::string& name) {
   });
 }
 
-// The administrator of a team may not read a name that is still free. A refusal would be a record in the audit log.
+// The administrator of a team may not read a name that is still free. A denial would be recorded in the audit log.
 Result<bool> application_exists(Session& session, const contract::PutApplicationRequest& change) {
   if (!change.team) {
     const auto existing = session.call_if_found(contract::kReadApplication, {change.name});

@@ -62,7 +62,7 @@ std::string format_csv_line(const std::vector<std::string>& values) {
 Result<> export_access_report(Session& session, const AccessReportOptions& options,
                               const std::vector<contract::AccessEntry>& entries,
                               const ApplicationNameFormatter& names) {
-  // With the mark at the beginning, spreadsheets read it as UTF-8.
+  // With a byte order mark, spreadsheets read it as UTF-8.
   std::string text = "\xEF\xBB\xBF" + format_csv_line({"application", "kind", "name", "description", "read", "reveal",
                                                        "publish", "reason"});
   for (const contract::AccessEntry& entry : entries) {

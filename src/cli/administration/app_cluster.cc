@@ -35,7 +35,7 @@ Result<> list_clusters(Session& session, const AppClusterOptions& options) {
       tr("no clusters; the first publish creates one"));
 }
 
-// `action`, `success_message`: the sentences for --dry-run and for the result.
+// `action`, `success_message`: the messages for --dry-run and for the result.
 Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& action,
                          const std::string& success_message) {
   return session.apply_change(contract::kPutCluster,

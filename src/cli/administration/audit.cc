@@ -98,7 +98,7 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   });
 }
 
-// The error of a refusal; of a change, what its action and target do not say.
+// Returns the error of a rejected request, or the details of a change beyond its action and target.
 std::string format_audit_message(const AuditRecord& record) {
   const boost::json::object details =
       parse_json_object_or_empty(record.after_json.empty() ? record.before_json : record.after_json);

@@ -1,4 +1,4 @@
-// Formats what has ended with a user or an access key.
+// Formats the resources that are affected when a user or access key loses its access.
 #pragma once
 
 #include <string>
@@ -13,10 +13,10 @@ namespace cc::cli {
 // Whether a change was made, or is only shown by a dry run or before a confirmation.
 enum class ChangePhase { applied, planned };
 
-// Empty if there are none.
+// Returns "" if there are no dependents.
 std::string render_dependents_table(const std::vector<contract::DependentResource>& dependents,
                                     ChangePhase phase = ChangePhase::applied);
-// The same, and what to do about those of a user or an access key.
+// Returns the table, followed by advice on handling the dependents of a user or access key.
 std::string format_dependents(const std::vector<contract::DependentResource>& dependents,
                               ChangePhase phase = ChangePhase::applied);
 

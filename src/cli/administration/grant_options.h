@@ -12,8 +12,8 @@ class App;
 
 namespace cc::cli {
 
-// The argument ROLE, and the options of the scope. With `environments`, --environment may be repeated and is stored
-// there.
+// Adds the argument ROLE, and the options of the scope. With `environments`, --environment may be repeated and is
+// stored there.
 void add_grant_options(CLI::App& command, std::string& role, Scope& scope,
                        std::vector<std::string>* environments = nullptr);
 

@@ -19,8 +19,8 @@ struct PasswordSource {
 
 void add_password_options(CLI::App& command, PasswordSource& source);
 
-// Returns the password without one trailing newline. Asks at the terminal, twice for a new password, unless an option
-// contains a source. Returns a usage error if there is no terminal.
+// Returns the password without one trailing newline. Prompts at the terminal, twice for a new password, unless an
+// option names a source. Returns a usage error if there is no terminal.
 Result<std::string> read_password(const PasswordSource& source, std::string_view prompt, bool require_confirmation);
 
 }  // namespace cc::cli

@@ -28,10 +28,10 @@ struct ChangeRuleOptions {
 void add_rule_options(CLI::App& command, ChangeRuleOptions& options);
 void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options);
 
-// `change` with the rules that were given.
+// Returns `change` with the rules from the command line applied.
 Result<EnvironmentUpdate> apply_rule_options(EnvironmentUpdate change, const ChangeRuleOptions& options);
 
-// Asks only a person: scripts that set rules state them on purpose.
+// Only prompts in interactive use, because scripts set rules deliberately.
 Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& change);
 
 }  // namespace cc::cli

@@ -68,7 +68,7 @@ Result<> create_user(Session& session, const UserOptions& options) {
   if (existing) return fail(Code::already_exists, tr("the user \"{}\" already exists", options.name));
   std::string password = random_password(kGeneratedPasswordLength);
   const bool has_password = options.password.from_stdin || !options.password.file.empty();
-  if (!options.generate && (has_password || !session.dry_run)) {  // a dry run asks no questions
+  if (!options.generate && (has_password || !session.dry_run)) {  // a dry run does not prompt
     TRY(password, read_password(options.password, tr("Password for {}: ", options.name), true));
   }
   const contract::PutUserRequest change{
@@ -86,7 +86,7 @@ Result<> create_user(Session& session, const UserOptions& options) {
   });
 }
 
-// `action`, `success_message`: the sentences for --dry-run and for the result.
+// `action`, `success_message`: the messages for --dry-run and for the result.
 Result<> change_user(Session& session, const contract::PutUserRequest& change, const std::string& action,
                      const std::string& success_message) {
   TRYV(session.call(contract::kReadUser, {change.name}));

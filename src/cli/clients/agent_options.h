@@ -1,4 +1,4 @@
-// Common options of `agent` and `run`: servers, authentication, timeouts, and the directory of the last copy.
+// Common options of `agent` and `run`: servers, authentication, timeouts, and the cache directory.
 #pragma once
 
 #include <chrono>
@@ -24,7 +24,7 @@ Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, cons
                                                           std::chrono::milliseconds timeout);
 agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
                                    const std::vector<std::string>& addresses);
-// Applies --log-format, and writes `start_timeout` to `start_timeout` if it is given.
+// Applies --log-format, and overwrites `start_timeout` if that option was given.
 Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout);
 
 }  // namespace cc::cli

@@ -1,4 +1,4 @@
-// The instances that read configs: what the commands `instances` and `gray` share.
+// Helpers shared by the `instances` and `gray` commands.
 #pragma once
 
 #include <set>
@@ -10,7 +10,7 @@
 
 namespace cc::cli {
 
-// The parameter ?address= for a complete key, or ?prefix= for a part of one, or for "".
+// Returns an ?address= filter for a full address, and a ?prefix= filter for a partial or empty one.
 Result<contract::InstanceFilter> parse_instance_filter(const std::string& scope);
 
 // "8 running, 1 lost"; without the states that no instance has.

@@ -40,7 +40,7 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kInitialWatchBackoff = 500ms;
 constexpr milliseconds kMaxWatchBackoff = 15s;
-constexpr std::size_t kMaxContentCacheBytes = 32u << 20;  // bytes
+constexpr std::size_t kMaxContentCacheBytes = 32u << 20;
 
 struct WatchOptions {
   std::vector<std::string> targets;
@@ -49,7 +49,7 @@ struct WatchOptions {
   bool initial = false, once = false;
 };
 
-// A complete key selects one config. A shorter one, or one that ends in '/', selects all configs with this prefix.
+// A complete address selects one config. A shorter one, or one that ends in '/', selects all configs with this prefix.
 bool is_prefix(std::string_view text) {
   return text.ends_with('/') || std::ranges::count(text, '/') < 3;
 }
@@ -92,7 +92,7 @@ class ConfigWatcher {
     TRYV(validate_environments());
     if (!options_.command.empty()) {
       TRY(agent::ServerPoolOptions servers, make_server_pool_options(session_, {}, {}));
-      // The server must take the reports for those of the instance that reads.
+      // The server must attribute the reports to the instance that reads the configs.
       servers.instance_headers = http::instance_headers_from_env();
       reporter_.emplace(std::move(servers));
     }
@@ -285,7 +285,7 @@ class ConfigWatcher {
     return response;
   }
 
-  // What the command gets. Nothing if there is nothing to run it with; then the reason was printed.
+  // Returns the input for the command, or nullopt, after printing the reason, if there is none.
   Result<std::optional<http::ClientResponse>> resolve_hook_content(const std::string& address,
                                                                    Result<http::ClientResponse> response) {
     if (!response && response.error().code == Code::not_found) {
@@ -356,11 +356,11 @@ class ConfigWatcher {
   std::optional<SteadyTime> deadline_;
   milliseconds backoff_ = kInitialWatchBackoff;
   api_client::WatchPosition position_;
-  std::map<std::string, ConfigState> states_;  // by key
+  std::map<std::string, ConfigState> states_;  // by address
   Revision skip_until_revision_ = 0;           // --after, which may be ahead of the cluster
   Revision latest_read_revision_ = 0;          // of the contents that the command got
   bool has_printed_ = false;
-  LruCache<CachedContent> content_cache_{kMaxContentCacheBytes};  // by key: the server sends differences from them
+  LruCache<CachedContent> content_cache_{kMaxContentCacheBytes};  // by address; the server sends deltas against these
   std::vector<agent::ConfigReport> reports_;
   std::optional<agent::StatusReporter> reporter_;  // with a command
 };

@@ -12,7 +12,8 @@ namespace cc::cli {
 
 bool is_glob(std::string_view address);
 
-// Those whose keys match the pattern, which must contain the name of an environment. not_found if there are none.
+// These list the items whose addresses match `pattern`, which must name an environment. They fail with not_found if
+// nothing matches.
 Result<std::vector<contract::ConfigInfo>> list_matching_configs(Session& session, const std::string& pattern);
 Result<std::vector<Draft>> list_matching_drafts(Session& session, const std::string& pattern);
 

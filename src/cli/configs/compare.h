@@ -1,4 +1,4 @@
-// The part of `diff` that compares two places, or one place at two times, key by key.
+// The part of `diff` that compares two scopes, or one scope at two times, key by key.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@
 namespace cc::cli {
 
 struct DiffOptions {
-  std::string left, right;  // `right`: a place, or versions of the config `left`
+  std::string left, right;  // `right` is a scope, or a release range of the config `left`
   std::string left_as_of, right_as_of, file;
   bool include_environment_specific = false, show_text_diff = false, fail_on_diff = false;
   ReadConsistency read_consistency;
@@ -21,7 +21,7 @@ struct DiffOptions {
 // The key of a row, with the name of its list item: "routes[2].uri (cart)".
 std::string format_compared_key(const contract::KeyDiff& key_diff);
 
-// The two values of a row. Of long texts, all differences remain, and "…" stands for what is equal.
+// Formats the two values of a row. In long values, equal parts are replaced by "…" and all differences are kept.
 std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
                                                            const std::optional<std::string>& right);
 

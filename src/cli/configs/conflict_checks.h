@@ -1,4 +1,4 @@
-// Detects conflicts with changes of other users, before several changes that are not one commit.
+// Detects conflicts with other users' changes up front, for commands whose changes are not atomic.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace cc::cli {
 
-// conflict when the draft of `address` belongs to another user. A missing draft is no conflict.
+// Fails with conflict if the draft of `address` belongs to another user. A missing draft is no conflict.
 Result<> check_draft_ownership(Session& session, const ConfigAddress& address);
 
-// The latest change of a config: "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)".
+// Describes the latest change of a config: "alice published release 3 at 2026-12-21T08:00:00.000Z (hotfix)".
 Result<std::string> describe_latest_change(Session& session, const ConfigAddress& address);
 
 // The name of the running rollout of a config; empty if it has none.

@@ -41,7 +41,7 @@ Result<bool> diff_with_file(Session& session, const DiffOptions& options, const 
                             options.file);
 }
 
-// A draft, its base version, and the published version.
+// A draft, its base release, and the published release.
 struct DraftComparison {
   std::string draft, revision, base_release, base;
   std::optional<PublishedConfig> published;
@@ -125,7 +125,7 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
   return print_unified_diff(session, response.body, range.from, range.to);
 }
 
-// Whether the arguments mean one config and its versions, and not two places.
+// Whether the arguments mean one config and its releases, and not two scopes.
 bool is_release_diff(const DiffOptions& options) {
   if (!options.left_as_of.empty() || !options.right_as_of.empty()) return false;
   if (!options.file.empty()) return true;

@@ -7,7 +7,7 @@
 namespace cc::cli {
 
 // Shows control characters instead of sending them to the terminal. A removed and an added line can look the same,
-// because they differ in line ends, blanks, byte order marks, zero-width characters or composed letters. Then the
+// because they differ in line ends, whitespace, byte order marks, zero-width characters or composed letters. Then the
 // difference is shown as an escape: "\r", "\t", "\x20", "\u00a0", "\ufeff".
 std::string escape_diff_for_terminal(std::string_view diff_text);
 

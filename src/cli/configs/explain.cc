@@ -34,7 +34,7 @@ std::string format_release_label(ReleaseNumber release_number, const std::string
   return gray.empty() ? tr("release {}", release_number) : gray_display_name(gray);
 }
 
-// "li, 2026-01-02 04:04:05, version 3, change request 12, published by zhang: raise the pool"
+// "li, 2026-01-02 04:04:05, release 3, change request 12, published by zhang: raise the pool"
 std::string format_last_change(const ChangeAttribution& change) {
   const std::string release = format_release_label(change.release_number, change.gray_name);
   if (!change.unknown_reason.empty())

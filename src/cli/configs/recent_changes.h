@@ -1,4 +1,4 @@
-// The command `history` without a config: the recent changes, and what waits above them.
+// Implements `history` without a config, which lists pending items and then the recent changes.
 #pragma once
 
 #include <string>

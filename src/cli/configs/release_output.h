@@ -10,13 +10,13 @@
 
 namespace cc::cli {
 
-// Waits for its rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
+// Waits for the rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
 Result<> wait_and_print_publish_result(Session& session, api_client::ParsedResponse<contract::PublishResponse> result);
 // Prints `success_message`, unless the config was unchanged.
 Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
                               const std::string& success_message);
 
-// The same for the result of POST /v1/configs.
+// Like wait_and_print_publish_result(), but for the response to POST /v1/configs.
 Result<> wait_and_print_commit_result(Session& session, api_client::ParsedResponse<contract::CommitResponse> result);
 
 // What the server sends instead of a secret that the caller may not see. No secret config can be published with it.
@@ -34,18 +34,17 @@ struct PublishedConfig {
 };
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
                                                               const ReadConsistency& read_consistency = {});
-// From a successful response to contract::kReadConfig.
+// Parses a successful response to contract::kReadConfig.
 Result<PublishedConfig> parse_published_config(http::ClientResponse response);
 
-// Whether the next release will be secret. A deleted config stays so.
+// Returns true if the next release will be secret. A secret config stays secret after it is deleted.
 Result<bool> is_secret_config(Session& session, const ConfigAddress& address);
 // Whether the body is only the placeholder for a secret content that the caller may not see.
 bool is_masked(const http::ClientResponse& response);
-// The error of a command that needs the content of a secret config, and has got the placeholder.
+// Returns the error for a command that needs a secret config's content but received the mask.
 Error reveal_required_error(std::string_view address);
 
-// Returns an error if the draft does not have the wanted revision. `actual`: its current revision; empty: there is
-// none.
+// Fails if the draft's revision is not `expected`. `actual` is its current revision, or empty if there is no draft.
 Result<> check_draft_revision(std::string_view address, std::string_view actual, std::optional<std::uint64_t> expected);
 
 // The line that replaces the diff of a secret config.
@@ -54,20 +53,20 @@ std::string secret_diff_placeholder(std::string_view address);
 std::string render_diff_for_terminal(std::string diff_text);
 std::string colorize_diff(std::string_view diff_text, bool use_color);
 
-// Whether `content` may have a secret of `current` in plain text. That holds as soon as one sealed value is missing:
-// `get` decrypts them, and only the server seals them again.
+// Returns true if `content` may contain a secret of `current` in plaintext. This is assumed as soon as one encrypted
+// value is missing, because `get` decrypts them and only the server encrypts them again.
 bool could_expose_secret(const PublishedConfig& current, std::string_view content);
 
-// The difference between the published content and `content`. For secret contents only on a terminal, because other
-// output may be stored, for example by a pipeline. So also if could_expose_secret().
+// Returns the diff from the published content to `content`. If the content is secret or could_expose_secret(), the diff
+// is only shown on a terminal, because other output may be stored, for example by a pipeline.
 std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current,
                               std::string_view content, bool secret);
 
-// For --dry-run: prints the sentence, and the difference to the published content.
+// For --dry-run: prints `action` and the diff against the published content.
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const std::optional<PublishedConfig>& current, std::string_view content,
                                bool secret = false);
-// The same for a content that was read from the server: a draft, an old version or a gray release.
+// Overload for content fetched from the server: a draft, an old release or a gray release.
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content);
 

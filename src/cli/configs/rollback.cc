@@ -285,7 +285,7 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   const std::string action = tr_plural(preview.config_count, "roll back {} config in {}", "roll back {} configs in {}",
                                        preview.config_count, scope);
   if (session.output_format == OutputFormat::table) TRYV(write_stdout(format_rollback_preview(preview)));
-  // The preview knows of no emergency.
+  // The preview does not take --emergency into account.
   if (session.dry_run || (preview.rejection && session.emergency_reason.empty()))
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBack, request)));
   if (session.dry_run) return print_rollback_dry_run(session, preview, action);
@@ -311,11 +311,11 @@ Result<bool> should_keep_passwords(Session& session, const RollbackOptions& opti
   return fail(preview.error());
 }
 
-// For a config without a version: selects the one before the published one, or the last one of a deleted config.
+// For a config without a release number: selects the one before the published one, or the last one of a deleted config.
 // If a rollout or a newer gray release runs, that is the change to undo, so it selects the published one.
 Result<RollbackOptions> select_previous_release(Session& session, RollbackOptions options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
-  // Between two versions there can be a deletion, and restores.
+  // Between two releases there can be a deletion, and restores.
   TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 20}}));
   std::span releases(history.items);
   // A restore that has published the same content again is no change to undo.
@@ -338,7 +338,7 @@ Result<RollbackOptions> select_previous_release(Session& session, RollbackOption
   const auto previous = std::find_if(releases.begin() + (releases.empty() || undoes_gray ? 0 : 1), releases.end(),
                                      [](const ReleaseInfo& release) { return !release.deleted; });
   if (previous == releases.end()) return fail(Code::conflict, tr("{} has no earlier release", options.scope));
-  // Two people who react to one incident must not publish the bad version again.
+  // Two people who react to one incident must not publish the bad release again.
   if (const ReleaseInfo& latest = releases.front(); latest.rolled_back_from && !undoes_gray) {
     return fail(Code::conflict,
                 tr("{0} has already rolled {1} back to release {2}. To go to another release, add its number; "
@@ -346,13 +346,14 @@ Result<RollbackOptions> select_previous_release(Session& session, RollbackOption
                    latest.author, options.scope, *latest.rolled_back_from));
   }
   options.release_number = previous->number;
-  // After another publish, this would no longer be the previous version.
+  // After another publish, this would no longer be the previous release.
   if (!options.if_match && !releases.front().deleted) options.if_match = history.items.front().revision;
   return options;
 }
 
 Result<> run_rollback(Session& session, RollbackOptions options) {
-  // People mean a version here. As a revision, the number would usually delete the config, which did not exist then.
+  // People mean a release number here. As a revision, the number would usually delete the config, which did not exist
+  // then.
   if (parse_config_address(options.scope) && parse_uint(options.to, "revision")) {
     return usage_error(tr("--to does not select a release. For release {1}, run: config-center rollback {0} {1}",
                           options.scope, options.to));

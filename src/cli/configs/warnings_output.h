@@ -7,9 +7,9 @@
 
 namespace cc::cli {
 
-// Adds warnings to the notices after the command's output, with their lines. `address`: of the config or the schema.
+// Adds warnings to the notices after the command's output, with their lines. `address` names the config or the schema.
 void report_warnings(Session& session, const std::string& address, const std::vector<contract::Warning>& warnings);
-// The same for all these configs, and their gray releases.
+// Reports the warnings and the gray releases of each published config.
 void report_warnings(Session& session, const std::vector<contract::PublishResponse>& publish_results);
 
 // For --dry-run: checks the content with POST /v1/check. Returns invalid_argument if it is rejected, and prints its

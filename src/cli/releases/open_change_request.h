@@ -21,8 +21,8 @@ std::string format_approver_shortage(const ConfigAddress& address, std::uint32_t
 std::string summarize_change_request(const ChangeRequest& request, std::size_t config_count);
 std::string summarize_change_request(const contract::ChangeRequestResponse& request);
 
-// All configs of the change request after an update: `configs` replace those with the same
-// keys or are added, and the others are kept, except for the keys in `removed_addresses`.
+// All configs of the change request after an update: `configs` replace those with the same addresses or are added, and
+// the others are kept, except for the addresses in `removed_addresses`.
 Result<std::vector<contract::ChangeRequestItem>> merge_proposed_configs(
     const contract::ChangeRequestWithContent& before, std::vector<contract::ChangeRequestItem> configs,
     const std::vector<std::string>& removed_addresses);

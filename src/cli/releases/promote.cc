@@ -199,8 +199,8 @@ Result<bool> needs_change_request(Session& session, const std::string& environme
   return false;
 }
 
-// The drafts to publish or to review: a pattern, if it selects exactly these; otherwise their keys. It would include
-// other drafts of the application, and does not match names with a slash.
+// The drafts to publish or to review: a pattern, if it selects exactly these; otherwise their addresses. It would
+// include other drafts of the application, and does not match names with a slash.
 std::string format_draft_selector(const std::string& application, const std::vector<PromotedConfig>& configs,
                                   bool has_others) {
   std::string addresses;
@@ -302,7 +302,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   });
 }
 
-// Promotes, and opens or updates the change request in the same step: if that is refused, no drafts are saved either.
+// Promotes, and opens or updates the change request in the same step: if that is rejected, no drafts are saved either.
 // `planned`: the result of a dry run.
 Result<> promote_for_review(Session& session, const PromoteOptions& options, contract::PromotionRequest body,
                             const PromotionResponse& planned) {

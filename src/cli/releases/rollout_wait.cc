@@ -88,7 +88,7 @@ Error rollout_stopped_error(Session& session, const RolloutStatus& rollout) {
   const std::string text =
       rollout.phase == RolloutStatus::Phase::abandoned
           ? tr("{} was abandoned ({}); its content was not published", rollout.name, reason)
-      : rollout.reason.empty()  // check_manual_promotion() refuses it
+      : rollout.reason.empty()  // check_manual_promotion() rejects it
           ? tr("{0} is paused ({1}). To decide: config-center gray change {2} {0} --resume, or gray abandon",
                rollout.name, reason, address)
           : tr("{0} is paused ({1}). To decide: config-center gray change {2} {0} --resume, or gray promote, or gray "

@@ -1,4 +1,4 @@
-// What all commands that publish do if the environment requires steps.
+// Lets publishing commands wait for the rollout, in environments that require steps.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ void add_no_wait_flag(CLI::App& command, Session& session);
 // Outages of the servers do not end the wait. If it is paused or abandoned, prints its status as JSON or YAML, and
 // returns an error with is_rollout_stopped_error(). With --no-wait it returns at once.
 Result<> wait_for_rollout(Session& session, RolloutStatus& rollout);
-// Exit status 3. Inline, because config-center-agent has none of these commands.
+// These errors cause exit status 3. Inline, because config-center-agent has none of these commands.
 inline bool is_rollout_stopped_error(const Error& error) {
   return parse_error_details(error).contains("stopped");
 }
@@ -33,7 +33,7 @@ void update_release_from_rollout(const RolloutStatus& rollout, Config& config) {
   }
 }
 
-// Says on standard error why the config needed no steps. `skip_reason`: as in contract::Published.
+// Prints to standard error why the config needed no steps. `skip_reason` is PublishResponse::rollout_skip_reason.
 void report_skipped_rollout(const std::string& address, const std::string& skip_reason);
 
 // wait_for_rollout() for a response with several configs, which is updated. First names those that needed no steps:

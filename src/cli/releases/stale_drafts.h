@@ -10,8 +10,8 @@
 
 namespace cc::cli {
 
-// Names the caller's own drafts among `drafts` whose configs the command has compared, but
-// did not save: they do not belong to its result, and would be published with it by a pattern.
+// Warns about the caller's own `drafts` of configs that the command compared but did not save. They are not part of its
+// result, but publishing by pattern would include them.
 void warn_about_stale_drafts(Session& session, const std::vector<Draft>& drafts,
                              const std::function<bool(const std::string& address)>& is_in_scope);
 

@@ -48,7 +48,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestResponse>);
 // Contents are masked if the caller may not see them. The optionals are absent once the change request is closed,
 // except for the `diff` of a published one.
 struct ProposedConfigDetails : ProposedConfigSummary {
-  ReleaseNumber published_release = 0;       // the current version; 0: not published
+  ReleaseNumber published_release = 0;  // the current release; 0: not published
   std::optional<bool> outdated{};            // it was published since the request was made, which must be updated
   std::optional<Format> published_format{};  // absent also if it is not published
   std::optional<bool> published_secret{};    // also of a deleted config, which stays secret when it is published again
@@ -68,7 +68,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestWithContent>);
 
 // --- requests ---
 
-// The wanted state of a config: new content, the content of a draft, its deletion, or what the change request has now.
+// The desired state of a config: new content, the content of a draft, its deletion, or what the change request has now.
 struct ChangeRequestItem {
   ConfigAddress address;
   bool remove = false;
@@ -205,7 +205,7 @@ inline constexpr Operation<ReviewRequest, ChangeRequestResponse> kReviewChangeRe
      .responses = {{{200, "The change request"}}},
      .extra_statuses = {404, 412}}};
 
-// Raw, since it has two responses: Committed, or with `publish_at`, `gray` or a rollout a ChangeRequestResponse.
+// Raw, since it has two responses: a CommitResponse, or with `publish_at`, `gray` or a rollout a ChangeRequestResponse.
 inline constexpr Operation<PublishChangeRequest, RawResponse> kPublishChangeRequest{
     {.method = Method::post,
      .path = "/v1/change-requests/{number}/publish",
@@ -221,7 +221,7 @@ inline constexpr Operation<PublishChangeRequest, RawResponse> kPublishChangeRequ
                                     "scheduled one is published at that time if all rules permit it then.",
                      .response_codec = default_codec<ChangeRequestResponse>}}},
      .extra_statuses = {404, 412}}};
-// The same for clients, by the response that they expect.
+// Typed variants for clients, one per response.
 inline constexpr auto kPublishChangeRequestNow = Operation<PublishChangeRequest, CommitResponse>(kPublishChangeRequest);
 inline constexpr auto kPublishChangeRequestLater =
     Operation<PublishChangeRequest, ChangeRequestResponse>(kPublishChangeRequest);

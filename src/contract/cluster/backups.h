@@ -13,7 +13,7 @@ namespace cc::contract {
 struct BackupInfo {
   std::string name;
   std::uint64_t size_bytes = 0;
-  std::optional<Timestamp> created_at{};  // unknown if it cannot be read, like the revision
+  std::optional<Timestamp> created_at{};  // absent, like the revision, if the backup is unreadable
   std::optional<Revision> revision{};
   std::string timeline{};
   std::string outcome{};

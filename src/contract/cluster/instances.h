@@ -33,13 +33,14 @@ RecordDescriptor describe(TypeTag<InstanceRefusal>);
 struct Instance {
   std::string address, ip, user_agent, name, protocol;
   std::string application{};
-  // The content that it runs. In the state refused, that is an earlier one than it has got last: see `refusal`.
+  // The release that the instance runs. In the state "refused", this is older than the last one it received; see
+  // `refusal`.
   ReleaseNumber release_number = 0;
   Revision revision = 0;
   std::string gray_name;
   bool is_outdated = false;
   InstanceState state = InstanceState::unknown;
-  std::optional<InstanceRefusal> refusal{};  // it stays when the instance has got another content
+  std::optional<InstanceRefusal> refusal{};  // kept even after the instance receives other content
   Timestamp received_at{}, last_seen_at{};
   NodeId node{};
   std::string site{};
@@ -60,7 +61,7 @@ struct InstanceCountsRequest {
 };
 RecordDescriptor describe(TypeTag<InstanceCountsRequest>);
 
-// The instances that have got the same content last, also those that have refused it.
+// Counts the instances that last received the same content, including those that refused it.
 struct ReleaseInstanceCount {
   ReleaseNumber release_number = 0;
   std::string gray_name;
@@ -86,13 +87,13 @@ RecordDescriptor describe(TypeTag<InstanceCountsResponse>);
 
 struct ReportedConfig {
   std::string address;
-  Revision revision = 0;  // X-Config-Revision of its content; 0: the content that the instance has got last
+  Revision revision = 0;  // the content's X-Config-Revision; 0 means the content last received
 };
 RecordDescriptor describe(TypeTag<ReportedConfig>);
 
 struct InstanceReport {
   static constexpr std::size_t kMaxConfigs = 1000;
-  static constexpr std::size_t kMaxReasonBytes = 300;  // bytes; the node cuts a longer one
+  static constexpr std::size_t kMaxReasonBytes = 300;  // the node truncates longer reasons
 
   ReportedApplyState state = ReportedApplyState::applied;  // applying, applied or refused
   std::string reason{};
@@ -100,7 +101,7 @@ struct InstanceReport {
 };
 RecordDescriptor describe(TypeTag<InstanceReport>);
 
-// At most one of key and prefix.
+// At most one of `address` and `prefix` may be set.
 struct InstanceFilter {
   std::optional<std::string> address{}, prefix{};
   PageRequest page{};

@@ -31,7 +31,7 @@ inline constexpr std::array<MetricSeries, 9> kMetricSeries{{
 struct MetricsRequest {
   static constexpr std::uint64_t kMaxMinutes = 60;
   std::uint64_t minutes = kMaxMinutes;
-  std::optional<NodeId> node{};  // nullopt: all
+  std::optional<NodeId> node{};  // nullopt selects all nodes
 };
 RecordDescriptor describe(TypeTag<MetricsRequest>);
 
@@ -39,7 +39,7 @@ struct MetricSamples {
   NodeId node_id;
   std::int64_t step_seconds = 0;
   Timestamp start_time{};
-  OrderedEntries<std::vector<json::value>> series{};  // of kMetricSeries; numbers, or null if nothing was measured
+  OrderedEntries<std::vector<json::value>> series{};  // one entry per kMetricSeries; null marks a missing sample
   std::vector<NodeId> nodes{}, missing_nodes{};
 };
 RecordDescriptor describe(TypeTag<MetricSamples>);

@@ -17,7 +17,7 @@ const Codec& get_codec(TypeTag<NodeId>);
 inline constexpr const char* kMissingNodesDescription =
     "The nodes that did not answer, so that the result is incomplete; absent: it is complete";
 
-// Something that a node has begun and not finished.
+// Work that a node has started but not finished.
 struct PendingWork {
   std::string kind;  // "write", "apply" or "commit"
   std::chrono::milliseconds age{};
@@ -29,7 +29,7 @@ struct MemberInfo {
   std::string address, membership;
   std::string site{};  // empty: the default site
   bool is_leader = false;
-  // From the leader; without its answer only for this node.
+  // These come from the leader. If it does not respond, they are only set for the responding node.
   std::optional<bool> reachable{};
   std::optional<std::uint64_t> match_index{}, lag_entries{};
   std::optional<std::chrono::milliseconds> clock_skew{};
@@ -38,11 +38,11 @@ struct MemberInfo {
 };
 RecordDescriptor describe(TypeTag<MemberInfo>);
 
-// The Raft group, as one node knows it.
+// One node's view of the Raft cluster.
 struct ClusterStatus {
   NodeId node_id;
   std::string role;
-  NodeId leader_id;  // empty: there is none
+  NodeId leader_id;  // empty if there is no leader
   std::uint64_t term = 0;
   bool stale = false;
   std::vector<MemberInfo> members{};
@@ -120,7 +120,8 @@ inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddNode{
      .responses = {{{200, "The node is in the cluster, or was already"}}},
      .extra_statuses = {409}}};
 
-// This and the transfer repair a cluster whose nodes cannot catch up. The leader checks both.
+// This operation and the leadership transfer can repair a cluster whose nodes cannot catch up, so stale nodes accept
+// them. That is safe because the leader checks both.
 inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
     {.method = Method::put,
      .path = "/v1/cluster/members/{node}",

@@ -1,4 +1,4 @@
-// The validation of a content by the rules for publishing.
+// Validates content by the rules for publishing, without publishing it.
 #pragma once
 
 #include <optional>
@@ -25,7 +25,7 @@ RecordDescriptor describe(TypeTag<PlaintextSecret>);
 std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& matches);
 
 struct CheckConfigResponse {
-  Format format = Format::text;  // in which it would be published
+  Format format = Format::text;  // the format that a publish would use
   std::vector<Problem> problems;
   std::vector<PlaintextSecret> plaintext_secrets{};
 };

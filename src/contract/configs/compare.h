@@ -12,13 +12,13 @@
 namespace cc::contract {
 
 using PointInTime = std::variant<std::monostate, Revision, Timestamp>;  // now; after that revision; at that time
-// Digits are a revision, other texts a time.
-// A time without a fraction includes its whole second, as tables show it.
+// Parses digits as a revision, and anything else as a time. A time without a fraction includes that whole second, to
+// match what tables show.
 Result<PointInTime> parse_point_in_time(std::string_view text);
 const Codec& get_codec(TypeTag<PointInTime>);
 
 struct CompareSide {
-  std::string scope;  // "prod", "prod/shop", "prod/shop/default" or a config key
+  std::string scope;  // "prod", "prod/shop", "prod/shop/default" or a config address
   PointInTime as_of{};
 };
 
@@ -26,7 +26,7 @@ struct CompareRequest {
   CompareSide left, right;
   bool ignore_environment_keys = false;
   bool skip_secrets = false;
-  std::optional<std::uint64_t> limit{};  // absent: one response has all
+  std::optional<std::uint64_t> limit{};  // if absent, the response is not paginated
   std::string cursor{};
 };
 RecordDescriptor describe(TypeTag<CompareRequest>);
@@ -34,7 +34,7 @@ RecordDescriptor describe(TypeTag<CompareRequest>);
 enum class DiffKind {
   left_only,
   right_only,
-  keys_changed,  // in `keys_changed`
+  keys_changed,  // at least one key differs
   text_changed,  // same keys and values, but another order, comments or layout
   other,         // secret XML or text, or contents that were not compared
   hidden,        // the caller may not see the content, and therefore not whether it differs
@@ -46,7 +46,7 @@ struct KeyDiff {
   std::string key;
   std::optional<std::string> left, right;  // values; kSecretMask for secret configs; absent if there is no such key
   std::string item_name{};                 // see ChangedKey::item_name
-  bool moved = false;  // `left_release` and `right_release` are the keys of a list item or a document
+  bool moved = false;  // if set, `left` and `right` are the keys of a list item or document
 };
 RecordDescriptor describe(TypeTag<KeyDiff>);
 

@@ -33,7 +33,7 @@ json::object encode_config_write(const ConfigWrite& write) {
   return std::move(encode_record(config_write_descriptor(), &write).get_object());
 }
 
-// Two errors have their own words: the general ones would suggest that the body itself has such members.
+// Two errors have their own messages: the general ones would suggest that the body itself has such members.
 Result<ConfigWrite> decode_config_write(const json::object& input) {
   const std::vector<FieldDescriptor>& fields = config_write_descriptor().fields;
   for (const auto& entry : input) {

@@ -33,7 +33,7 @@ auto last_event_id_header() {
                                "To continue an interrupted event stream: the revision of the last event", "42");
 }
 
-// The first parts of keys. Empty: any.
+// The leading parts of an address. Empty parts match everything.
 struct AddressFilter {
   std::string environment{}, application{}, cluster{}, name_prefix{};
   bool operator==(const AddressFilter&) const = default;
@@ -191,7 +191,7 @@ struct ConfigWrite {
 };
 const Codec& get_codec(TypeTag<ConfigWrite>);
 
-// Each config at most once.
+// Each config may appear only once.
 struct WriteConfigsRequest {
   static constexpr std::size_t kMaxWrites = 1000;
   std::vector<ConfigWrite> configs;

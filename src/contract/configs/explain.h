@@ -13,8 +13,8 @@ namespace cc::contract {
 
 // The release that gave a key or a line its present content.
 struct ChangeAttribution {
-  // Not empty: that release was not found. The others then say since when the content is known to be unchanged, and
-  // name no person.
+  // Set if that release was not found. The other members then say since when the content is known to be unchanged, and
+  // name no author.
   std::string unknown_reason{};
   ReleaseNumber release_number = 0;
   Revision revision = 0;

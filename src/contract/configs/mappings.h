@@ -19,7 +19,7 @@ struct DeleteMappingRequest {
 };
 RecordDescriptor describe(TypeTag<DeleteMappingRequest>);
 
-// In responses the kind is a word, since a newer server may have more kinds.
+// In responses the kind is a string, since a newer server may have more kinds.
 struct MappingInfo {
   std::string kind, name, target;
 };

@@ -1,4 +1,4 @@
-// What imports from other products have brought.
+// Records of what earlier imports from other products have created.
 #pragma once
 
 #include <string>

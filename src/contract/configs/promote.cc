@@ -9,7 +9,7 @@ namespace {
 
 using PromotedValues = PromotionRequest::ValueOverrides;
 
-// The maps of the library refuse null.
+// The maps of the library reject null.
 Result<PromotedValues> decode_promoted_values(const json::object& input) {
   PromotedValues values;
   for (const auto& [key, value] : input) {

@@ -20,7 +20,8 @@ struct PromotionChangeRequest {
 RecordDescriptor describe(TypeTag<PromotionChangeRequest>);
 
 struct PromotionRequest {
-  using ValueOverrides = std::map<std::string, std::optional<std::string>, std::less<>>;  // see PromotionRules::values
+  // see PromotionRules::overrides
+  using ValueOverrides = std::map<std::string, std::optional<std::string>, std::less<>>;
 
   std::string from, to;
   std::vector<std::string> configs{};  // empty: all
@@ -28,7 +29,7 @@ struct PromotionRequest {
   std::vector<std::string> overwrite_keys{},
       keep_keys{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
   ValueOverrides values{};
-  bool dry_run = false;  // the service follows Call::dry_run
+  bool dry_run = false;  // the service uses RequestContext::dry_run instead
   bool force = false, with_diff = false;
   std::optional<PromotionChangeRequest> change_request{};
   std::string fingerprint{};
@@ -37,7 +38,7 @@ RecordDescriptor describe(TypeTag<PromotionRequest>);
 
 enum class PromotionOutcome {
   created,
-  keys_changed,  // in `keys_changed`
+  keys_changed,  // at least one key differs
   text_changed,  // the same keys and values, but other comments or layout
   unchanged,
   hidden,       // secret, and the caller may not see it: it is not promoted
@@ -58,7 +59,7 @@ RecordDescriptor describe(TypeTag<TargetChange>);
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
-  std::string item_name{};                   // these two as in KeyDiff
+  std::string item_name{};  // this and the next member are as in KeyDiff
   bool moved = false;
   std::optional<TargetChange> changed_in_target{};
 };
@@ -74,11 +75,11 @@ RecordDescriptor describe(TypeTag<TargetDraft>);
 struct PromotedConfig {
   ConfigAddress source_address, address;
   PromotionOutcome result = PromotionOutcome::unchanged;
-  std::optional<ReleaseNumber> source_release{}, target_release{};  // the published versions
+  std::optional<ReleaseNumber> source_release{}, target_release{};  // the published releases
   bool secret = false;
   std::vector<PromotedKey> keys{};
   std::vector<std::string> retained_keys{},
-      missing{};  // see TextPromotionResult; clients get `missing` in the Promotion
+      missing{};  // see TextPromotionResult; clients get `missing` in the PromotionResponse
   std::vector<PromotedKey> retained_values{};
   std::optional<TargetChange> changed_in_target{};
   std::optional<TargetDraft> draft{};
@@ -104,7 +105,7 @@ struct PromotionResponse {
   bool saved = false;
   Revision revision = 0;
   std::vector<MissingValue> missing{};
-  std::vector<PromotedConfig> configs{};  // by key in the target
+  std::vector<PromotedConfig> configs{};  // by address in the target
   std::optional<Error> rejection{};
   std::optional<ChangeRequestResponse> change_request{};
   std::string fingerprint{};

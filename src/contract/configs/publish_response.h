@@ -1,4 +1,4 @@
-// What the responses of many changes contain: new releases, warnings, problems and errors.
+// Records shared by the responses to many changes: new releases, warnings, problems and errors.
 #pragma once
 
 #include <optional>
@@ -39,18 +39,18 @@ auto warnings_member() {
       .omit_empty();
 }
 
-// For a dry run whose response has the result, in place of kDryRun.
+// Use this instead of kDryRun if a dry run returns a result.
 template <auto pointer>
 auto dry_run_query_param() {
   return query_param<pointer>("dry_run", "true: only show what would be done", "true");
 }
 
-// An error inside a successful response, such as "refused": as "error" in a failed one.
+// Encodes an error inside a successful response, such as the member "refused", like the "error" of a failed one.
 const Codec& get_codec(TypeTag<Error>);
 
-// Why a draft or a planned content is invalid: the member "problem".
+// Explains why a draft or planned content is invalid. Sent as the member "problem".
 struct ValidationFailure {
-  Error error;  // a client gets it without code and details
+  Error error;  // its code and details are not transmitted
 };
 const Codec& get_codec(TypeTag<ValidationFailure>);
 
@@ -63,7 +63,7 @@ struct WireLocalizedMessage {
 };
 RecordDescriptor describe(TypeTag<WireLocalizedMessage>);
 
-// A lint::Problem as it travels.
+// The wire form of lint::Problem.
 struct Warning {
   std::string severity, code;
   std::uint64_t line = 0, column = 0;
@@ -71,12 +71,12 @@ struct Warning {
   std::vector<lint::Interpretation> interpretations;
   std::string suggestion;
   bool fixable = false;
-  std::optional<WireLocalizedMessage> localized{};  // of `message`, if it has translations
+  std::optional<WireLocalizedMessage> localized{};  // set if `message` has translations
 };
 RecordDescriptor describe(TypeTag<Warning>);
 std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings);
 
-// A result of a check. The members of a Warning are there only if the linter has found it.
+// A problem found by a check. `code` and the optionals other than `localized` are only set if it comes from the linter.
 struct Problem {
   std::string severity, code{};
   std::optional<std::uint64_t> line{}, column{};
@@ -89,24 +89,24 @@ struct Problem {
   std::string reason;  // the message without the config and the position
 };
 RecordDescriptor describe(TypeTag<Problem>);
-// `error`: that of publishing.
+// `error` is the error that publishing would report.
 Problem make_problem(bool is_error, const Error& error, std::string reason,
                      const std::optional<lint::Problem>& finding);
 Error to_error(const Problem& problem);
 
 struct PublishResponse {
   std::string address;
-  ReleaseNumber release_number = 0;  // 0: it is rolling out
+  ReleaseNumber release_number = 0;  // 0 if a rollout was started instead
   Revision revision = 0;
   std::string md5, sha256;
   bool unchanged = false;
   std::vector<Warning> warnings{};
   std::vector<std::string> gray_releases{};
-  std::optional<bool> deleted{};  // only in a Committed
+  std::optional<bool> deleted{};  // only set inside a CommitResponse
   bool emergency = false;
   std::vector<std::string> grouped_configs{};
   std::string rollout_skip_reason{};
-  std::optional<RolloutStatus> rollout{};  // not in a Committed, which has its own
+  std::optional<RolloutStatus> rollout{};  // unset inside a CommitResponse, which has its own
 };
 RecordDescriptor describe(TypeTag<PublishResponse>);
 
@@ -126,7 +126,7 @@ struct DeleteConfigResponse {
 };
 RecordDescriptor describe(TypeTag<DeleteConfigResponse>);
 
-// What a watcher gets.
+// A change as reported to a watcher.
 struct WatchEvent {
   std::string address;
   Revision revision = 0;

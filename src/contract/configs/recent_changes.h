@@ -23,11 +23,11 @@ RecordDescriptor describe(TypeTag<ConfigDiffSummary>);
 struct ChangeAdoption {
   std::uint64_t updated = 0, total = 0;
   bool incomplete = false;
-  InstanceStateCounts states{};  // of those that have got it: `updated`, and those that have refused it
+  InstanceStateCounts states{};  // covers the instances that received it: `updated`, and those that refused it
 };
 RecordDescriptor describe(TypeTag<ChangeAdoption>);
 
-// The leader has found that a change for all harms its instances, or has stopped a gray release.
+// The leader found that a change published to all instances makes them fail, or it stopped a gray release.
 struct ChangeFailure {
   std::string address{}, reason{};
   bool inconclusive = false, superseded = false;

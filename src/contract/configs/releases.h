@@ -50,7 +50,7 @@ struct DiffResponse {
 };
 RecordDescriptor describe(TypeTag<DiffResponse>);
 
-// Either a version, or differences with their output, or a page of the history.
+// Requests one release, a diff in a given output format, or a page of the history.
 struct ReleasesQuery {
   ConfigAddress address;
   std::optional<ReleaseNumber> release_number{};
@@ -143,7 +143,7 @@ struct DiffQuery {
   std::string diff_range, output_format;
 };
 RecordDescriptor describe(TypeTag<DiffQuery>);
-// Its forms for clients.
+// Typed variants of kReadReleases for clients.
 inline constexpr auto kReadHistory = Operation<HistoryQuery, Page<HistoryEntry>>(kReadReleases);
 inline constexpr auto kReadDiff = Operation<DiffQuery, RawResponse>(kReadReleases);
 

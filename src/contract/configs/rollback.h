@@ -11,9 +11,9 @@
 
 namespace cc::contract {
 
-// One of `revision`, `restore_point` and `release_number`. The last two need a place.
+// Set one of `revision`, `restore_point` and `release_number`. The last two need a scope.
 struct RollbackTarget {
-  std::string scope{};  // "prod", "prod/shop", "prod/shop/default" or a config key
+  std::string scope{};  // "prod", "prod/shop", "prod/shop/default" or a config address
   Revision revision = 0;
   std::string restore_point{};  // for parse_point_in_time()
   ReleaseNumber release_number = 0;

@@ -13,7 +13,7 @@ namespace cc::contract {
 inline constexpr std::string_view kTimelineHeader = "X-Config-Timeline";
 inline constexpr std::string_view kPurgedHeader = "X-Config-Forgotten";
 
-// Has either a key or a prefix.
+// Has either an address or a prefix.
 struct WatchItem {
   std::optional<std::string> address{}, prefix{};
   Revision revision = 0;

@@ -14,14 +14,14 @@
 
 namespace cc::contract {
 
-// A share of the instances. It travels as a percentage: 20, 12.5.
+// A share of the instances. It is encoded as a percentage: 20, 12.5.
 struct Percent {
   std::uint32_t slots = 0;
 };
 const Codec& get_codec(TypeTag<Percent>);
 
-// The members that the automatic steps have in requests and in responses.
-// Without `instances`, `percents` and `then_promote`, a request gets GraySteps::usual().
+// The members that the automatic steps have in requests and in responses. Without `instances`, `percents` and
+// `then_promote`, a request gets GraySteps::defaults().
 struct StepPlan {
   std::uint64_t instances = 0;  // of the first step; 0: it is a percentage
   std::vector<Percent> percents{};

@@ -1,4 +1,4 @@
-// Which instances a rule would select, before a gray release has it.
+// Previews which instances a rule would select, before it is used in a gray release.
 #pragma once
 
 #include <cstdint>

@@ -12,7 +12,7 @@ namespace cc::contract {
 struct AccessQuery {
   std::string application{};
   std::string environment{};  // empty: all
-  std::string config{};       // a name; empty: what holds for all configs
+  std::string config{};  // a config name; if empty, reports the access that applies to all configs
   PageRequest page{};
 };
 RecordDescriptor describe(TypeTag<AccessQuery>);
@@ -29,7 +29,7 @@ struct AccessEntry {
   std::string kind;  // "anonymous", "user" or "access_key"
   std::string name;  // as in audit records
   std::string description{}, created_by{};
-  std::vector<std::string> read_environments{}, reveal_environments{}, publish_environments{};  // environments
+  std::vector<std::string> read_environments{}, reveal_environments{}, publish_environments{};
   std::vector<AccessReason> reasons{};
 };
 RecordDescriptor describe(TypeTag<AccessEntry>);

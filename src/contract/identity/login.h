@@ -36,7 +36,7 @@ RecordDescriptor describe(TypeTag<ClusterProofResponse>);
 
 struct WhoAmIResponse {
   std::string name, kind;
-  Timestamp expires_at{};  // 0: never
+  Timestamp expires_at{};  // the epoch means no expiry
   std::vector<Grant> grants;
   std::string workload{};
 };

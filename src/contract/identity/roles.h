@@ -11,10 +11,10 @@ namespace cc::contract {
 
 const Codec& get_codec(TypeTag<Role>);
 RecordDescriptor describe(TypeTag<Grant>);
-// For flat(): a Grant in a request, where the parts of its scope need not be sent.
+// For flattened_member(): a Grant in a request, where the parts of its scope need not be sent.
 const RecordDescriptor& grant_request_descriptor();
 
-// With words, since a newer server may have more roles and permissions.
+// Uses strings instead of enums, since a newer server may have more roles and permissions.
 struct RoleSummary {
   std::string name;
   std::vector<std::string> permissions;

@@ -49,7 +49,7 @@ struct TeamGrantRequest {
 };
 RecordDescriptor describe(TypeTag<TeamGrantRequest>);
 
-// The rules are those of EnvironmentChange.
+// The rules are those of EnvironmentUpdate.
 struct PutTeamRulesRequest {
   TeamRef team;
   std::string environment;

@@ -7,7 +7,7 @@
 
 namespace cc::contract {
 
-// A Freeze as it travels.
+// The wire form of FreezeWindow.
 struct WireFreeze {
   std::optional<Timestamp> from, until;
   std::optional<std::string> weekly, zone;
@@ -25,7 +25,7 @@ RecordDescriptor describe(TypeTag<WireFreeze> tag) {
       member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").defaulted());
 }
 
-// RequiredRolloutSteps as they travel.
+// The wire form of RequiredRolloutSteps.
 struct WireRequiredSteps {
   std::uint64_t instances = 0;
   std::vector<Percent> percents{};

@@ -1,4 +1,4 @@
-// Environments.
+// Records and operations for managing environments.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ const Codec& get_codec(TypeTag<RequiredStepsUpdate>);  // null in JSON if it is 
 RecordDescriptor describe(TypeTag<Environment>);
 RecordDescriptor describe(TypeTag<EnvironmentUpdate>);
 
-// The rules of an environment together with those of a team, at some time.
+// An environment's rules combined with a team's, evaluated at the time of the request.
 struct EffectiveTeamRules {
   std::string team;
   std::vector<std::string> applications;
@@ -28,7 +28,7 @@ struct EffectiveTeamRules {
 };
 RecordDescriptor describe(TypeTag<EffectiveTeamRules>);
 
-// An environment at some time.
+// An environment with its freeze status at the time of the request.
 struct EnvironmentResponse : Environment {
   std::optional<Timestamp> frozen_until;
   std::string frozen_reason;
@@ -76,7 +76,7 @@ struct CopyEnvironmentRequest {
   EnvironmentUpdate target;
   std::string source;
   std::optional<Revision> preview_revision{};
-  bool dry_run = false;  // the service follows Call::dry_run
+  bool dry_run = false;  // the service uses RequestContext::dry_run instead
 };
 RecordDescriptor describe(TypeTag<CopyEnvironmentRequest>);
 

@@ -18,11 +18,11 @@ const Codec& get_codec(TypeTag<NotificationDelivery::State>);
 RecordDescriptor describe(TypeTag<Subscription::FailureState>);
 RecordDescriptor describe(TypeTag<NotificationDelivery>);
 
-// A subscription as callers see it: without its secret, and without the parts of its address that can be secret.
+// A subscription as callers see it: without its secret, and without the parts of its URL that can be secret.
 struct SubscriptionResponse {
   std::string name{}, environment{}, application{};
   std::vector<std::string> events{};
-  std::string receiver_type{}, language{};  // words, since a newer server may have more
+  std::string receiver_type{}, language{};  // not enums, since a newer server may have more
   bool include_values = true;
   std::string address{};
   bool is_signed = false;
@@ -51,7 +51,7 @@ struct PutSubscriptionRequest {
 RecordDescriptor describe(TypeTag<PutSubscriptionRequest>);
 
 struct PutSubscriptionResponse : SubscriptionResponse {
-  std::string secret{};  // only of a new subscription
+  std::string secret{};  // only set for a new subscription
 };
 RecordDescriptor describe(TypeTag<PutSubscriptionResponse>);
 
@@ -72,7 +72,7 @@ RecordDescriptor describe(TypeTag<ListDeliveriesRequest>);
 
 struct RetryDeliveriesRequest {
   SubscriptionRef subscription;
-  std::vector<std::uint64_t> delivery_ids;  // none: all failed ones, and the one that is failing now
+  std::vector<std::uint64_t> delivery_ids;  // empty selects all failed ones, and the one that is failing now
 };
 RecordDescriptor describe(TypeTag<RetryDeliveriesRequest>);
 

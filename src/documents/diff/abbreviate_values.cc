@@ -28,8 +28,8 @@ std::string_view truncate_at_character(std::string_view text, std::size_t size) 
   return text.substr(0, size);
 }
 
-// A line for each piece that is compared: a line of the value, or a word of a long line. Each line of the result has
-// the bytes of its piece, with a blank for its newline, and then a mark that tells these apart.
+// A line for each chunk that is compared: a line of the value, or a word of a long line. Each line of the result has
+// the bytes of its chunk, with a space for its newline, and then a mark that tells these apart.
 std::string split_value_chunks(std::string_view value) {
   std::string chunks;
   while (!value.empty()) {
@@ -82,7 +82,7 @@ std::vector<TextPair> diff_value_pair(TextPair values) {
   return hunks;
 }
 
-// Of an equal text, what is near the difference before it and the one after it, in their lines.
+// Keeps only the context of an unchanged text: the parts next to the surrounding differences, on the same lines.
 std::string format_diff_context(std::string_view equal, bool follows_hunk, bool precedes_hunk) {
   const std::string_view head =
       truncate_at_character(equal, follows_hunk ? std::min(equal.find('\n'), kDiffContextBytes) : 0);

@@ -7,11 +7,11 @@
 
 namespace cc {
 
-inline constexpr std::size_t kMaxSummaryTextBytes = 200;  // bytes
+inline constexpr std::size_t kMaxSummaryTextBytes = 200;
 
-// Escapes both values. Of long values and those with several lines, the differences remain, each with some text of its
-// line, and "…" stands for the rest. After about `max_bytes` bytes, a value ends with "… (12 more changed bytes)".
-// nullopt: the key does not exist. Takes near-linear time.
+// Escapes both values in place. Long and multi-line values are reduced to the parts that differ, with some context from
+// the same line and "…" for the rest. After about `max_bytes`, a value ends with "… (12 more changed bytes)". nullopt
+// means that the key does not exist on that side. Takes near-linear time.
 void abbreviate_values(std::optional<std::string>& before, std::optional<std::string>& after, std::size_t max_bytes);
 
 }  // namespace cc

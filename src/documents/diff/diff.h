@@ -1,4 +1,5 @@
-// The line differences of two texts (Myers, O(ND), with a limit after which the middle is one replacement).
+// Line diffs, using Myers' algorithm ("An O(ND) Difference Algorithm and Its Variations", 1986). If a work limit is
+// exceeded, the differing middle part is reported as a single replacement.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@ namespace cc {
 struct DiffLine {
   enum class Kind { same, removed, added } kind;
   std::string_view text;     // without its newline; a view into the given texts
-  std::size_t old_line = 0;  // from 1; 0 if there is none
+  std::size_t old_line = 0;  // 1-based; 0 if the line does not exist on that side
   std::size_t new_line = 0;
 };
 
@@ -50,7 +51,8 @@ class Diff {
 void for_each_diff_line(std::string_view before, std::string_view after,
                         const std::function<void(const DiffLine&)>& visit);
 
-// A diff in the format of `diff -u`, with "\ No newline at end of file", in chunks; empty if the texts are equal.
+// Writes a diff in the format of `diff -u`, with "\ No newline at end of file", in chunks. The output is empty if the
+// texts are equal. `diff` must outlive the writer.
 class UnifiedDiffWriter {
  public:
   UnifiedDiffWriter(const Diff& diff, std::string_view before_name, std::string_view after_name,

@@ -1,4 +1,5 @@
-// Spares a comparison the parsing of what is equal. Two environments mostly differ in a few lines of a long config.
+// Speeds up comparisons by removing identical sections before parsing. Two environments usually differ in only a few
+// lines of a long config.
 #pragma once
 
 #include <array>
@@ -10,8 +11,8 @@
 
 namespace cc {
 
-// Both contents, without the top-level sections that have the same text in both. changed_keys() has
-// the same rows for them. Nothing if there is no such section, if the format is neither YAML nor properties, or if a
+// Returns both contents without the top-level sections that have the same text in both. diff_keys() returns the same
+// rows for them. Returns nullopt if there is no such section, if the format is neither YAML nor properties, or if a
 // content uses a notation in which sections cannot be found without a parser.
 // requires: both pass validate_syntax()
 std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, std::string_view left,

@@ -164,7 +164,7 @@ class KeyDiffBuilder {
             item_row_key(item.counterpart_key, *pairing_.counterpart_document(KeyMatching::after, document)), row.key);
   }
 
-  // Whether an old [] or {} has got members, whose rows say all.
+  // Whether a formerly empty [] or {} now has members, whose own rows already describe the change.
   bool was_filled(std::size_t document, const FlatKeyValue& value) const {
     if (value.type != FlatValueType::empty_list && value.type != FlatValueType::empty_map) return false;
     const std::string inside = *pairing_.counterpart_key(KeyMatching::before, document, value.key) +
@@ -185,7 +185,7 @@ class KeyDiffBuilder {
   std::vector<ChangedKey> rows_;
 };
 
-// For each byte of XML, whether a reader gets it: it is in a text, in CDATA or in the value of an attribute.
+// For each byte of XML, whether a parser gets it: it is in a text, in CDATA or in the value of an attribute.
 std::vector<bool> mark_xml_data_bytes(std::string_view content) {
   const bool preserves_whitespace = content.contains("xml:space");
   std::vector<bool> is_data;
@@ -212,7 +212,7 @@ std::vector<bool> mark_xml_data_bytes(std::string_view content) {
   return is_data;
 }
 
-// The lines of XML or text, with the values in them. In XML, blanks and empty lines between elements are layout.
+// The lines of XML or text, with the values in them. In XML, whitespace and empty lines between elements are layout.
 class TextLines {
  public:
   struct Line {
@@ -221,7 +221,7 @@ class TextLines {
     std::string skeleton{};  // the text with a newline in the place of each value
     FlatKeyValues values{};
     FlatKeyValues continued{};  // the beginning of a value of several lines to which it belongs
-    bool needs_quotes = false;  // to show blanks at its end, and in XML at its beginning
+    bool needs_quotes = false;  // to show whitespace at its end, and in XML at its beginning
   };
 
   TextLines(Format format, std::string_view content) : is_xml_(format == Format::xml) {
@@ -320,7 +320,7 @@ class LineDiffBuilder {
   }
 
  private:
-  // A line without a counterpart at its place.
+  // A line without a counterpart at its position.
   struct UnpairedLine {
     std::size_t index = 0, hunk = 0;
   };
@@ -346,7 +346,7 @@ class LineDiffBuilder {
     rows_.push_back(make_line_row(std::move(line), side, mask_));
   }
 
-  // The removed lines before the index `end` have no counterpart at this place.
+  // The removed lines before the index `end` have no counterpart at this position.
   void finish_hunk(std::size_t end) {
     while (!removed_.empty() && removed_.begin()->first < end) {
       auto first = removed_.extract(removed_.begin());
@@ -430,10 +430,10 @@ class LineDiffBuilder {
   std::map<std::size_t, TextLines::Line> removed_;  // by index; since the last equal line, and not yet in `rows_`
   std::set<std::pair<std::string, std::size_t>> by_skeleton_;
   std::map<std::size_t, UnpairedLine> unpaired_;  // by row; only lines with values
-  std::size_t hunk_ = 0;                          // grows with each line that has kept its place
+  std::size_t hunk_ = 0;  // grows with each line that has kept its position
 };
 
-// A shell takes the CR for a part of the value, and some readers drop a last line that has no end.
+// A shell takes the CR for a part of the value, and some parsers drop a last line that has no end.
 std::string describe_line_endings(std::string_view text) {
   const std::string ends = text.contains("\r\n") ? "CRLF" : "LF";
   return text.ends_with('\n') ? ends : ends + ", none after the last line";

@@ -1,4 +1,4 @@
-// The comparison of two contents by key. Compare, previews, reviews, messages and summaries all show its rows.
+// Compares two contents key by key. Comparisons, previews, reviews, notifications and summaries all show these rows.
 #pragma once
 
 #include <cstddef>
@@ -14,13 +14,13 @@
 
 namespace cc {
 
-// One row. Items and documents have the numbers of the new content; only what was removed has those of the old one.
-// So a removed row can have the same key as another row.
+// One row of a diff. List items and documents are numbered as in the new content, except that removed ones keep their
+// old numbers. A removed row can therefore have the same key as another row.
 struct ChangedKey {
   enum class Kind {
-    value_changed,  // `before` and `after` are as format_display_value() writes them
+    value_changed,  // `before` and `after` come from format_display_value()
     whole_item,     // a new or removed list item, document or line, as a whole: "{id: cart, path: /cart}"
-    moved,          // an item, a document, a line or a key has another place; `before` and `after` name the places
+    moved,  // an item, document, line or key has moved; `before` and `after` describe its positions
   };
 
   // The flat key, with format_document_suffix(): "a.b (document 2)". A whole document is "(document 2)". In XML and
@@ -28,30 +28,33 @@ struct ChangedKey {
   std::string key{};
   std::optional<std::string> before{}, after{};  // nullopt if the key does not exist
   Kind kind = Kind::value_changed;
-  FlatKeyValues item_values{};  // of an item or a document: its values, with their flat keys. Judge secrets by these
-  std::string item_name{};  // what identifies the list item or document around a value, such as its id. It is a value
-  std::size_t line = 0;     // only in XML and text, from 1
+  // The keys and values inside a whole item or document. Use these to decide whether the row contains a secret.
+  FlatKeyValues item_values{};
+  // The value that identifies the enclosing list item or document, such as its id.
+  std::string item_name{};
+  std::size_t line = 0;  // 1-based; only set for XML and text
 };
 
-// All differences of values as ../keys/verbatim_keys.h has them, sorted by key; list items and documents are paired by
-// key_matching.h. Types and notations do not count if only one side is properties. XML and text are compared by lines,
-// in their order. Empty if the contents differ at most in layout, comments of keyed formats, or the order of keys.
+// Returns the changed values, as written (../keys/verbatim_keys.h), sorted by key. List items and documents are paired
+// by KeyMatching. If exactly one side is properties, types and notations are ignored. XML and text are compared line by
+// line, in order. The result is empty if only the layout, the key order or the comments of a keyed format differ.
 //
-// With a `mask`, it stands for each value that looks like a password, for rows that go to the log of a pipeline.
-// `normalize_name` is for the contents of two environments. With it, two lines that have one key are also one row if
-// they differ in more than the value, for example in a comment.
+// A non-empty `mask` replaces every value that looks like a password, for rows that end up in a pipeline's log. Pass
+// `normalize_name` when comparing two environments. Two lines with the same key then form one row even if more than the
+// value differs, such as a comment.
 //
-// Returns nullopt if `deadline` passes. Takes near-linear time. requires: both are empty or pass validate_syntax()
+// Returns nullopt if `deadline` passes. Takes near-linear time.
+// requires: each content is empty or passes validate_syntax()
 std::optional<std::vector<ChangedKey>> diff_keys(Format old_format, std::string_view before, Format new_format,
                                                  std::string_view after, const Deadline& deadline = {},
                                                  std::string_view mask = {},
                                                  const KeyMatching::NameNormalizer& normalize_name = {});
 
-// Whether diff_keys() has no row for two values.
+// Returns true if diff_keys() treats the two values as equal.
 bool is_same_value(Format old_format, const FlatKeyValue& before, Format new_format, const FlatKeyValue& after);
-// A value so that its type shows: null, [], {}, and quotes around a text that looks like another type, such as "7".
+// Formats a value so that its type is visible: null, [], {}, or quotes around a string such as "7".
 std::string format_display_value(Format format, const FlatKeyValue& value);
-// "" for the first document, which has the index 0, then " (document 2)".
+// Returns "" for index 0, " (document 2)" for index 1, and so on.
 std::string format_document_suffix(std::size_t document_index);
 
 }  // namespace cc

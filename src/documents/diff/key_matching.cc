@@ -82,7 +82,7 @@ std::set<std::size_t> extract_features(const Subtree& tree) {
   return features;
 }
 
-// Sets Subtree::other in two lists. Each step pairs what the steps before it have left.
+// Pairs the subtrees of two lists. Each step pairs what the steps before it have left.
 class ListMatcher {
  public:
   ListMatcher(Subtrees& old_items, Subtrees& new_items) : old_(old_items), new_(new_items) {}

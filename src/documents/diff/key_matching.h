@@ -1,9 +1,8 @@
-// Which document, list item and flat key of one content is which of another.
+// Pairs the documents, list items and keys of one content with those of another.
 //
-// Items of a list are paired if they are equal, else if they have the same identity, else if they are similar. The
-// identity of an item is a member such as id, name or key; of a text such as --port=80, the part before the "="; of a
-// document, its profiles, kind and metadata.name. Different identities are never paired, unless each content is one
-// document.
+// List items are paired by equality first, then by identity, then by similarity. An item's identity is a member such as
+// id, name or key, or the part before "=" in a string such as --port=80. A document is identified by its profiles, kind
+// and metadata.name. Different identities are never paired, unless each content is a single document.
 #pragma once
 
 #include <array>
@@ -20,14 +19,14 @@
 
 namespace cc {
 
-// Refers to the documents, which must outlive it. Its functions take a document or key of `side`.
+// The documents must outlive this object. In all methods, `document_index` and `key` refer to the content on `side`.
 class KeyMatching {
  public:
   enum Side { before, after };
-  // Values that say nothing about which item it is, such as environment-specific ones. It gets elements of
-  // FlatDocument::keys, of both sides, each once.
+  // Returns true for values that must not affect the pairing, such as environment-specific ones. Called once per
+  // element of FlatDocument::keys, on both sides.
   using KeyPredicate = std::function<bool(const FlatKeyValue&)>;
-  // What identifies an item that has this name, if different names can mean the same item; "" for nothing.
+  // Maps an item's name to its identity, so that differently named items can be paired. Returns "" for no identity.
   using NameNormalizer = std::function<std::string(const FlatKeyValue& name)>;
   // A list item, or a document.
   struct ListItem {
@@ -35,7 +34,7 @@ class KeyMatching {
     std::string_view name{};                         // the value that identifies it; "" if it has none
     std::optional<std::size_t> counterpart_index{};  // its index on the other side
     std::string_view counterpart_key{};              // "routes[3]"
-    bool moved = false;                              // only for the fewest items that explain the new order
+    bool moved = false;  // set on the fewest items that explain the new order
   };
 
   // Takes near-linear time. Once `deadline` has passed, the remaining lists are paired by position: check it
@@ -44,14 +43,14 @@ class KeyMatching {
               const KeyPredicate& is_ignored = {}, const Deadline& deadline = {},
               const NameNormalizer& normalize_name = {});
 
-  // The index of the same document on the other side.
+  // Returns the index of the paired document on the other side, if any.
   std::optional<std::size_t> counterpart_document(Side side, std::size_t document_index) const;
-  // The name that a key, a list or an item has on the other side, whether it exists there or not: "routes[3].uri" for
-  // "routes[2].uri". nullopt if the other side lacks its list item or its document.
+  // Translates the path of a key, list or item to the other side, whether or not it exists there: "routes[2].uri" may
+  // become "routes[3].uri". Returns nullopt if the enclosing list item or document is unpaired.
   std::optional<std::string> counterpart_key(Side side, std::size_t document_index, std::string_view key) const;
-  // The value of that key on the other side; null if there is none.
+  // Returns the value at counterpart_key(), or null if there is none.
   const FlatKeyValue* counterpart_value(Side side, std::size_t document_index, std::string_view key) const;
-  // The document, then the list items that contain the key, or are it. Ends with the first that the other side lacks.
+  // Returns the document, then the list items on the path to `key`, inclusive. Stops after the first unpaired one.
   std::vector<const ListItem*> enclosing_items(Side side, std::size_t document_index, std::string_view key) const;
 
  private:

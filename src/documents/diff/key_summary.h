@@ -15,14 +15,16 @@
 
 namespace cc {
 
-// Its time and memory are limited: it compares contents of up to 256 KiB, and 4 MiB in all. Blocks.
+// To bound time and memory, it only compares contents of up to 256 KiB each and 4 MiB in total. Blocks while comparing.
+// Not thread-safe.
 class KeySummarizer {
  public:
-  // The change of one config; "" for a content that does not exist. It counts as another config if it has the same
-  // keys and values, or is too large. requires: both contents pass validate_syntax()
+  // Adds the change of one config. Pass "" for a content that does not exist. The config is counted as unsummarized if
+  // no key has changed or it is too large.
+  // requires: both contents pass validate_syntax()
   void add_config(std::string_view address, Format old_format, std::string_view before, Format new_format,
                   std::string_view after);
-  // A config whose contents are secret or unknown.
+  // Counts a config whose contents are secret or unknown.
   void add_unsummarized() { ++unsummarized_count_; }
 
   KeyDiffSummary summarize(std::size_t max_keys) const;
@@ -38,8 +40,9 @@ class KeySummarizer {
   std::vector<std::string> addresses_;
   std::map<Change, ChangeStats> stats_by_change_;
   std::uint32_t unsummarized_count_ = 0;
+  // Size of the compared contents and their changes. Aliases can make the changes larger than the content.
   std::size_t processed_bytes_ =
-      0;  // of compared contents and of changes, which aliases can make larger than their content
+      0;
 };
 
 }  // namespace cc

@@ -39,7 +39,7 @@ struct KeyedLines {
       const auto document = by_last_line.lower_bound(position.line);
       if (document == by_last_line.end() || position.line >= keys.size() || position.path.size() > kMaxKeyLength)
         return;
-      // flatten() gives a name to a document that is a list.
+      // flatten_config() gives a name to a document that is a list.
       const bool is_list =
           position.path.starts_with('[') && documents[document->second].keys[0].key.starts_with("document[");
       keys[position.line] = {document->second, (is_list ? "document" : "") + std::string(position.path)};

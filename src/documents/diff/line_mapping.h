@@ -1,4 +1,4 @@
-// Where the lines of a content are in its next version, so that a comment on a line stays with its key.
+// Tracks lines across an edit, so that a review comment stays with its key.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,8 @@
 
 namespace cc {
 
-// For the number of each line of `before`, from 1: the line of `after` with the same text and key; 0 if there is none.
+// Maps each 1-based line number of `before` to the line of `after` with the same text and key, or to 0 if there is
+// none.
 // requires: both pass validate_syntax()
 std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view before, Format new_format,
                                              std::string_view after);

@@ -69,7 +69,7 @@ std::unexpected<Error> key_not_copyable_error(std::string_view key) {
   return fail(errors::KeyNotCopyable{.key = key});
 }
 
-// Refuses changes that would also change another key, because of an anchor or a merge key.
+// Rejects changes that would also change another key, because of an anchor or a merge key.
 Result<> verify_keys(Format format, const std::string& text, DocumentKeyMaps expected) {
   if (auto valid = validate_syntax(format, text); !valid)
     return fail(std::move(valid).error().with_context(errors::InvalidWithCopiedKeys{}));
@@ -345,7 +345,7 @@ Result<std::string> set_document_value_multiline(Format format, std::string_view
     std::string block = "v: |\n";
     for (const std::string_view line : split(lines, '\n'))
       block.append("  ").append(line).push_back('\n');
-    // A block cannot have each text, such as one that begins with a blank.
+    // A block scalar cannot hold every string, such as one that starts with a space.
     const auto parsed = validate_syntax(format, block) ? flatten_config(format, block) : Result<FlatDocuments>();
     const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = "v"};
     if (parsed && !parsed->empty() && parsed->front().keys == FlatKeyValues{{"v", value}}) {

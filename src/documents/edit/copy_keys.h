@@ -16,13 +16,13 @@
 
 namespace cc {
 
-// A key with the name that flatten() returns: "server.port". Lists are copied as a whole, without an index in the
-// name: "server.hosts".
+// A key with the name that flatten_config() returns: "server.port". Lists are copied as a whole, without an index in
+// the name: "server.hosts".
 struct KeyCopySpec {
-  std::size_t target_document_index = 0;  // in the target text, with the document numbers of flatten()
+  std::size_t target_document_index = 0;  // in the target text, with the document numbers of flatten_config()
   std::string target_key;
   std::size_t source_document_index = 0;
-  std::optional<std::string> source_key;  // the key in the source text; nullopt to remove `key`
+  std::optional<std::string> source_key;  // the key in the source text; nullopt to remove `target_key`
 };
 
 // The result has the same flat keys as `target`, except that the copied ones have the values of `source`, in the same
@@ -38,8 +38,9 @@ Result<std::string> copy_keys(Format format, std::string_view target, std::strin
 // invalid_argument if several documents have it, and in the cases above. requires: `content` passes validate_syntax()
 Result<std::string> remove_key(Format format, std::string_view content, const std::string& key);
 
-// By document and key: the key whose value it repeats through an alias of YAML. requires: as remove_key()
+// Maps each (document index, key) whose value is a YAML alias to the key that it refers to.
 using AliasTargetMap = std::map<std::pair<std::size_t, std::string>, std::string>;
+// requires: `content` passes validate_syntax()
 AliasTargetMap find_aliased_keys(Format format, std::string_view content);
 
 // Sets the existing `key` to `value`. For a list of strings or numbers, `value` contains the new items, separated by
@@ -48,7 +49,7 @@ AliasTargetMap find_aliased_keys(Format format, std::string_view content);
 Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index,
                                        const std::string& key, std::string_view value);
 
-// set_document_value(), but in YAML a value that ends with a newline is written as a block, and not as one line.
+// Like set_document_value(), but writes a YAML value that ends with a newline as a block scalar.
 Result<std::string> set_document_value_multiline(Format format, std::string_view content, std::size_t document_index,
                                                  const std::string& key, const std::string& value);
 

@@ -1,5 +1,5 @@
-// For copy_keys.cc, set_value.cc and the editors of each format: the positions of keys in a text, and edits that
-// replace, add or remove a key. An edit can be wrong, because its caller parses and checks the result.
+// Locates keys in a text, and computes edits that replace, add or remove a key. Edits are best effort, which is safe
+// because the caller parses and verifies the result. Internal to this directory.
 #pragma once
 
 #include <cstddef>
@@ -25,16 +25,16 @@ struct KeyLocation {
   enum class Kind : unsigned char { scalar, list, map };
 
   std::size_t document_index = 0;
-  std::string key;                      // with the name that flatten() gives it
+  std::string key;  // as named by flatten_config()
   std::size_t parent_index = kNoIndex;  // the entry that contains it; kNoIndex for the top level
   Kind kind = Kind::scalar;
-  bool is_list_item = false;        // an item of a list
+  bool is_list_item = false;
   bool in_flow_collection = false;  // the map or list that contains it has brackets
   std::size_t name_begin = 0;       // position of its name
   std::size_t name_end = 0;         // in YAML, the position after the colon
   std::optional<TextSpan>
       value_span{};   // nullopt if the value cannot be replaced separately, because it has its own lines
-  std::string tag{};  // in YAML, the tag directly before `value_span`, with its blanks: "!Ref "
+  std::string tag{};  // in YAML, the tag directly before `value_span`, with its whitespace: "!Ref "
 };
 
 struct IndexedDocument {
@@ -74,13 +74,12 @@ class KeyEditor {
 const KeyEditor& yaml_key_editor();
 const KeyEditor& json_key_editor();
 const KeyEditor& toml_key_editor();
-// requires: one of these three formats
+// requires: `format` is YAML, JSON or TOML
 const KeyEditor& get_key_editor(Format format);
 
-// Properties consist of lines, so all keys are copied at once.
+// The properties and env formats are line-based, so these functions copy all keys in one call.
 std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_view source,
                                           std::span<const KeyCopySpec> keys);
-// Likewise.
 std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view source,
                                      std::span<const KeyCopySpec> keys);
 
@@ -109,7 +108,7 @@ std::string join_key_path(const std::string& path, const std::string& name);
 // The beginning of the line that contains `pos`, and that of the next line.
 std::size_t line_start(std::string_view content, std::size_t pos) noexcept;
 std::size_t next_line_start(std::string_view content, std::size_t pos) noexcept;
-// Adds or removes blanks at the beginning of all lines except the first.
+// Adds or removes spaces at the beginning of all lines except the first.
 std::string shift_indentation(std::string_view text, std::ptrdiff_t columns);
 
 }  // namespace cc

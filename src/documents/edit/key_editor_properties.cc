@@ -93,7 +93,7 @@ std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_v
   const auto remove = [&](const PropertyLine& line) {
     edits.push_back({line.begin, next_line_start(target, line.end) - line.begin, ""});
   };
-  // The position after the line that precedes the key in `source_key`, or the end of the document.
+  // The position after the line that precedes the key in the source, or the end of the document.
   const auto insertion_offset = [&](const KeyCopySpec& copy) {
     const auto& lines = source_lines.find(copy.source_document_index, *copy.source_key);
     for (std::size_t at = lines.empty() ? 0 : lines.front(); at-- > 0;) {

@@ -70,7 +70,7 @@ class YamlKeyLocator : public YamlVisitor {
     if (inside_key_ > 0) {
       inside_key_ += is_collection ? 1 : 0;
     } else if (open_.empty()) {
-      if (node.kind == YamlNode::Kind::null) return;  // flatten() omits such a document
+      if (node.kind == YamlNode::Kind::null) return;  // flatten_config() omits such a document
       ++documents_;
       if (is_collection) open(node, KeyLocation::kNoIndex, node.kind == YamlNode::Kind::map ? "" : "document");
     } else if (node.is_key) {
@@ -129,7 +129,7 @@ class YamlKeyLocator : public YamlVisitor {
                     .name_end = is_item ? node.offset : skip_past_colon(content_, node.offset)});
   }
 
-  // The name that flatten() returns.
+  // The name that flatten_config() returns.
   static std::string key_name(const YamlNode& node) {
     if (node.kind == YamlNode::Kind::null) return "[null]";
     if (node.kind == YamlNode::Kind::quoted || !node.tag.empty()) return std::string(node.text);
@@ -222,7 +222,8 @@ std::string name_with_colon(const IndexedDocument& text, const KeyLocation& key)
   return text.content.substr(key.name_begin, key.name_end - key.name_begin);
 }
 
-// The value in a notation that is also valid in brackets. requires: key.value
+// The value in a notation that is also valid in brackets.
+// requires: key.value_span
 std::string format_flow_value(const IndexedDocument& text, const KeyLocation& key) {
   std::string value(text.slice(*key.value_span));
   const bool is_quoted = value.starts_with('"') || value.starts_with('\'');

@@ -70,7 +70,7 @@ std::optional<TextSpan> scalar_span(std::string_view content, const YAML::Node& 
   return TextSpan{at, node.Scalar().size()};
 }
 
-// Calls `visit(text, place)` for each; `get_span()` returns its position, or nullopt if it has several lines.
+// Calls `visit(text, get_span)` for each string; `get_span()` returns its position, or nullopt if it has several lines.
 template <class Visit>
 void for_each_string(std::string_view content, const YAML::Node& node, const Visit& visit) {
   if (node.IsScalar()) {
@@ -151,7 +151,7 @@ std::optional<TextSpan> find_value(Format format, std::string_view content, std:
     const bool is_alias = content.substr(found->value_span->offset).starts_with('*');
     return is_alias || found->value_span->size == 0 ? std::nullopt : found->value_span;
   }
-  // The outline has no span for a quoted string of several lines, since it cannot be moved. But it can be replaced.
+  // KeyLocation has no span for a quoted string of several lines, since it cannot be moved. But it can be replaced.
   const std::size_t at = skip_anchor_and_tag(content, content.find_first_not_of(" \t\r\n", found->name_end));
   if (!is_quote_at(content, at)) return std::nullopt;
   return TextSpan{at, skip_quoted(content, at) - at};

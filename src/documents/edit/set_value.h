@@ -12,9 +12,9 @@
 
 namespace cc {
 
-// `key` has the name that flatten() gives it, such as "server.hosts[0]". The result has the same flat keys as
-// `content`, except that this key has the value `value`: a string stays quoted, and a value that would be read
-// differently gets quotes. With `add_if_missing`, a missing key is added at the end of properties and env.
+// `key` is named as by flatten_config(), such as "server.hosts[0]". The result has the same flat keys as `content`,
+// except that this key has the value `value`: a string stays quoted, and a value that would be read differently gets
+// quotes. With `add_if_missing`, a missing key is added at the end of properties and env.
 //
 // requires: `content` passes validate_syntax(). Returns not_found when the key does not exist; invalid_argument for a
 // value that cannot be replaced alone, such as a list, a string of several lines, or a value repeated by an anchor or a
@@ -22,8 +22,7 @@ namespace cc {
 Result<std::string> set_config_value(Format format, std::string_view content, std::string_view key,
                                      std::string_view value, bool add_if_missing = false);
 
-// Ways to write `value` in place of `old_literal`, which is text of the document, the best one first. Some of them may
-// be parsed as another value.
+// Returns ways to write `value` in place of the document's `old_literal`, best first. Some may parse as another value.
 std::vector<std::string> make_literal_candidates(Format format, std::string_view old_literal, std::string_view value);
 
 // Changes the strings that are values of a document, and nothing else in it. `transform` is called for each string with

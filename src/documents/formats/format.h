@@ -21,21 +21,24 @@
 
 namespace cc {
 
-// errors::SyntaxError with message `line 3, column 5: duplicate key "port" (first on line 1)` and details
-// {"line":3,"column":5,"reason":"duplicate key …"}; lines and columns count from 1, columns in code points without the
-// byte order mark. The caller adds the config's name as context.
+// Checks `content` against the rules above. Fails with errors::SyntaxError, which has a message such as `line 3, column
+// 5: duplicate key "port" (first on line 1)` and details such as {"line":3,"column":5,"reason":"duplicate key …"}.
+// Lines and columns are 1-based. Columns count code points, excluding the byte order mark. The caller should add the
+// config's name as context.
 Result<> validate_syntax(Format format, std::string_view content);
 
-// The work and memory of parsing, for all budgets: the size of an ordinary text that costs as much. That is more than
-// the size of `content` if it expands. Parses it, unless it is larger than `max_cost`.
+// Estimates the time and memory needed to parse `content`, as the size in bytes of an ordinary document that costs as
+// much. All parsing budgets use this unit. The result exceeds content.size() if the content expands a lot when
+// flattened. Parses the content unless it is larger than `max_cost`.
 std::uint64_t estimate_parse_cost(Format format, std::string_view content, std::uint64_t max_cost);
-// Whether an I/O thread may parse it in any format: it is short, and has no aliases.
+// Returns true if `content` is safe to parse on an I/O thread in any format, because it is short and has no aliases.
 bool is_cheap_to_parse(std::string_view content) noexcept;
 
-// Valid JSON except for comments and trailing commas. Some readers accept these: .NET, TypeScript, VS Code.
+// Returns true if `content` is valid JSON except for comments and possibly trailing commas. .NET, TypeScript and VS
+// Code accept such files.
 bool is_json_with_comments(std::string_view content);
 
-// Whether it is empty or has only blanks and line ends, with or without a byte order mark.
+// Returns true if `content` has nothing but whitespace and an optional byte order mark.
 bool is_blank_text(std::string_view content) noexcept;
 
 }  // namespace cc

@@ -14,7 +14,7 @@ namespace cc {
 
 class YamlVisitor;
 
-inline constexpr std::size_t kMaxNestingDepth = 100;  // levels of nesting
+inline constexpr std::size_t kMaxNestingDepth = 100;
 
 struct SyntaxError {
   std::size_t offset = 0;  // in bytes; content.size() means "at the end"
@@ -22,11 +22,11 @@ struct SyntaxError {
 };
 using SyntaxCheckResult = std::optional<SyntaxError>;
 
-// They set `flat_size` for a valid content. It may lack the texts of values that are written only once.
+// For valid content, these functions set `flat_size`, which may exclude the bytes of values that are not repeated.
 SyntaxCheckResult check_properties_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_yaml_syntax(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor = nullptr);
 SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size,
-                                    bool allow_comments = false);  // and trailing commas
+                                    bool allow_comments = false);  // also allows trailing commas
 SyntaxCheckResult check_toml_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_env_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_xml_syntax(std::string_view content);

@@ -72,7 +72,7 @@ class EnvParser {
       }
     }
     variable.value_end = ++pos_;
-    // Without a blank, the comment would become a part of a later value that needs no quotes.
+    // Without a space, the comment would become a part of a later value that needs no quotes.
     const bool has_comment = !skip(kEnvWhitespace).empty() && is_at('#');
     if (!has_comment && pos_ != end_of_line()) return SyntaxError{pos_, errors::EnvTextAfterQuote{}};
     return std::nullopt;

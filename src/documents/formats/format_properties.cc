@@ -17,7 +17,7 @@ bool is_blank(char c) {
 }
 
 // The characters of one logical line: a backslash at the end of a line joins it to the next one, without that line's
-// leading blanks.
+// leading whitespace.
 class LogicalLine {
  public:
   LogicalLine(std::string_view content, std::size_t pos) : content_(content), pos_(pos) { skip_continuations(); }

@@ -15,7 +15,7 @@ inline std::string format_check_result(Format format, std::string_view content) 
   return result ? "accepted" : result.error().message;
 }
 
-// The verdict on a document with this problem.
+// Returns the expected format_check_result() for a document with this problem.
 inline std::string syntax_error_message(std::size_t line, std::size_t column, const ErrorValue& problem) {
   return english_message(errors::SyntaxError{.line = line, .column = column, .problem = problem});
 }

@@ -298,12 +298,12 @@ class YamlChecker : public YAML::EventHandler {
   FlattenedSize flat_;              // of the complete documents
 };
 
-// Passes the content to the parser in pieces, and stops the parser if it has read too far ahead of its events. The
+// Passes the content to the parser in chunks, and stops the parser if it has read too far ahead of its events. The
 // count includes brackets and commas inside strings: so a string with a bracket and very many commas is wrongly
 // rejected.
 class YamlInputBuffer : public std::streambuf {
  public:
-  // `space_offsets`: offsets of blanks that are passed as tabs, in order.
+  // `space_offsets`: offsets of spaces that are passed as tabs, in order.
   YamlInputBuffer(std::string_view content, const YamlChecker& checker, const std::vector<std::size_t>& space_offsets)
       : content_(content), checker_(checker), space_offsets_(space_offsets) {}
 
@@ -346,11 +346,11 @@ class YamlInputBuffer : public std::streambuf {
   std::string chunk_;
   std::size_t pos_ = 0;
   std::vector<Chunk> chunks_;
-  std::size_t parsed_chunks_ = 0;         // offset up to which pieces were passed
+  std::size_t parsed_chunks_ = 0;  // offset up to which chunks were passed
   std::size_t items_ = 0, brackets_ = 0;  // in the remaining content
 };
 
-// Finds U+0080 to U+009F except the line end U+0085, U+FFFE and U+FFFF: all readers reject them.
+// Finds U+0080 to U+009F except the line end U+0085, U+FFFE and U+FFFF: all parsers reject them.
 std::size_t find_forbidden_character(std::string_view content) {
   for (std::size_t pos = content.find('\xC2'); pos != std::string_view::npos; pos = content.find('\xC2', pos + 1)) {
     const auto next = static_cast<unsigned char>(content[pos + 1]);
@@ -372,7 +372,7 @@ LocalizedMessage translate_parser_error(const std::string& reason) {
   return errors::SyntaxByParser{.text = escape_unprintable(reason)};
 }
 
-// `space_offsets`: see Feed.
+// The spaces at `space_offsets` are passed to the parser as tabs.
 SyntaxCheckResult check_nodes(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor,
                               const std::vector<std::size_t>& space_offsets) {
   try {
@@ -408,7 +408,7 @@ SyntaxCheckResult check_yaml_syntax(std::string_view content, FlattenedSize& fla
   }
   const std::vector<std::size_t> space_offsets = find_spaces_before_block_scalars(content);
   if (space_offsets.empty()) return check_nodes(content, flat_size, visitor, space_offsets);
-  // Tabs in the middle of a text do not matter to find out which of the blanks are before a node.
+  // Tabs in the middle of a text do not matter to find out which of the spaces are before a node.
   SpaceBeforeNodeFilter before_nodes(space_offsets);
   if (auto error = check_nodes(content, flat_size, &before_nodes, space_offsets)) return error;
   return check_nodes(content, flat_size, visitor, before_nodes.matched_offsets());

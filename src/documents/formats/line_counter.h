@@ -10,7 +10,8 @@ class LineCounter {
  public:
   explicit LineCounter(std::string_view text) : text_(text) {}
 
-  // Counted from 1. requires: `offset` is not less than in the previous call.
+  // Returns the 1-based line number.
+  // requires: `offset` is not less than in the previous call.
   std::size_t line_at(std::size_t offset) {
     for (; pos_ < offset && pos_ < text_.size(); ++pos_) {
       const bool ends = text_[pos_] == '\n' || (text_[pos_] == '\r' && !text_.substr(pos_ + 1).starts_with('\n'));

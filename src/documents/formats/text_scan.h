@@ -21,7 +21,7 @@ inline std::size_t find_quoted_end(std::string_view content, std::size_t pos) no
   return std::string_view::npos;
 }
 
-// The same, but the end of the content if it is not closed.
+// Like find_quoted_end(), but returns content.size() if the string is not closed.
 inline std::size_t skip_quoted(std::string_view content, std::size_t pos) noexcept {
   return std::min(find_quoted_end(content, pos), content.size());
 }

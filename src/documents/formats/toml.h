@@ -53,7 +53,7 @@ inline std::size_t toml_position_to_offset(std::string_view content, const toml:
   return pos;
 }
 
-// The same for many positions, each in constant time.
+// Like toml_position_to_offset(), but builds an index so that each lookup takes constant time.
 class TomlOffsetIndex {
  public:
   explicit TomlOffsetIndex(std::string_view content) : content_size_(content.size()) {
@@ -71,8 +71,8 @@ class TomlOffsetIndex {
 
  private:
   std::size_t content_size_;
-  std::vector<std::size_t> char_offsets_;    // the offset of each
-  std::vector<std::size_t> line_starts_{0};  // the index of the first character of each
+  std::vector<std::size_t> char_offsets_;  // byte offset of each code point
+  std::vector<std::size_t> line_starts_{0};  // index of each line's first code point
 };
 
 // The members of a table in the order of the text; toml++ sorts them by name.

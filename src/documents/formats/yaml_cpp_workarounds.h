@@ -21,11 +21,11 @@ inline constexpr char kFillerChar = '\x02';
 // Whether the question mark is part of a string. At the beginning of a line, an item or a tag it is not.
 bool is_question_mark_in_scalar(std::string_view content, std::size_t offset);
 
-// Replaces each single \r by a line end: in YAML it ends a line, but yaml-cpp treats it as a blank.
+// Replaces each single \r by a line end: in YAML it ends a line, but yaml-cpp treats it as a space.
 void replace_lone_carriage_returns(std::string& chunk,
-                                   char next_char) noexcept;  // `next_char`: the character after the piece, or 0
+                                   char next_char) noexcept;  // `next_char`: the character after the chunk, or 0
 
-// yaml-cpp rejects a surrogate pair of escapes, \ud83d\ude00, which is valid JSON and accepted by most readers. Returns
+// yaml-cpp rejects a surrogate pair of escapes, \ud83d\ude00, which is valid JSON and accepted by most parsers. Returns
 // the character of the pair at the start of the text; nullopt if there is none.
 inline constexpr std::size_t kEscapedSurrogatePairLength = 12;  // bytes of both escapes
 std::optional<char32_t> decode_surrogate_pair(std::string_view text);
@@ -37,10 +37,10 @@ void join_surrogate_pairs(std::string& chunk, std::string_view content, std::siz
 // rejects the text, unless there is a tab before it:
 //   - &build |
 //     make
-// Returns the offsets of the blanks that a tab may have to replace: a line in the middle of a text can look the same.
+// Returns the offsets of the spaces that a tab may have to replace: a line in the middle of a text can look the same.
 std::vector<std::size_t> find_spaces_before_block_scalars(std::string_view content);
 
-// Selects those of the blanks that are before a node, not inside a text. `space_offsets` must outlive it.
+// Selects the spaces that precede a node, as opposed to those inside a scalar. `space_offsets` must outlive it.
 class SpaceBeforeNodeFilter : public YamlVisitor {
  public:
   explicit SpaceBeforeNodeFilter(const std::vector<std::size_t>& space_offsets) : space_offsets_(space_offsets) {}

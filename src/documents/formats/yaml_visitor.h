@@ -9,7 +9,7 @@
 namespace cc {
 
 struct YamlNode {
-  enum class Kind { plain, quoted, null, alias, list, map };  // quoted: or a block scalar
+  enum class Kind { plain, quoted, null, alias, list, map };  // `quoted` includes block scalars
   Kind kind = Kind::null;
   std::size_t offset = 0;   // of its anchor or tag, if any; for an omitted node, of the next token
   bool is_key = false;      // a key of the surrounding map

@@ -22,9 +22,9 @@ constexpr std::string_view kProposedDeletionMarker = "deleted";
 // A release in another product.
 struct SourceRelease {
   std::string author{};
-  Timestamp time{};  // 0: unknown
+  Timestamp time{};  // the epoch if unknown
   std::string comment{};
-  std::string content{}, encrypted_data_key{};  // only of an earlier release
+  std::string content{}, encrypted_data_key{};  // only set in `earlier_releases`
   bool operator==(const SourceRelease&) const = default;
 };
 
@@ -34,8 +34,8 @@ struct ManifestEntry {
   Revision revision = 0;  // revision of the export; 0 if it is unknown or the config did not exist
   std::string md5 = {};   // MD5 of the exported content; empty if unknown
   bool removed = false;   // the file was removed, and the config must be deleted
-  // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletionMarker; empty:
-  // none
+  // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletionMarker. Empty
+  // if nothing was proposed.
   std::string proposed_md5 = {};
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
   // Only in a migration: the release that has the content of the file, and those before it, oldest first.
@@ -44,7 +44,7 @@ struct ManifestEntry {
   bool operator==(const ManifestEntry&) const = default;
 };
 
-// The origin of the revisions. They are only valid for that cluster and place.
+// The origin of the revisions. They are only valid for that cluster and scope.
 struct ExportOrigin {
   std::string cluster_id;  // id of the cluster; empty if the manifest has no revisions
   std::string scope;       // "dev", "dev/shop" or "dev/shop/default": the exported part
@@ -66,16 +66,17 @@ bool is_system_file(std::string_view name);
 // Removes these files from a tree, except the ones in the manifest, and returns their names.
 std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const ExportManifest& manifest);
 
-// prefix_manifest_paths() returns the manifest for a larger tree that contains this tree in `directory`. The other
-// function returns the manifest for the part of a tree in `directory`. Both adapt the place of the origin.
+// prefix_manifest_paths() returns the manifest for a larger tree that contains this tree in `directory`.
+// slice_manifest() returns the manifest for the part of a tree in `directory`. Both adapt the scope of the origin.
 ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest manifest);
 ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest);
 
-// {"from": {"cluster_id": "…", "place": "dev/shop"},
-//  "configs": {"default/.env": "text", "default/a.json": {"format": "json", "secret": true, "revision": 7, "md5":
-//  "…"}}}
+// Returns JSON such as:
+//   {"from": {"cluster_id": "…", "place": "dev/shop"},
+//    "configs": {"default/.env": "text",
+//                "default/a.json": {"format": "json", "secret": true, "revision": 7, "md5": "…"}}}
 std::string serialize_manifest(const ExportManifest& manifest);
-// invalid_argument, with the file's name, if the text is not a manifest.
+// Fails with invalid_argument, naming the file, if the text is not a manifest.
 Result<ExportManifest> parse_manifest(std::string_view text);
 
 // Removes the manifest from a tree and returns it; empty if there is none.

@@ -1,4 +1,4 @@
-// Where an import puts configs of Nacos, so that clients find them by the same names.
+// Chooses the addresses of imported Nacos configs, so that clients find them under their old names.
 #pragma once
 
 #include <optional>
@@ -13,8 +13,8 @@ namespace cc {
 
 struct NacosPlacement {
   ConfigAddress address;
-  // Empty if a client of the target environment reads `address`. Otherwise it says why none does, and what to
-  // do. It is equal for all configs with the same problem.
+  // Set if no client of the target environment would read `address`, with the reason and a remedy. Configs with the
+  // same problem have equal errors.
   std::optional<Error> error;
 };
 

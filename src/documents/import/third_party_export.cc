@@ -104,8 +104,8 @@ Result<> convert_nacos_files(std::vector<ZipEntry>& files, ExportManifest& manif
   return {};
 }
 
-// --- Apollo: owner/application/ENVIRONMENT/application+cluster+namespace, beside files that end in .metadata. The ---
-// export of one cluster has no owner and no such files.
+// --- Apollo: owner/application/ENVIRONMENT/application+cluster+namespace ---
+// There are also files that end in .metadata. The export of one cluster has no owner and no such files.
 
 struct ApolloExportPath {
   std::string_view environment, application, cluster, name;

@@ -23,17 +23,16 @@ struct ImportTarget {
   std::function<Result<NameMappings>()> load_mappings = [] { return NameMappings(); };
 };
 
-// Renames the files, removes those that only hold metadata, and lists the formats given by the metadata. Returns the
-// origin of the export: "Nacos", "Apollo", or "" for any other tree, which is not changed. A tree with a manifest is
-// never changed.
-//   Nacos:  each config goes where clients read it (nacos_placement.h); invalid_argument if the target does not allow
-//   that. Apollo: of several environments, the one with the target's name is used, and likewise of several
-//   applications;
-//           invalid_argument if there is none. Public namespaces go to the shared application if the target has none.
+// Renames the files, removes those that only hold metadata, and records their formats in `manifest`. Returns "Nacos" or
+// "Apollo", or "" for any other tree, which is left unchanged. A tree with a manifest is never changed.
+// * Nacos: each config goes where clients read it (nacos_placement.h). Fails with invalid_argument if the target does
+//   not allow that.
+// * Apollo: if there are several environments or applications, uses the one named like the target, or fails with
+//   invalid_argument. Public namespaces go to the shared application if the target names no application.
 Result<std::string> convert_third_party_export(std::vector<ZipEntry>& files, ExportManifest& manifest,
                                                const ImportTarget& target);
 
-// Of an export of Apollo: the application that owns each public namespace, by its file name ("TEST.common.properties").
+// Maps the file name of each public namespace in an Apollo export ("TEST.common.properties") to the owning application.
 std::map<std::string, std::string> find_public_namespace_owners(const std::vector<ZipEntry>& files);
 
 // Whether the tree has the metadata file of a Nacos export. If so, removes it, and lists its formats by GROUP/dataId.

@@ -1,5 +1,4 @@
-// Keys of the format env among merged configs. Their names are those of variables, and their values have no
-// placeholders.
+// Handles keys from env files when configs are merged. They are variable names, and their values have no placeholders.
 #pragma once
 
 #include <functional>
@@ -17,11 +16,10 @@ struct FlatDocumentRef {
 };
 using KeyNames = std::set<std::string, std::less<>>;
 
-// The keys whose values come from that format. The first of `documents` wins.
+// Returns the keys whose merged values come from an env file. Earlier documents take precedence.
 KeyNames collect_env_file_keys(std::span<const FlatDocumentRef> documents);
 
-// For resolve_placeholders(): it then leaves the values of `literal_keys` as they were, also where other values use
-// them.
+// Escapes the values of `literal_keys`, so that resolve_placeholders() keeps them literal, even inside other values.
 FlatKeyValues escape_placeholders(FlatKeyValues keys, const KeyNames& literal_keys);
 
 }  // namespace cc

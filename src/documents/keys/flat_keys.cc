@@ -276,7 +276,7 @@ class ProfileExpression {
   bool invalid_ = false;
 };
 
-// `with_positions`: FlatDocument::lines gets the TreeNode::position of each value. `paths`: see Flattener.
+// `with_positions`: FlatDocument::line_numbers gets the TreeNode::position of each value. `paths`: see Flattener.
 Result<FlatDocuments> flatten_documents(Format format, std::string_view content, bool with_positions,
                                         std::vector<VerbatimPaths>* paths) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());

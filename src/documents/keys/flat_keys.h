@@ -19,10 +19,10 @@
 
 namespace cc {
 
-// How a value is written in its document. Spring Boot reads the last three as an empty text.
+// The type of a value in its document. Spring Boot reads the last three as an empty string.
 enum class FlatValueType {
-  text,     // also all values of properties, and numbers that JSON does not have, such as Infinity
-  number,   // the value is a valid number of JSON
+  text,  // includes all properties values, and numbers that JSON cannot represent, such as Infinity
+  number,  // a valid JSON number
   boolean,  // "true" or "false"
   null,
   empty_list,
@@ -35,21 +35,21 @@ struct FlatKeyValue {
   // Does not compare the types: `7` equals `"7"`.
   bool operator==(const FlatKeyValue& other) const { return key == other.key && value == other.value; }
 };
-using FlatKeyValues = std::vector<FlatKeyValue>;  // each key once, in the order of the document
+using FlatKeyValues = std::vector<FlatKeyValue>;  // unique keys, in document order
 
 // One document of a config; `---` separates the documents of YAML.
 struct FlatDocument {
   FlatKeyValues keys;
-  // The expressions of spring.config.activate.on-profile: the document applies only if one of them is true, such as
-  // "dev" or "!dev & (eu | us)". Empty for always. Also those of `spring.profiles`, its name before Spring Boot 2.4.
+  // The expressions in spring.config.activate.on-profile, or else in `spring.profiles`, its name before Spring Boot
+  // 2.4. Examples are "dev" and "!dev & (eu | us)". The document applies if any of them is true, or if there are none.
   std::vector<std::string> profile_expressions{};
-  bool requires_cloud_platform = false;  // it requires a cloud platform, which the server does not know
-  bool has_legacy_profile_key = false;   // `spring.profiles`
+  bool requires_cloud_platform = false;  // never matches, because the server does not know the client's platform
+  bool has_legacy_profile_key = false;  // the expressions come from `spring.profiles`
   // The keys that add other configs: spring.profiles.include, spring.profiles.group.* and spring.config.import.
   FlatKeyValues import_directives{};
-  // Only from flatten_config_with_lines(): for each of `keys` the line of its value, from 1. Only \n ends a line.
+  // The 1-based line of each value in `keys`; only \n ends a line. flatten_config() leaves this empty.
   std::vector<std::size_t> line_numbers{};
-  FlatKeyValues empty_maps{};  // each `{}` that has no key; only comparisons need them
+  FlatKeyValues empty_maps{};  // the `{}` values that are omitted from `keys`; only diffs need them
 };
 using FlatDocuments = std::vector<FlatDocument>;
 
@@ -59,22 +59,23 @@ constexpr std::size_t kMaxFlattenedBytes = 32u << 20;
 constexpr bool can_flatten(Format format) noexcept {
   return format != Format::xml && format != Format::text;
 }
-// Whether the format is a list of names and values, and all values are texts.
+// Returns true if the format is a plain list of names and string values.
 constexpr bool is_untyped_format(Format format) noexcept {
   return format == Format::properties || format == Format::env;
 }
-// Returns exhausted if the keys are larger than kMaxFlattenedBytes. requires: `content` passes validate_syntax()
+// Parses `content` and returns the keys of each document. Fails with exhausted if they exceed kMaxFlattenedBytes.
+// requires: `content` passes validate_syntax()
 Result<FlatDocuments> flatten_config(Format format, std::string_view content);
-// The same with FlatDocument::line_numbers. A value that an alias of YAML repeats has the line of its anchor.
+// Like flatten_config(), but also fills in `line_numbers`. A YAML alias gets the line of its anchor.
 Result<FlatDocuments> flatten_config_with_lines(Format format, std::string_view content);
 
-// Whether this is `spring.profiles`, or an item of that list.
+// Returns true for `spring.profiles` and the items of that list.
 bool is_legacy_profile_key(std::string_view key);
-// Returns invalid_argument if one of `profile_expressions` is not a valid expression.
+// Fails with invalid_argument if one of `profile_expressions` is not a valid expression.
 Result<> check_profile_expressions(const FlatDocument& document);
-// `profiles`: the active profiles; {"default"} if the application sets none.
+// Returns true if the document applies to the active `profiles`. Pass {"default"} if the application sets none.
 bool matches_profiles(const FlatDocument& document, std::span<const std::string> profiles);
-// matches_profiles() for protocols other than Spring's: `spring.profiles` is a key like any other.
+// Like matches_profiles(), but treats `spring.profiles` as an ordinary key. Used by protocols other than Spring's.
 bool should_merge_document(const FlatDocument& document, std::span<const std::string> profiles);
 // Adds the keys of the documents for which should_merge_document() is true. The value added last wins; a key keeps its
 // position.

@@ -19,11 +19,11 @@ class KeyPatterns {
   explicit KeyPatterns(std::span<const std::string> patterns);
 
   bool empty() const { return patterns_.empty(); }
-  // `key` has the name that flatten() gives it.
+  // `key` is named as by flatten_config().
   bool matches(std::string_view key) const;
   // Whether the key or a list that contains it is selected: "hosts" selects "hosts[0]".
   bool matches_key_or_list(std::string_view key) const;
-  // The same, but nullopt if no pattern matches.
+  // Like matches_key_or_list(), but returns nullopt if no pattern matches.
   std::optional<bool> match_verdict(std::string_view key) const;
 
  private:

@@ -1,5 +1,5 @@
-// The positions of the keys of a document, for searches and editors. Keys have the names that flatten() gives them:
-// server.hosts[0].
+// The positions of the keys of a document, for searches and editors. Keys have the names that flatten_config() gives
+// them: server.hosts[0].
 #pragma once
 
 #include <cstddef>

@@ -18,7 +18,7 @@ Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys);
 // `lookup` returns the key for the name in a placeholder, or null.
 using KeyLookup = std::function<const FlatKeyValue*(std::string_view key)>;
 Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys, const KeyLookup& lookup);
-// The same for one text. `max_bytes`: the limit of the work, in bytes.
+// Like resolve_placeholders(), but for a single string. `max_bytes` limits the work.
 Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLookup& lookup,
                                               std::size_t max_bytes = kMaxFlattenedBytes);
 Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeyValues& keys);
@@ -32,7 +32,7 @@ std::string to_nested_yaml(const FlatKeyValues& keys);
 
 // Whether the text is a number of JSON, true or false that is parsed back to the same text.
 bool is_number_or_boolean(std::string_view text);
-// Without quotes if all parsers of YAML read it as this text; otherwise as in JSON.
+// Returns `text` unquoted if all YAML parsers read it as that string, and as a JSON string otherwise.
 std::string format_yaml_string(std::string_view text);
 
 }  // namespace cc

@@ -90,7 +90,7 @@ class PropertiesParser {
     if (offsets_ != nullptr) offsets_->push_back(entry_);
   }
 
-  // Whether the logical line ends here. Skips a backslash at the end of a line, and the leading blanks of the next
+  // Whether the logical line ends here. Skips a backslash at the end of a line, and the leading whitespace of the next
   // line.
   bool at_end() {
     while (pos_ + 1 < content_.size() && content_[pos_] == '\\' && is_line_end(content_[pos_ + 1])) {

@@ -13,7 +13,7 @@ void append_escaped(std::string& out, std::string_view text, bool is_key) {
     if (const std::size_t pos = kControls.find(c); pos != std::string_view::npos) {
       out += {'\\', kLetters[pos]};
     } else {
-      // An unescaped blank would end a key, and would be skipped before a value.
+      // An unescaped space would end a key, and would be skipped before a value.
       if (kEscaped.contains(c) || (c == ' ' && (is_key || leading))) out += '\\';
       out += c;
     }

@@ -130,7 +130,7 @@ double to_double(std::string_view text) {
   return small || text.starts_with("0.") || text.starts_with('.') ? 0.0 : std::numeric_limits<double>::infinity();
 }
 
-// A text for Spring Boot, but a date, a time, a number or a switch for other readers.
+// A string for Spring Boot, but a date, time, number or boolean for other parsers.
 bool is_ambiguous_scalar(std::string_view text) {
   std::string shape(text.substr(0, 11));
   std::ranges::replace_if(shape, [](char c) { return kDecimal.contains(c); }, '0');

@@ -11,22 +11,23 @@
 
 namespace cc {
 
-// The name of a line that is all value.
+// The name given to a line that has only a value.
 inline constexpr std::string_view kUnnamedLineKey = "(line)";
 
 struct TextValue {
   std::string scope;            // the elements, blocks or section around it: "server.location /api."
   std::string name;             // scope + name is its key, which can occur several times
   std::string_view raw_value;   // the part of the text to replace, in a line with its quotes and comment
-  std::string_view value;       // without these
-  std::string_view entry_text;  // the whole line, attribute or element, with the line end or blanks before it
+  std::string_view value;  // without quotes and comment
+  std::string_view entry_text;  // the whole line, attribute or element, with the line end or whitespace before it
   std::string indexed_scope{};  // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
 };
 
-// In the order of the text, to which the result refers. requires: `content` passes validate_syntax()
+// Returns the values in document order. The result points into `content`.
+// requires: `content` passes validate_syntax()
 std::vector<TextValue> extract_text_values(Format format, std::string_view content);
 
-// What replaces `original.written` for another value.
+// Returns the text that must replace `original.raw_value` to change it to `value`.
 std::string format_replacement_value(Format format, const TextValue& original, std::string_view value);
 
 }  // namespace cc

@@ -19,13 +19,13 @@ namespace cc {
 struct TreeNode;
 using TreeNodePtr = std::shared_ptr<const TreeNode>;  // shared by the aliases of YAML
 
-enum class TreeNodeKind { string, number_or_bool, null, list, map };  // value: a number, true or false
+enum class TreeNodeKind { string, number_or_bool, null, list, map };
 struct TreeNode {
   TreeNodeKind kind = TreeNodeKind::null;
   std::string text{};
   std::vector<std::pair<TreeNodePtr, TreeNodePtr>> children{};  // key, value; the keys of a list are null
-  std::uint64_t position = 0;  // position in the text, for offset_of() in document_tree.h
-  // For verbatim_keys.h. Of a scalar: its notation, if readers can disagree about it. Of a list or map: its tag.
+  std::uint64_t position = 0;  // position in the text, for node_offset() in document_tree.h
+  // A scalar's source text if parsers can disagree about it, or the tag of a list or map. Used by verbatim_keys.h.
   std::string literal{};
 };
 
@@ -56,7 +56,7 @@ TreeNodePtr parse_toml_tree(std::string_view content);
 // of lists exceed kMaxFlattenedBytes, the rest of each list is one item.
 std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vector<std::size_t>* offsets = nullptr);
 
-// The same for each format with is_untyped_format().
+// Like parse_properties(), but for any format that satisfies is_untyped_format().
 std::vector<FlatKeyValues> parse_untyped_documents(Format format, std::string_view content,
                                                    std::vector<std::size_t>* offsets);
 

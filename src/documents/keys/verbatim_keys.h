@@ -1,5 +1,5 @@
-// Flat keys for comparisons. flatten() reads as Spring Boot does, but other readers get more from a document: 1.10 can
-// be a version, `no` a country, and a tag a function.
+// Flattens a config for diffs, keeping values as they are written. flatten_config() follows Spring Boot, which loses
+// distinctions that matter to other parsers: 1.10 can be a version, `no` a country, and a tag a function.
 #pragma once
 
 #include <functional>
@@ -17,20 +17,21 @@ namespace cc {
 using VerbatimPaths = std::map<std::string, std::string, std::less<>>;  // by flat key
 
 struct VerbatimKeys {
-  // The keys and lines of flatten_config_with_lines(). A value has its notation and its tag: "1.10", "!Ref x". Each
-  // value that is not a text for all readers has the type number. A repeated key has all its values: "1, then 2". The
-  // tag of a list or map is among FlatDocument::empty_maps.
+  // The keys and lines are those of flatten_config_with_lines(), but values keep their spelling and tag: "1.10", "!Ref
+  // x". Values that some parser does not read as a string have the type `number`, unless they are booleans. A duplicate
+  // key lists all its values: "1, then 2". Tags of lists and maps are stored in FlatDocument::empty_maps.
   FlatDocuments documents;
-  // For each document, the paths that the flat key does not show: `labels."app.name"` for labels.app.name.
+  // For each document, the exact paths of keys whose flat form is ambiguous: `labels."app.name"` for labels.app.name.
   std::vector<VerbatimPaths> paths{};
 };
 
-// Fails like flatten(). requires: `content` passes validate_syntax()
+// Fails with exhausted if the keys exceed kMaxFlattenedBytes.
+// requires: `content` passes validate_syntax()
 Result<VerbatimKeys> flatten_verbatim(Format format, std::string_view content);
 
-// Whether all readers of YAML take this for a text, if it has no quotes.
+// Returns true if all YAML parsers read the unquoted `text` as a string.
 bool is_safe_unquoted_string(std::string_view text);
-// The value of flatten() for such a notation: "true" for "yes".
+// Returns the value that flatten_config() produces for `literal`, such as "true" for "yes".
 std::string normalize_literal(std::string_view literal);
 
 }  // namespace cc

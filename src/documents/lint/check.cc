@@ -29,7 +29,7 @@ const Rule kByteOrderMarkRule{"byte-order-mark",
                                {"tomli"},
                                {"go-toml"}}};
 
-// After a byte order mark serde_yaml counts columns wrongly, and refuses the next unindented line.
+// After a byte order mark serde_yaml counts columns wrongly, and rejects the next unindented line.
 const Rule kYamlBomRule{
     kByteOrderMarkRule.code, kByteOrderMarkRule.message, kByteOrderMarkRule.suggestion, {{"serde_yaml"}}};
 

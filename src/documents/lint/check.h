@@ -1,4 +1,4 @@
-// Finds differences between common parsers: values that they read differently, refuse, or read otherwise than intended.
+// Finds content that common parsers reject, disagree about, or read differently than its author intended.
 #pragma once
 
 #include <string>
@@ -11,28 +11,29 @@
 
 namespace cc::lint {
 
-// The most severe problem; ok when there are none, or only notes.
+// Summarizes a list of problems by the most severe one. Notes count as ok.
 enum class Verdict { ok, warn, reject };
 std::string_view to_string(Verdict verdict) noexcept;
 Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 
-// Sorted by position. When validate_syntax() refuses the document, or it has markers of a merge conflict or is a
-// pointer of Git LFS, only that error. Takes O(n log n).
+// Returns the problems in `content`, sorted by position. Returns a single error if the content fails validate_syntax(),
+// has merge conflict markers or is a Git LFS pointer. Takes O(n log n) time.
 std::vector<Problem> lint_content(Format format, std::string_view content, const Parsers& parsers = default_parsers());
 
-// A warning for each password in clear text (documents/search/plaintext_secrets.h), without the text of its line.
+// Returns a warning for each plaintext password (../search/plaintext_secrets.h), or none if the syntax is invalid.
+// Leaves `line_text` empty, so that the warnings do not leak the passwords.
 std::vector<Problem> lint_passwords(Format format, std::string_view content);
 
-// Fills in line, column and text of problems, which are in the order of their offsets. `content`: without a byte order
-// mark.
+// Sets `line`, `column` and `line_text` of each problem from its offset.
+// requires: `problems` is sorted by offset, and `content` has no byte order mark
 void fill_line_info(std::string_view content, std::vector<Problem>& problems);
 
-// Applies all available fixes. `remaining_problems`: those that remain.
 struct FixResult {
   std::string content;
   std::size_t fix_count = 0;
   std::vector<Problem> remaining_problems;
 };
+// Applies automatic fixes until none is left. Returns the original content if fixing would worsen the verdict.
 FixResult apply_fixes(Format format, std::string_view content, const Parsers& parsers = default_parsers());
 
 }  // namespace cc::lint

@@ -17,10 +17,10 @@ void lint_xml(ProblemCollector& problems);
 // distinguish them.
 void lint_key_case(Format format, ProblemCollector& problems);
 
-// The keys of YAML and properties that say for which profiles a document is.
+// Checks the YAML and properties keys that restrict a document to profiles.
 void lint_spring_profiles(Format format, ProblemCollector& problems);
 
-// JSON and YAML that is recognised as feature flags for flagd, whatever the parsers are.
+// Checks JSON and YAML that looks like flagd feature flags, regardless of the parsers.
 void lint_flagd(Format format, ProblemCollector& problems);
 
 }  // namespace cc::lint

@@ -28,7 +28,7 @@ class KeyCaseFinder {
  public:
   void visit(const TreeNode& node) {
     if (node.children.empty() || !visited_.insert(&node).second) return;  // an alias is the same node again
-    std::vector<std::pair<std::string, std::uint64_t>> keys;              // in lower case, with their places
+    std::vector<std::pair<std::string, std::uint64_t>> keys;  // in lower case, with their positions
     for (const auto& [key, value] : node.children) {
       // Numbers, true and null are no texts. The tree has them in one form, so `NO` beside `no` is not found.
       if (key != nullptr && key->kind == TreeNodeKind::string)
@@ -41,7 +41,7 @@ class KeyCaseFinder {
     }
   }
 
-  // Places as in TreeNode, in the order of the text. A key that is merged into several mappings has one.
+  // Positions as in TreeNode, in the order of the text. A key that is merged into several mappings has one.
   std::vector<std::uint64_t> take() {
     std::ranges::sort(positions_);
     const auto repeated = std::ranges::unique(positions_);

@@ -1,4 +1,4 @@
-// The parsers with which applications read configs. Names as in their package registries: "spring-boot", "js-yaml".
+// The parsers that applications use to read configs, named as in their package registries: "spring-boot", "js-yaml".
 #pragma once
 
 #include <compare>
@@ -24,17 +24,18 @@ struct Parser {
 };
 using Parsers = std::vector<Parser>;
 
-// The parsers to check for when an application has none set.
+// Returns the parsers to check against when an application specifies none.
 const Parsers& default_parsers();
 
-// "spring-boot", "spring-boot@3.5", "js-yaml@4"; also parsers that are not common. The default is the latest known
-// version, or the latest known minor version. invalid_argument lists the known names.
+// Looks up a parser by a spec such as "spring-boot", "spring-boot@3.5" or "js-yaml@4", including those outside
+// default_parsers(). An omitted major or minor version defaults to the latest known one. For an unknown name, fails
+// with invalid_argument and lists the known names.
 Result<Parser> resolve_parser(std::string_view spec);
 
-// The latest major version whose behaviour was tested. Later ones are treated like it.
+// Returns the latest major version that was tested. Later versions are assumed to behave the same.
 int latest_major_version(std::string_view parser_name);
 
-// Those parsers of `parsers` that read this format.
+// Returns the parsers that can read `format`.
 Parsers filter_parsers(Format format, const Parsers& parsers);
 
 }  // namespace cc::lint

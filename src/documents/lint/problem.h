@@ -13,15 +13,15 @@
 
 namespace cc::lint {
 
-enum class Severity { note, warning, error };  // a note does not change the verdict; an error refuses the document
+enum class Severity { note, warning, error };  // a note does not change the verdict; an error rejects the document
 std::string_view to_string(Severity severity) noexcept;
 
 struct Interpretation {
   std::vector<std::string> parser_names;  // "Spring Boot"
-  std::string value;                      // a literal, such as `420` or `"0644"`, or one of the words below
+  std::string value;  // a literal, such as `420` or `"0644"`, or one of the constants below
 };
 
-// The API sends these words, so they never change. Messages have a phrase for each (rule.cc).
+// These strings are part of the API and must not change. rule.cc has a localized message for each.
 inline constexpr const char* kParseRejected = "refused";
 inline constexpr const char* kParsedAsDate = "a date";
 inline constexpr const char* kParsedAsOtherDate = "another date";
@@ -37,24 +37,24 @@ struct Replacement {
 
 struct Problem {
   Severity severity = Severity::warning;
-  std::string_view code;   // of the rule: "yaml-octal"
+  std::string_view code;  // identifies the rule: "yaml-octal"
   std::size_t offset = 0;  // in bytes of the content
   std::string message;     // what is wrong, what each parser reads, and what to do
   std::vector<Interpretation> interpretations{};
   std::string suggestion{};                             // how to write it so that all parsers agree; may be empty
-  std::optional<Replacement> fix{};                     // the same as a text change, if there is only one way
+  std::optional<Replacement> fix{};  // the suggestion as an edit, if it is unambiguous
   std::size_t line = 1, column = 1;                     // from 1, columns in code points
   std::string line_text{};                              // the line; shortened to the part around the column
-  std::optional<LocalizedMessage> localized_message{};  // the message in any language
+  std::optional<LocalizedMessage> localized_message{};  // the translatable form of `message`
 };
 
 // Code of a syntax error.
 inline constexpr std::string_view kSyntaxErrorCode = "syntax";
 
-// The message as a value of an error. It has a translation if the problem has a phrase.
+// Returns the message for embedding in an Error. It is translatable if `localized_message` is set.
 ErrorValue to_error_value(const Problem& problem);
 
-// "<message> (<remark>)"
+// Appends " (<remark>)" to the message.
 void add_remark(Problem& problem, const LocalizedMessage& remark);
 
 // {"severity","code","line","column","text","message","readings":[{"parsers","reads"}],"write","fixable"}

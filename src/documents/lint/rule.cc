@@ -46,7 +46,7 @@ LocalizedMessage format_clause(const Interpretation& interpretation,
   return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = abbreviate(interpretation.value)};
 }
 
-// `treated_as`: one for each reading.
+// `treated_as`: one for each interpretation.
 LocalizedMessage append_clauses(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations,
                                 const std::vector<std::optional<LocalizedMessage>>& treated_as) {
   if (interpretations.empty()) return summary;

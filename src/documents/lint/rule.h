@@ -18,6 +18,7 @@ namespace cc::lint {
 
 inline constexpr std::nullopt_t kRejectedByParser = std::nullopt;
 
+// How a range of versions of one parser treats the construct that a rule detects.
 struct ParserQuirk {
   std::string_view parser_name;
   std::optional<LocalizedMessage> parsed_as = kRejectedByParser;  // what the parser treats it as
@@ -28,25 +29,27 @@ struct Rule {
   std::string_view code;
   LocalizedMessage message;           // the problem, in a few words
   LocalizedMessage suggestion;        // what to do
-  std::vector<ParserQuirk> quirks{};  // empty: all parsers refuse it or read it differently than intended
+  std::vector<ParserQuirk> quirks{};  // if empty, the rule applies to all parsers
   Severity severity = Severity::warning;
 };
 
 // Shortens text of the document for a message: at most 80 bytes, with "…" at the end.
 std::string abbreviate(std::string_view text);
 
-// "<what>: PyYAML reads it as 420; serde_yaml rejects it"
+// Returns a message such as "<summary>: PyYAML reads it as 420; serde_yaml rejects it".
 LocalizedMessage append_interpretations(const LocalizedMessage& summary,
                                         const std::vector<Interpretation>& interpretations);
 
-// "Spring Boot reads NO as false". nullopt if the parsers reject the text, or read something that has no literal.
+// Returns a message such as "Spring Boot reads NO as false", or nullopt if the parsers reject the text or their result
+// has no literal form.
 std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text,
                                                                 const Interpretation& interpretation);
 
-// Fills in message, phrase and write: "<what>. <write>".
+// Returns `problem` with its suggestion set, and "<summary>. <suggestion>" as its plain and localized message.
 Problem with_message(Problem problem, const LocalizedMessage& summary, const LocalizedMessage& suggestion);
 
-// Collects the problems found so far; a rule is reported once for each position.
+// Collects the problems of one document, reporting each rule once per position. `content` must outlive the collector.
+// Not thread-safe.
 class ProblemCollector {
  public:
   ProblemCollector(std::string_view content, Parsers parsers) : content_(content), parsers_(std::move(parsers)) {}
@@ -54,17 +57,17 @@ class ProblemCollector {
   std::string_view content() const { return content_; }
   const Parsers& parsers() const { return parsers_; }
 
-  // Ignored when none of the parsers is among the rule's exceptions.
+  // Reports a violation at byte `offset`, unless the rule applies to none of the parsers.
   void add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix = {});
   void add(Problem problem);
-  // Whether further problems of this kind are ignored. The first one of each kind is always kept: it can be an error,
-  // or a warning that an environment refuses.
+  // Returns true if further problems of this kind are ignored. The first one of each kind is always kept: it can be an
+  // error, or a warning that an environment refuses.
   bool has_reached_limit(Severity severity, std::string_view code) const;
 
-  // Whether one of the parsers is among the rule's exceptions.
+  // Returns true if one of the rule's quirks applies to one of the parsers.
   bool is_applicable(const Rule& rule) const;
 
-  // Groups parsers by what they read.
+  // Groups the parsers by the result of `interpret(parser)`, skipping empty results.
   template <class Interpret>
   std::vector<Interpretation> group_interpretations(const Interpret& interpret) const {
     std::vector<Interpretation> groups;
@@ -90,7 +93,7 @@ class ProblemCollector {
   std::string_view content_;
   Parsers parsers_;
   std::vector<Problem> problems_;
-  std::set<std::pair<Severity, std::string_view>> seen_codes_;  // of `problems_`
+  std::set<std::pair<Severity, std::string_view>> seen_codes_;  // the kinds that occur in `problems_`
 };
 
 }  // namespace cc::lint

@@ -82,7 +82,7 @@ void ToolDetector::remove_irrelevant_problems(std::vector<Problem>& problems, st
         if (std::ranges::find(interpretation.parser_names, kTools[i].parser) != interpretation.parser_names.end())
           tool_interpretation = &interpretation;
       }
-      // When the readings of all parsers are listed, the tool's own is the intended one.
+      // When the interpretations of all parsers are listed, the tool's own is the intended one.
       return tool_interpretation == nullptr || (count == parser_count && tool_interpretation->value != kParseRejected);
     });
     return;

@@ -1,4 +1,4 @@
-// The codes of all warnings. Environments refuse warnings by them.
+// The codes of all warnings, as used in an environment's `refuse_warnings` policy.
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// Structures that YAML forbids and nearly all parsers refuse, but yaml-cpp accepts, for lint_yaml(). They are errors of
+// Structures that YAML forbids and nearly all parsers reject, but yaml-cpp accepts, for lint_yaml(). They are errors of
 // lint and not of validate_syntax(), so that configs that were published with them stay readable.
 #pragma once
 
@@ -15,7 +15,7 @@ class YamlStructureLinter {
  public:
   explicit YamlStructureLinter(ProblemCollector& problems) : problems_(problems), content_(problems.content()) {}
 
-  void on_node(const YamlNode& node, bool has_anchor_or_tag);  // `has_anchor_or_tag`: an anchor or a tag
+  void on_node(const YamlNode& node, bool has_anchor_or_tag);
   void on_collection_end() { open_collections_.pop_back(); }
 
  private:

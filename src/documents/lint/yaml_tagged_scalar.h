@@ -8,12 +8,11 @@
 
 namespace cc::lint {
 
-// Returns a value of Reading::reads. `tag`: "int".
+// Returns an Interpretation::value. `tag` is a short name such as "int".
 std::string interpret_tagged_scalar(const Parser& parser, std::string_view tag, std::string_view text);
 
-// Like read_plain(), with one spelling of `true`, `infinity` and similar values.
+// Like interpret_plain_scalar(), with one spelling of `true`, `infinity` and similar values.
 std::string interpret_key(const Parser& parser, std::string_view text);
-// Fast.
 bool is_boolean_literal(std::string_view text) noexcept;
 // Whether a parser considers two plain keys with different texts equal.
 bool are_equivalent_keys(const Parser& parser, std::string_view a, std::string_view b);

@@ -8,10 +8,9 @@
 
 namespace cc::lint {
 
-// The position after the last line of the block scalar whose | or > is there.
-// `indentation`: that of its text; 0: that of its first line.
+// Returns the offset after the block scalar whose | or > is at `pos`. If `indentation` is 0, the first line sets it.
 std::size_t skip_block_scalar(std::string_view content, std::size_t pos, std::size_t indentation = 0);
-// The position after the closing bracket of the [ or { there.
+// The position after the closing bracket of the [ or { at `pos`.
 std::size_t find_flow_end(std::string_view content, std::size_t pos);
 
 // Bytes since the start of the line.

@@ -20,7 +20,7 @@ class YamlValueLinter {
   void check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset);
   // 1.10 may be a version or a number, depending on its key. 1.0 and 0.50 are the same as both.
   bool looks_like_version(std::string_view text, std::size_t key_offset) const;
-  // Puts the text in quotation marks. Nothing unless the document contains it literally.
+  // Puts the text in quotation marks. Returns nullopt unless the document contains it literally.
   std::optional<Replacement> make_quoting_fix(std::string_view text, std::size_t pos) const;
 
  private:

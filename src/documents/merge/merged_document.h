@@ -1,4 +1,4 @@
-// Several documents as one document of JSON or YAML, for programs that read data and not flat keys. It keeps what flat
+// Merges documents into one JSON or YAML document, for programs that read data and not flat keys. It keeps what flat
 // keys lose: types, empty lists and maps, and names with dots.
 #pragma once
 
@@ -14,20 +14,21 @@ namespace cc {
 
 struct MergeInput {
   Format format = Format::yaml;
-  std::string_view content;        // of the whole config
-  std::size_t document_index = 0;  // the index in the result of flatten()
+  std::string_view content;  // the whole config
+  std::size_t document_index = 0;  // the index in the result of flatten_config()
 };
 
-// The first of `documents` wins. Maps are merged; any other value, also a list, replaces the one with the same flat
-// key. `output_format`: json or yaml. `keys` and `resolved_keys`: the merged keys before and after
+// The first of `documents` wins. Maps are merged; any other value, including a list, replaces the one with the same
+// flat key. `output_format` is json or yaml. `keys` and `resolved_keys` are the merged keys before and after
 // resolve_placeholders(), or both empty.
 //
 // A value of properties or env, and an unquoted value of YAML with a placeholder, has no type. It is written as a
 // number or a boolean if it looks like one, unless it replaces a string. Other unquoted values of YAML keep their
 // spelling in YAML.
 //
-// Of several documents, one that is not a map becomes the member `document`, as in flat keys. Returns exhausted if the
-// replaced placeholders are too large. requires: flatten() accepts each content
+// If there are several documents, one that is not a map becomes the member `document`, as in flat keys. Returns
+// exhausted if the replaced placeholders are too large.
+// requires: flatten_config() accepts each content
 Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format,
                                            const FlatKeyValues& keys = {}, const FlatKeyValues& resolved_keys = {});
 

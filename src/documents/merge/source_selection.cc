@@ -64,9 +64,9 @@ std::size_t find_dash(std::string_view text, const std::function<bool(std::size_
   return dash;
 }
 
-// A document with what it imports, or the place of a config after its documents. The root is neither.
+// A document with what it imports, or a marker for a config's position, after its documents. The root is neither.
 struct SourceNode {
-  SelectedDocument selected{};  // the document is null for a place
+  SelectedDocument selected{};  // the document is null for a marker
   const ConfigPrefixes* prefixes = nullptr;
   std::string directory{};   // of the config below its directory: "" or "db/"
   bool for_profile = false;  // found by a name with a profile
@@ -303,8 +303,7 @@ class SourceSelector {
         source_error(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
   }
 
-  // Adds the documents of the config `max_address_bytes`, and its place. Returns whether it exists. `hidden`: only adds
-  // the place.
+  // Adds the documents of a config and its position marker, or only the marker if `hidden`. Returns whether it exists.
   Result<bool> load_config(std::vector<SourceNode>& out, SourceNode marker, bool hidden) {
     if (++searches_ > kMaxSearchedConfigs) {
       return fail(errors::SpringTooManyPossibleConfigs{.limit = kMaxSearchedConfigs});
@@ -449,7 +448,7 @@ class SourceSelector {
   SourceNode root_;
   Names profiles_;  // empty until they are known
   bool profiles_known_ = false;
-  std::map<std::string, bool> exists_;  // by key, of all configs that were searched for
+  std::map<std::string, bool> exists_;  // by address, of all configs that were searched for
   std::size_t documents_ = 0, searches_ = 0;
   std::size_t steps_ = 0, other_steps_ = 0;  // those that kMaxDirectiveSteps limits, and the rest
   bool aborted_ = false;

@@ -8,7 +8,8 @@
 
 namespace cc {
 
-// See promote_text(). requires: `rules.chosen` is empty. The result is void if `deadline` has passed.
+// See promote_text(). Discard the result if `deadline` has passed.
+// requires: `rules.selected_keys` is empty
 TextPromotionResult promote_unstructured(Format format, std::string_view name, std::string_view source,
                                          std::optional<std::string_view> target, const PromotionRules& rules,
                                          const Deadline& deadline);

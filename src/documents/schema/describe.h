@@ -25,7 +25,8 @@ ValueExcerpt make_excerpt(const TreeNode& node);
 LocalizedMessage describe_path(std::string_view path);
 // `"eighty"`, `8080`, `an object`
 LocalizedMessage describe_excerpt(const ValueExcerpt& value);
-// `an integer or a string`. requires: types != 0
+// `an integer or a string`.
+// requires: type_mask != 0
 LocalizedMessage describe_types(std::uint8_t type_mask);
 // `"a"`, `one of "a", "b"`. `values`: see Subschema.
 LocalizedMessage describe_enum_values(const std::vector<std::pair<std::string, std::string>>& values);

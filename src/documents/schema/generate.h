@@ -16,11 +16,12 @@ namespace cc::schema {
 struct ConfigSample {
   Format format = Format::yaml;
   std::string_view content;  // passes validate_syntax()
-  lint::Parsers parsers{};   // as for Schema::check()
+  lint::Parsers parsers{};  // as for Schema::validate()
 };
 
 // Returns the schema as JSON. It contains keys and types, but no values of the samples. Returns exhausted if
-// Schema::parse() would refuse it, and invalid_argument if no sample is an object. timeout when `deadline` has passed.
+// Schema::parse() would reject it, and invalid_argument if no sample is an object. Fails with timeout once `deadline`
+// has passed.
 Result<std::string> infer_schema(std::span<const ConfigSample> samples, const Deadline& deadline = {});
 
 }  // namespace cc::schema

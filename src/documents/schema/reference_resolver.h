@@ -35,7 +35,7 @@ class ReferenceResolver {
   SchemaLocation follow_json_pointer(SchemaLocation start, std::string_view pointer) const;
 
   bool ignore_ref_siblings_;
-  std::map<std::string, const boost::json::value*, std::less<>> resources_by_uri_;  // by address
+  std::map<std::string, const boost::json::value*, std::less<>> resources_by_uri_;
   std::map<const boost::json::value*, std::string> uris_by_resource_;
   std::map<std::pair<const boost::json::value*, std::string>, SchemaLocation> anchors_;
 };

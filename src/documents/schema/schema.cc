@@ -71,7 +71,7 @@ std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violati
   return problems;
 }
 
-// The problems that `check` finds for the first reader that has any.
+// The problems that `check` finds for the first parser that has any.
 std::vector<lint::Problem> check_interpretations(Format format, std::string_view content, const lint::Parsers& parsers,
                                                  const auto& check) {
   std::vector<lint::Problem> problems;

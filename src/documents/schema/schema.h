@@ -27,31 +27,35 @@ struct Subschema;
 // The code of problems that are violations of a schema.
 inline constexpr std::string_view kViolationCode = "schema";
 
-inline constexpr std::size_t kMaxSchemaBytes = 256 * 1024;  // bytes
+inline constexpr std::size_t kMaxSchemaBytes = 256 * 1024;
 
-// Whether a format supports schemas. Configs in other formats satisfy every schema.
+// Returns true if the format supports schemas. Configs in other formats satisfy every schema.
 bool supports_schema(Format format) noexcept;
 
-// The work that has been done for one config. All checks with the same budget together take about half a second at
-// most, and end at the deadline. Then they report that the config takes too long to be checked.
+// Tracks the work spent on one config. Validations that share a budget stop after about half a second in total, or at
+// the deadline, and then report that the config takes too long to check.
 struct EvaluationBudget {
   Deadline deadline{};
   std::uint64_t steps_used = 0;
-  std::uint64_t char_comparisons = 0;  // pairs of characters, for suggestions
+  std::uint64_t char_comparisons = 0;  // spent on finding spelling suggestions
 };
 
+// A compiled schema. Immutable, thread-safe and cheap to copy.
 class Schema {
  public:
-  // Returns invalid_argument if the schema is invalid or uses unsupported keywords, and exhausted if it is too large.
+  // Fails with invalid_argument if the schema is invalid or uses unsupported keywords, and exhausted if it is too
+  // large.
   static Result<Schema> parse(std::string_view text);
 
-  // Returns at most 100 errors in the order of the text. `include_values`: messages can contain values of the content.
-  // YAML must be valid as each of `parsers` reads it; without a reader of YAML, as Spring Boot does.
-  // Takes at most half a second. requires: `content` passes validate_syntax()
+  // Returns up to 100 violations in document order. They quote the content only if `include_values` is true. YAML must
+  // satisfy the schema as read by each of `parsers`, or by Spring Boot if none of them reads YAML. Blocks for up to
+  // half a second.
+  // requires: `content` passes validate_syntax()
   std::vector<lint::Problem> validate(Format format, std::string_view content, bool include_values = true,
                                       const lint::Parsers& parsers = {}) const;
 
-  // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
+  // Like validate(), but compiles and checks several schemas within one budget. Skips schemas that parse() rejects,
+  // since a newer version of the program must have saved them.
   static std::vector<lint::Problem> validate_all(std::span<const std::string_view> schema_texts, Format format,
                                                  std::string_view content, bool include_values,
                                                  EvaluationBudget& budget, const lint::Parsers& parsers = {});
@@ -61,7 +65,7 @@ class Schema {
   std::shared_ptr<const std::deque<Subschema>> subschemas_;
 };
 
-// Merges two lists of problems that are in the order of the text.
+// Merges `extra` into `problems`. Both must be sorted by offset.
 void merge_problems(std::vector<lint::Problem>& problems, std::vector<lint::Problem> extra);
 
 // Combines schemas into one that requires all of them. requires: `schema_texts` pass Schema::parse()

@@ -32,7 +32,7 @@ struct Subschema {
   bool rejects_all = false;                                      // the schema `false`
   std::uint8_t type_mask = 0;                                    // allowed types; 0: any
   bool has_enum = false;                                         // the value must be one of `enum_values`
-  std::vector<std::pair<std::string, std::string>> enum_values;  // canonical(), and the text in the schema
+  std::vector<std::pair<std::string, std::string>> enum_values;  // to_canonical_string(), and the source text
 
   std::optional<double> minimum, exclusive_minimum, maximum, exclusive_maximum, multiple_of;
   SizeLimit min_length, max_length, min_items, max_items, min_properties, max_properties, min_contains, max_contains;

@@ -1,4 +1,4 @@
-// The violations that evaluate() finds, with the path to the current value. Internal to this directory.
+// The violations that find_violations() finds, with the path to the current value. Internal to this directory.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +24,7 @@ struct InstanceNode {
   bool is_type_resolved = false;  // for properties: the type of the text has been selected
 };
 
-// Makes the sentence of a violation about a subject. It may refer to the schema, but not to the document.
+// Builds the error of a violation about a subject. It may refer to the schema, but not to the document.
 using ErrorFactory = std::function<Error(const ErrorValue& subject)>;
 
 // `values`: the fields of the reason that follow its subject.
@@ -39,7 +39,7 @@ inline ErrorFactory make_type_error_factory(std::uint8_t types) {
   };
 }
 
-// A violation without its sentence. That is made last, because most violations of alternatives are dropped.
+// A violation whose message is not built yet, because most violations inside alternatives are discarded.
 struct PendingViolation {
   std::uint64_t position = 0;
   std::string path;
@@ -104,7 +104,7 @@ class ViolationCollector {
     charge_steps(kStepsPerViolation + sink_->back().path.size() / kViolationBytesPerStep);
     return false;
   }
-  // The same, with the value that was found instead.
+  // Like report(), but also records the actual value.
   bool report_invalid_value(const InstanceNode& instance, ErrorFactory make_error, ValueExcerpt actual) {
     report(error_position(instance), std::move(make_error));
     charge_steps(actual.text.size() / kViolationBytesPerStep);
@@ -159,7 +159,7 @@ class ViolationCollector {
   std::vector<std::string> path_segments_;
   PendingViolations violations_;
   PendingViolations* sink_ = &violations_;  // null: violations are not collected
-  std::uint64_t& steps_used_;               // of the budget
+  std::uint64_t& steps_used_;  // refers to EvaluationBudget::steps_used
 };
 
 }  // namespace cc::schema

@@ -1,4 +1,4 @@
-// Patterns of config keys: `*/shop/*/application.yaml`, `prod/*/*/redis*.json`. `*` matches any characters except '/'.
+// Address patterns: `*/shop/*/application.yaml`, `prod/*/*/redis*.json`. `*` matches any characters except '/'.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@ namespace cc {
 // The time is at most proportional to the product of both lengths.
 bool matches_address_pattern(std::string_view pattern, std::string_view address) noexcept;
 
-// The common prefix of all keys that match the pattern.
+// The common prefix of all addresses that match the pattern.
 std::string_view literal_prefix(std::string_view pattern) noexcept;
 
 }  // namespace cc

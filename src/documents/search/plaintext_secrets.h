@@ -12,11 +12,12 @@ namespace cc {
 
 inline constexpr std::size_t kMaxPlaintextSecrets = 100;  // per document
 
-// The test for one value. `key`: as resolve_classification_key() returns it.
+// Applies the test of find_plaintext_secrets() to one value. `key` comes from resolve_classification_key().
 bool is_exposed_secret(std::string_view key, std::string_view value);
 
-// The first ones, by line, each with its key if it has one, and never with its text. This is a guess by the names of
-// keys and the look of values. Takes near-linear time. requires: `content` passes validate_syntax()
+// Returns up to kMaxPlaintextSecrets matches in line order. A match has its key, if any, but never the line's text.
+// This is a heuristic based on key names and the shape of values. Takes near-linear time.
+// requires: `content` passes validate_syntax()
 std::vector<TextMatch> find_plaintext_secrets(Format format, std::string_view content);
 
 }  // namespace cc

@@ -22,23 +22,24 @@ class TextSearch {
   static constexpr std::size_t kMaxMatches = 20;  // per document
   static constexpr std::size_t kMaxExcerptLength = 200;
 
-  // `case_sensitive`: case-sensitive. Otherwise the case of ASCII letters is ignored.
+  // Ignores the case of ASCII letters unless `case_sensitive` is true.
   explicit TextSearch(std::string_view query, bool case_sensitive = false);
 
   bool matches(std::string_view text) const;
-  // The first lines that contain the text, without keys.
+  // Returns the first lines that contain the query. Leaves TextMatch::key empty.
   std::vector<TextMatch> find_lines(std::string_view content) const;
-  // The first keys that contain the text, with the names that flatten() gives them: server.port matches `port` below
-  // `server`. `content` passes validate_syntax(). It is only parsed if it contains each part of the wanted text.
+  // Returns the first keys whose flattened names contain the query: server.port matches `port` below `server`. Only
+  // parses the content if it contains every part of the query.
+  // requires: `content` passes validate_syntax()
   std::vector<TextMatch> find_keys(Format format, std::string_view content) const;
-  // For a text such as `pool.size=3` or `pool.size: 3`: the first keys that end with its key, and whose values begin
-  // with its value. So it finds in all formats what it finds in the text of properties. `content` passes
-  // validate_syntax().
+  // For a query such as `pool.size=3` or `pool.size: 3`, returns the first keys that end with its key and whose values
+  // start with its value. This makes a properties-style query work in all formats.
+  // requires: `content` passes validate_syntax()
   std::vector<TextMatch> find_assignments(Format format, std::string_view content) const;
   bool is_assignment_query() const { return separator_offset() != std::string::npos; }
-  // Texts that each content has in which one of these functions finds something. In lower case, unless exact.
+  // Returns substrings that every matching content contains. They are lowercase unless the search is case-sensitive.
   const std::vector<std::string>& required_substrings() const { return required_substrings_; }
-  bool might_match(std::string_view content) const;  // whether it has them
+  bool might_match(std::string_view content) const;  // true if it has all required_substrings()
   // Whether find_keys() can find a line that find_lines() does not find.
   bool can_span_lines() const { return query_.find_first_of(".[") != std::string::npos; }
 
@@ -50,7 +51,7 @@ class TextSearch {
   std::size_t separator_offset() const;
 
   bool case_sensitive_;
-  std::string query_;  // in lower case, unless exact
+  std::string query_;  // lowercase unless `case_sensitive_`
   std::vector<std::string> required_substrings_;
 };
 

@@ -20,18 +20,19 @@ class Node;
 
 namespace cc {
 
-// Collects the errors of a file, and knows the lines of its values. A place is a path of keys: "components.app.hosts".
+// Collects the errors of one file, and remembers the line of each path, such as "components.app.hosts". Not
+// thread-safe.
 class YamlErrorCollector {
  public:
-  // An empty `file` means that the text is not a file. Then errors have no lines.
+  // Pass an empty `file` if the text does not come from a file. Errors then have no line numbers.
   explicit YamlErrorCollector(std::string_view file) : file_name_(file) {}
 
   void add_at_line(int line, const ErrorValue& problem);
-  // Adds "<place>: <problem>" at the line of the place, or of the nearest parent with a line.
+  // Adds "<path>: <problem>" at the line of the path, or of the nearest parent with a line.
   void add_field_error(std::string_view path, const ErrorValue& problem);
   bool has_error_at(std::string_view path) const { return failed_paths_.contains(path); }
 
-  // Returns invalid_argument with one error per line, in the order of the file.
+  // Fails with invalid_argument if there are errors. The message lists them one per line, in file order.
   Result<> to_result() const;
 
  private:
@@ -44,24 +45,25 @@ class YamlErrorCollector {
   std::string file_name_;
   std::map<std::string, int, std::less<>> line_by_path_;
   std::multimap<int, ErrorValue> errors_by_line_;
-  std::set<std::string, std::less<>> failed_paths_;  // places with an error
+  std::set<std::string, std::less<>> failed_paths_;
 };
 
-// What a file may be instead of a mapping.
+// Controls what is accepted at the root besides a mapping.
 struct YamlRootOptions {
   bool allow_empty = false;
   std::string_view list_key = {};             // if not empty, a list is read as the value of this key
-  std::optional<ErrorValue> type_error = {};  // the error for anything else, if there is a better one than the default
+  std::optional<ErrorValue> type_error = {};  // replaces the default error for any other root
 };
 
-// Reads the members of one mapping. A member without a value counts as missing. Members that were not asked for are
-// reported as unknown.
+// Reads the members of one mapping. A member without a value counts as missing. Errors go to the YamlErrorCollector,
+// and the destructor reports all members that were never looked up as unknown. A reader is only valid during the
+// callback that receives it.
 class YamlFieldReader {
  public:
   using ReadCallback = std::function<void(YamlFieldReader&)>;
 
-  // Calls `read_root` for the mapping at the top, whose errors are added to `errors`. Returns invalid_argument only if
-  // the text is not a single YAML document with a mapping.
+  // Parses `text` and calls `read_root` for the root mapping. Fails with invalid_argument only if the text is not a
+  // single YAML document with an acceptable root. Field errors go to `errors`, so check errors.to_result() too.
   static Result<> read_document(std::string_view text, YamlErrorCollector& errors, const YamlRootOptions& options,
                                 const ReadCallback& read_root);
 
@@ -69,7 +71,7 @@ class YamlFieldReader {
   YamlFieldReader(const YamlFieldReader&) = delete;
   YamlFieldReader& operator=(const YamlFieldReader&) = delete;
 
-  // A missing key leaves the value unchanged.
+  // Reads the member `name`. Leaves the output unchanged if the member is missing.
   void read(std::string_view name, std::string& out);
   void read(std::string_view name, std::filesystem::path& out);
   void read(std::string_view name, bool& out);
@@ -80,14 +82,14 @@ class YamlFieldReader {
   void read(std::string_view name, std::chrono::milliseconds& out);
   void read(std::string_view name, std::vector<std::string>& out);            // a list, or a single value
   void read(std::string_view name, std::map<std::string, std::string>& out);  // nested members get dotted names
-  // A text that must be there, and not empty.
+  // Reads a string that must be present and non-empty. The error for a missing member shows `example`.
   void read_required(std::string_view name, std::string& out, std::string_view example);
-  // A value on one line, as a flag would have it: a list with commas, a list of mappings in flow style.
+  // Reads a value in command-line form: a list is joined with commas, and a list of mappings is written in flow style.
   void read_as_flag_value(std::string_view name, std::string& out);
-  // Settings of nodes, each on one line. A value is stored as `setting_name`. The members of a mapping get dotted
-  // names.
+  // Reads node settings in command-line form. Stores a value under `setting_name`, and the members of a mapping under
+  // dotted names below it.
   void read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out);
-  // Any type that can be parsed from text.
+  // Reads a scalar and converts it with `parse_value`.
   template <class T>
   void read_with_parser(std::string_view name, T& out, const std::function<Result<T>(std::string_view)>& parse_value) {
     std::string text;
@@ -96,16 +98,17 @@ class YamlFieldReader {
     value ? void(out = *std::move(value)) : add_error(name, value.error());
   }
 
-  // These also make the key a known one.
+  // Like the read functions, these mark `name` as a known key.
   bool has(std::string_view name);
   bool is_list(std::string_view name);
   bool is_mapping(std::string_view name);
   void require(std::string_view name, std::string_view example);
 
-  // Call the function for the nested mappings, or not at all if there are none.
+  // Calls `callback` for the nested mapping `name`. Returns false if the member is missing or not a mapping.
   bool read_section(std::string_view name, const ReadCallback& callback);
+  // Calls `on_item` for each entry in a mapping of mappings.
   void read_map(std::string_view name, const std::function<void(const std::string& key, YamlFieldReader&)>& on_item);
-  // With `on_scalar`, an item can also be a single value.
+  // Calls `on_item` for each mapping in a list. Scalar items go to `on_scalar`, and are errors if that is not set.
   void read_list(std::string_view name, const ReadCallback& on_item,
                  const std::function<Result<>(const std::string&)>& on_scalar = {});
 
@@ -113,10 +116,10 @@ class YamlFieldReader {
     std::string name;
     int line;
   };
-  std::vector<Key> keys() const;  // in the order of the file, also those without a value
+  std::vector<Key> keys() const;  // in file order, including keys without a value
 
   void add_error(std::string_view name, const ErrorValue& problem);
-  void add_error(const ErrorValue& problem);  // of the mapping as a whole
+  void add_error(const ErrorValue& problem);  // applies to the mapping as a whole
   std::string field_path(std::string_view name) const;
 
  private:

@@ -24,7 +24,7 @@ constexpr auto kCommonProfiles =
 
 struct Assignment {
   const NacosConfigInfo* config;
-  std::string service{};  // empty: unknown
+  std::string service{};  // Empty if unknown.
   std::string application{};
 };
 
@@ -39,7 +39,7 @@ bool starts_with_word(std::string_view name, std::string_view word) {
   return name.starts_with(word) && (name.size() == word.size() || kWordSeparators.contains(name[word.size()]));
 }
 
-// "order" for "order-prod.yml". Empty if Spring Cloud Alibaba does not ask for such a name.
+// Returns "order" for "order-prod.yml", or "" if Spring Cloud Alibaba would not request this dataId.
 std::string service_from_data_id(std::string_view data_id, const GroupSplitHints& hints) {
   const Format format = format_from_extension(data_id);
   if (format != Format::yaml && format != Format::properties) return {};
@@ -109,8 +109,8 @@ void assign_applications(std::vector<Assignment>& assignments, const GroupSplitH
                       is_encrypted_in_nacos(entry.config->data_id), std::string_view(entry.config->group),
                       std::string_view(entry.config->data_id));
   });
-  // Two groups are never joined: a client that asks one of them for a missing dataId would get that of the other.
-  std::map<std::string, const NacosConfigInfo*> first_by_application;  // by application
+  // Groups are never merged: a client that requests a missing dataId from one would get the other's config.
+  std::map<std::string, const NacosConfigInfo*> first_by_application;
   std::set<std::string> groups;
   for (const Assignment& entry : assignments)
     groups.insert(entry.config->group);
@@ -125,7 +125,7 @@ void assign_applications(std::vector<Assignment>& assignments, const GroupSplitH
   }
 }
 
-// Clients also ask for profiles that do not exist, and stop at a 403. So a service gets a pattern, if it can.
+// Clients also request profiles that do not exist, and abort on a 403, so a service gets a wildcard where possible.
 std::string mapping_pattern(const Assignment& assignment, const GroupSplitHints& hints) {
   const NacosConfigInfo& config = *assignment.config;
   if (assignment.service.empty()) return config.group;

@@ -1,5 +1,5 @@
-// Proposes an application for each config of Nacos. Spring Cloud Alibaba puts all services into DEFAULT_GROUP, and
-// here an application is the smallest thing that a role or an access key is for.
+// Proposes an application for each Nacos config. Spring Cloud Alibaba puts all services in DEFAULT_GROUP, which must be
+// split because an application is our smallest scope for roles and access keys.
 #pragma once
 
 #include <compare>
@@ -12,14 +12,14 @@
 
 namespace cc::importers {
 
-// A role of Nacos may read, or also write, in a namespace.
+// A Nacos role's permission to read, and optionally write, a config in one namespace.
 struct NacosGrant {
   std::string role, namespace_id;
   bool can_write = false;
   auto operator<=>(const NacosGrant&) const = default;
 };
 
-// A group and a dataId, in all namespaces.
+// Describes a (group, dataId) pair across all namespaces.
 struct NacosConfigInfo {
   std::string group, data_id;
   std::string app_name{};
@@ -28,13 +28,13 @@ struct NacosConfigInfo {
 
 struct GroupSplitHints {
   std::vector<NacosPermission> permissions{};
-  std::set<std::string> profiles{};  // beside the usual ones, such as dev
+  std::set<std::string> profiles{};  // In addition to common profiles such as dev.
   std::string shared_application = "application";
 };
 
-// Returns mappings of groups: {"DEFAULT_GROUP/order*": "order"}. The appName decides, then a permission for some
-// dataIds, then in DEFAULT_GROUP the name. Configs with different rights never get the same application, no two get the
-// same address, and none gets the shared application.
+// Returns group mappings such as {"DEFAULT_GROUP/order*": "order"}. The application is inferred from the appName, else
+// from a permission with a dataId pattern, else (in DEFAULT_GROUP only) from the dataId. Configs with different grants
+// never share an application, no two share an address, and none is assigned to the shared application.
 std::map<std::string, std::string> split_groups_into_applications(const std::vector<NacosConfigInfo>& configs,
                                                                   const GroupSplitHints& hints);
 

@@ -178,7 +178,7 @@ class NacosPlanBuilder {
     return {};
   }
 
-  // The mappings of the cluster stay. A group that is already divided only gets more of them, for its new services.
+  // Existing mappings are kept. A group that is already split only gains mappings for its new services.
   void add_mappings() {
     GroupSplitHints hints{.permissions = permissions_, .shared_application = plan_.shared_application};
     for (const auto& [id, name] : environment_names_)
@@ -200,7 +200,7 @@ class NacosPlanBuilder {
     std::map<std::string, std::vector<NacosConfigInfo>> applications;
     for (const auto& [source, entry] : configs_)
       applications[mappings.resolve_nacos_application(entry.group, entry.data_id)].push_back(entry);
-    // Clients also ask for dataIds that do not exist and match no pattern.
+    // Clients also request dataIds that do not exist and match no pattern.
     for (const auto& [source, entry] : configs_) {
       std::vector<NacosConfigInfo>& rest = applications[mappings.resolve(MappingKind::nacos_group, entry.group)];
       if (rest.empty()) rest.push_back({.group = entry.group, .grants = compute_grants(entry.group, kAnyName)});
@@ -266,10 +266,10 @@ class NacosPlanBuilder {
   NacosClient server_;
   const NameMappings& existing_mappings_;
   MigrationPlan plan_;
-  std::map<std::string, std::string> environment_names_;  // of the environments in the plan, by the ID of the namespace
+  std::map<std::string, std::string> environment_names_;  // Keyed by namespace ID.
   std::map<std::string, NacosConfigInfo> configs_;        // by GROUP/dataId
   std::vector<NacosPermission> permissions_;
-  std::set<std::string> write_only_roles_;  // roles
+  std::set<std::string> write_only_roles_;
   bool allows_anonymous_ = false;
 };
 

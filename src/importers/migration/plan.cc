@@ -16,7 +16,7 @@
 namespace cc::importers {
 namespace {
 
-// Names come from the old server, so none may end a value or a comment.
+// Names come from the source server, so they are escaped to keep them from breaking out of a value or comment.
 class PlanWriter {
  public:
   explicit PlanWriter(const std::function<std::string(const ErrorValue&)>& localize) : localize_(localize) {}
@@ -206,7 +206,7 @@ class PlanReader {
     validate_reference(plan_.teams, "teams", application.team, fields, "team");
   }
 
-  // A target needs no entry of its own, so that one more line divides a group further.
+  // A target needs no entry under `applications`, so adding one line is enough to split a group further.
   void read_mappings(YamlFieldReader& fields) {
     const bool are_all_open =
         !plan_.applications.empty() &&
@@ -245,7 +245,7 @@ class PlanReader {
   }
 
   MigrationPlan& plan_;
-  std::map<std::string, std::string> targets_, namespaces_;  // the environment of the plan that has each
+  std::map<std::string, std::string> targets_, namespaces_;  // Each maps to the plan environment that uses it.
 };
 
 }  // namespace

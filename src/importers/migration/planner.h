@@ -1,4 +1,5 @@
-// Proposes the plan of a move. A role that Apollo or Nacos gives for only a part of an application stays behind.
+// Proposes a migration plan by querying a running server. Both functions block. Roles that cover only part of an
+// application are not migrated.
 #pragma once
 
 #include <set>
@@ -15,7 +16,7 @@ namespace cc::importers {
 // config service of one environment, or its admin service if `config_service_url` is not empty.
 Result<MigrationPlan> plan_apollo_migration(const SourceOptions& options, const std::string& config_service_url);
 
-// `mappings` and `environments`: those of the cluster.
+// `mappings` and `environments` are those that already exist in the target cluster.
 Result<MigrationPlan> plan_nacos_migration(const SourceOptions& options, const NameMappings& mappings,
                                            const std::set<std::string>& environments);
 

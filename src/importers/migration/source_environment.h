@@ -1,5 +1,5 @@
-// An environment of Apollo or a namespace of Nacos that a plan names, as it is now. The names come first, and the
-// contents in parts, so a move needs little memory.
+// Reads the current state of an Apollo environment or Nacos namespace in a plan. Names are listed first and contents
+// are fetched in batches, so that a migration needs little memory.
 #pragma once
 
 #include <functional>
@@ -17,18 +17,19 @@
 namespace cc::importers {
 
 struct SourceEnvironment {
-  std::string source_id{};                                      // model/migration.h
-  std::vector<SourceConfig> configs{};                          // without contents
-  std::map<std::string, ClientAuthInfo> auth_by_application{};  // by application here
+  std::string source_id{};  // See model/migration.h.
+  std::vector<SourceConfig> configs{};  // Listed without their contents.
+  std::map<std::string, ClientAuthInfo> auth_by_application{};  // Keyed by target application.
   std::vector<ApolloApplication> apollo_applications{};
-  // Completes copies of `configs`.
+  // Fills in the contents of a batch copied from `configs`. Blocks.
   std::function<Result<>(std::span<SourceConfig>, const HistoryFilter&)> fetch_configs{};
 };
 
-// `credentials`, with the address and the target of this environment of the plan.
+// Returns `credentials` with the URL and target of the given environment, which must be in the plan.
 SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name,
                                   SourceOptions credentials);
 
+// Connects to the source and lists the environment's configs. Blocks. `mappings` assigns addresses to Nacos configs.
 Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name,
                                                   const SourceOptions& credentials, const NameMappings& mappings);
 

@@ -20,7 +20,7 @@ using importers::string_field;
 constexpr auto kAdminAdvice = errors::ApolloAccessAdvice{};
 constexpr std::size_t kAdminPageSize = 500;
 
-// The first of the source, and of the addresses that the config service names, that lists applications.
+// Tries the source URL, then the URLs that the config service advertises, until one lists applications.
 Result<SourceClient> find_admin_service(const VerificationScope& scope) {
   TRY(SourceClient config_service, SourceClient::create(scope.client_url(), scope.source_options.ca_file));
   TRY(const http::ClientResponse services, config_service.send("GET", "/services/admin"));
@@ -41,7 +41,7 @@ Result<SourceClient> find_admin_service(const VerificationScope& scope) {
   return fail(errors::VerificationNeedsAdminService{.cause = cause});
 }
 
-// null for 404, and for the empty response with which Apollo says that there is none.
+// Returns null on 404, and on the empty body that Apollo sends for a missing object.
 Result<json::value> fetch_optional_json(SourceClient& admin, const std::string& path) {
   TRY(const std::optional<std::string> text, admin.try_get(path, kAdminAdvice));
   if (!text || trim(*text).empty()) return json::value();

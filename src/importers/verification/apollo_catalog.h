@@ -13,10 +13,10 @@
 
 namespace cc::verification {
 
-// The address of reads that no real client has sent. Apollo lists it like any other.
+// The client IP of probes that do not mimic a real client. Apollo lists it like any other instance.
 inline constexpr const char* kProbeClientIp = "0.0.0.0";
 
-// As the client spells it.
+// A client's identity, spelled as the client sends it.
 struct ApolloInstance {
   std::string application, cluster;
   std::string data_center{}, ip{}, label{};
@@ -24,16 +24,16 @@ struct ApolloInstance {
 };
 
 struct ApolloRelease {
-  std::shared_ptr<const boost::json::object> values{};  // strings, in their order; null: never released
-  std::set<ApolloInstance> instances{};                 // of the last 25 hours; Apollo does not record labels
+  std::shared_ptr<const boost::json::object> values{};  // Ordered strings; null if never released.
+  std::set<ApolloInstance> instances{};  // Seen in the last 25 hours. Apollo does not record labels.
 };
 
 struct ApolloGrayRule {
   std::string application;
-  StringSet ips, labels;  // "*": all
+  StringSet ips, labels;  // "*" matches all.
 };
 
-// In one cluster.
+// A namespace within one cluster.
 struct ApolloNamespace {
   std::string application, cluster, name;
   ApolloRelease main_release{}, gray_release{};
@@ -42,7 +42,7 @@ struct ApolloNamespace {
 
 struct ApolloAccessKey {
   std::string id, secret;
-  bool is_enforced = false;  // enabled, and not only to log requests without a signature
+  bool is_enforced = false;  // Enabled, and not merely logging unsigned requests.
 };
 
 struct ApolloApplication {
@@ -57,7 +57,7 @@ struct ApolloCatalog {
   bool case_insensitive = false;  // as on MySQL
 };
 
-// Of applications that the scope does not select, only the public namespaces.
+// For applications outside `scope`, reads only the public namespaces.
 Result<ApolloCatalog> read_apollo_catalog(const VerificationScope& scope);
 bool is_application_in_scope(const VerificationScope& scope, const std::string& application);
 // "shajq" for "SHAJQ", and "NORTH" for "north".

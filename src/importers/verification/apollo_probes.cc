@@ -1,6 +1,6 @@
-// Apollo's config service enters each reader into its lists of instances. So it gets the questions that add no entry:
-// those of the instances that it has recorded, and those that it answers with 401 or 404. For the others, the answer
-// is made from its releases, unless VerificationScope::allow_instance_registration.
+// Apollo's config service records every reader as an instance. It therefore receives only probes that add no record:
+// those that mimic known instances, and those that get a 401 or 404. For the rest, the expected response is derived
+// from its releases, unless VerificationScope::allow_instance_registration is set.
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -144,7 +144,7 @@ class ApolloProbePlanner {
     collect_source_namespaces();
     collect_target_configs();
     add_public_namespace_readers();
-    // First, because a later question that is equal to one of these is not added.
+    // These go first, because later duplicates of a probe are dropped.
     for (const ApolloApplication& application : catalog_.applications) {
       for (const ApolloNamespace& ns : application.namespaces)
         add_instance_probes(ns);
@@ -195,7 +195,7 @@ class ApolloProbePlanner {
         plan_.limitations[Limitation::target_only].insert(address.application);
         continue;
       }
-      if (address.name.contains('/')) continue;  // no client of Apollo can ask for it
+      if (address.name.contains('/')) continue;  // No Apollo client can request it.
       const std::string name = to_namespace_name(address);
       NamespaceVariants& variants = is_shared ? public_namespaces_[name] : reads_[{address.application, name}];
       variants.clusters.insert(address.cluster);
@@ -244,7 +244,7 @@ class ApolloProbePlanner {
   void add_instance_probes(const ApolloNamespace& ns) {
     for (const ApolloRelease* const release : {&ns.main_release, &ns.gray_release}) {
       for (const ApolloInstance& client : release->instances) {
-        // Instances that differ only in their address, and get the same releases, are one question.
+        // Instances that differ only in IP address and get the same releases share one probe.
         const auto found = resolver_.resolve(client, ns.name);
         if (!is_recorded(client, found) && release == &ns.gray_release)
           continue;  // it has a label, which the rule names
@@ -324,7 +324,7 @@ class ApolloProbePlanner {
     const std::string& reader = application != nullptr ? application->name : client.application;
     if (!is_application_in_scope(scope_, reader)) return;
     const auto found = resolver_.resolve(client, name);
-    // An excluded public namespace of another application is still asked for: its readers lose it.
+    // Another application's public namespace is probed even if excluded, because its readers would lose it.
     const bool has_own = !found.empty() && found.back().ns->application == reader;
     if (!is_selected(reader, client.cluster, name) ||
         (has_own && !is_selected(reader, found.back().ns->cluster, name))) {
@@ -333,7 +333,7 @@ class ApolloProbePlanner {
     }
     const std::string path = fmt::format("{}/{}/{}/{}", route, percent_encode(client.application),
                                          percent_encode(client.cluster), percent_encode(name));
-    // Without the address where it cannot matter, so that the client is not listed here before it has moved.
+    // Omit the IP where it cannot matter, so that the target does not list the client before it has migrated.
     const std::string query = build_query(client, gray_namespaces_.contains(name) ? client.ip : "");
     if (!targets_.insert(path + query).second) return;
     Probe probe{
@@ -349,7 +349,7 @@ class ApolloProbePlanner {
         .is_secret_in_target = secret_namespaces_.contains({reader, name}) ||
                                secret_namespaces_.contains({scope_.source_options.target.shared_application, name})};
     if (format != ResponseFormat::apollo_namespace) probe.name += fmt::format(" ({})", route.substr(1));
-    // An older Apollo has no raw files, and would answer 404.
+    // Older Apollo versions do not serve raw files, and would return 404.
     const bool route_is_optional = route == kRawRoute && !found.empty();
     if (!scope_.allow_instance_registration && (route_is_optional || !is_recorded(client, found))) {
       probe.expected_content = make_expected_content(found, format);

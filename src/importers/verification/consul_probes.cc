@@ -20,7 +20,7 @@ namespace json = boost::json;
 using importers::array_or_empty;
 using importers::string_field;
 
-// Ends the source of a config that joins the keys of a directory as properties.
+// The suffix of `source_name` for a config that combines a directory's keys as properties.
 constexpr std::string_view kMergedKeysSuffix = "…";
 
 class ConsulProbePlanner {
@@ -91,7 +91,7 @@ class ConsulProbePlanner {
     }
   }
 
-  // The keys from which the import says that it has made a config.
+  // Returns the Consul keys from which the import claims to have built a config.
   std::vector<std::string> source_keys(const std::string& source) const {
     // A file of Spring is named without its directory.
     for (const std::string& key : {source, scope_.source_options.strip_prefix + source, "config/" + source}) {

@@ -34,7 +34,7 @@ std::string_view strip_list_index(std::string_view key) {
 std::optional<ObservedContent> parse_spring_content(const json::value& body) {
   if (!member_or_null(body, "propertySources").is_array()) return std::nullopt;
   ObservedContent content{.exists = true};
-  // spring.profiles selects a document and is no value. Our server leaves it out, because Spring Boot 3 refuses it.
+  // spring.profiles selects a document and is not a value. Our server omits it, because Spring Boot 3 rejects it.
   std::set<std::string_view> taken{"spring.profiles"}, overridden;
   for (const json::value& source : array_or_empty(body, "propertySources")) {
     const json::object* const keys = member_or_null(source, "source").if_object();

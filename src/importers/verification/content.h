@@ -1,4 +1,4 @@
-// What an application reads from a response, and how two such contents differ.
+// Extracts the content that an application would see from a response, and compares such contents.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +21,8 @@ struct ObservedContent {
   std::map<std::string, boost::json::value> values_by_key{};
   std::vector<std::vector<std::string>> key_orders{};  // lists of keys whose order an application can rely on
   std::string text{};
-  std::string config_type{};         // Nacos; empty: unknown
-  std::string encrypted_data_key{};  // Nacos: with which the client must decrypt the text
+  std::string config_type{};  // Nacos only; empty if unknown.
+  std::string encrypted_data_key{};  // Nacos only; the client needs it to decrypt `text`.
 };
 
 enum class ResponseFormat : std::uint8_t {
@@ -36,16 +36,15 @@ enum class ResponseFormat : std::uint8_t {
   spring_environment,
 };
 
-// nullopt if the response is neither the content nor "not found".
+// A "not found" response yields content with `exists` false. Returns nullopt for other errors and malformed bodies.
 std::optional<ObservedContent> parse_content(ResponseFormat format, const http::ClientResponse& response);
 ObservedContent content_from_keys(const boost::json::object& keys);
-// As a client reads them from a file of properties. requires: the values are strings
+// Returns `keys` as a client would read them from a properties file. All values must be strings.
 ObservedContent content_from_properties(const boost::json::object& keys);
 
-// The findings have no request yet.
+// Returns one finding per difference. The caller fills in the subject and the other members that identify the probe.
 std::vector<Finding> compare_contents(const ObservedContent& expected, const ObservedContent& actual);
 
-// null if the text is no JSON, or if there is no such member.
 boost::json::value parse_json_or_null(std::string_view text);
 const boost::json::value& member_or_null(const boost::json::value& object, std::string_view member);
 

@@ -8,27 +8,27 @@
 
 namespace cc::verification {
 
-// What a question adds to the plain read of a config.
+// How a probe differs from the plain read of a config.
 enum class ProbeVariant : std::uint8_t { plain, data_center, letter_case, file, gray };
 
-// Each one makes the verification fail.
+// A problem that fails the verification.
 struct Finding {
   // A kind that can cause others comes before them.
   enum class Kind : std::uint8_t {
     namespace_not_mapped,
     shared_environment,  // clients of another namespace read the same environment
     namespace_not_migrated,
-    access_widened,  // only the old server refuses the request
+    access_widened,  // only the source denies the request
     anonymous_denied,
     credential_denied,
-    missing,  // only the old server has it
-    extra,    // only we have it
+    missing,  // only the source has it
+    extra,  // only the target has it
     data_key_mismatch,
     value_mismatch,
     text_mismatch,
     type_mismatch,
     order_mismatch,
-    // The following ones mean that it could not be compared.
+    // The remaining kinds mean that no comparison was possible.
     source_failed,
     target_failed,
     source_gray_release,
@@ -36,18 +36,18 @@ struct Finding {
     encrypted_in_export,
     incomplete_list,
   };
-  std::string subject;  // Question::name, the key of a config, or a namespace
+  std::string subject;  // Probe::name, a config address, or a namespace.
   Kind kind = Kind::value_mismatch;
-  std::string key{};     // inside the config; empty: the whole config
-  std::string detail{};  // type: "boolean -> string"; text: the first line that differs; failed: the status
+  std::string key{};  // A key in the config, or empty for the whole config.
+  std::string detail{};  // The types ("boolean -> string"), the first differing line number, or the HTTP status.
   std::string environment{}, application{};
-  ProbeVariant variant = ProbeVariant::plain;  // another one only if the plain reads of the config are equal
+  ProbeVariant variant = ProbeVariant::plain;  // Other variants are reported only if the plain reads match.
 
   bool is_inconclusive() const { return kind >= Kind::source_failed; }
   bool is_content_mismatch() const { return kind >= Kind::missing && kind <= Kind::order_mismatch; }
 };
 
-// What a verification cannot know, or was told to leave out. It is reported, and is no failure.
+// Something that a verification could not check or was configured to skip. It is reported, but is not a failure.
 enum class Limitation : std::uint8_t {
   excluded,
   target_only,  // applications that the source never had
@@ -63,6 +63,6 @@ enum class Limitation : std::uint8_t {
   spring_without_repository,
   reads_only,
 };
-using Limitations = std::map<Limitation, std::set<std::string>>;  // with the names that each is about, if it has any
+using Limitations = std::map<Limitation, std::set<std::string>>;  // The values are the affected names, if any.
 
 }  // namespace cc::verification

@@ -1,4 +1,4 @@
-// What a running Nacos tells about a namespace and its clients.
+// Lists the configs and clients of a namespace in a running Nacos.
 #pragma once
 
 #include <map>
@@ -17,9 +17,9 @@ struct NacosConfigName {
 };
 
 struct NacosConfig {
-  bool is_listed = false;  // otherwise clients only listen to it
+  bool is_listed = false;  // If false, it is known only because clients listen to it.
   StringSet beta_ips{};
-  StringSet tags{};  // for which it may have another content
+  StringSet tags{};  // Tags that may select different content.
   bool is_gray_state_unknown = false;
 };
 
@@ -27,14 +27,14 @@ struct NacosCatalog {
   std::string tenant{};  // the namespace, as this server's clients send it
   bool is_v3 = false;
   std::map<NacosConfigName, NacosConfig> configs{};
-  StringSet other_namespaces{};  // with configs
+  StringSet other_namespaces{};  // Only those that contain configs.
   bool has_client_list = false;
 
   std::string v1_query(const NacosConfigName& name) const;  // "dataId=…&group=…&tenant=…"
   std::string v3_query(const NacosConfigName& name) const;
 };
 
-// `client` is logged in. `namespace_id`: of the namespace; "public" for the one without an ID.
+// `client` must be logged in. Pass "public" for the default namespace.
 Result<NacosCatalog> read_nacos_catalog(SourceClient& client, const std::string& namespace_id);
 
 }  // namespace cc::verification

@@ -87,7 +87,7 @@ class ProbeRunner {
   }
 
  private:
-  // As the client. If it is refused, as the user, so that one run shows all differences.
+  // Reads as the client would. If that is denied, retries as the user, so that one run shows all differences.
   Result<http::ClientResponse> read_from_target(const Probe& probe, std::size_t thread,
                                                 std::vector<Finding>& findings) {
     const std::optional<Credential> credential = target_credential(probe);
@@ -101,7 +101,7 @@ class ProbeRunner {
     return send_to_target(probe, nullptr, thread);
   }
 
-  // Each refusal is an audit record, so an application is not refused again for each of its configs.
+  // Each denial creates an audit record, so avoid provoking one for every config of an application.
   bool was_denied(const Probe& probe) {
     const MutexLock lock(mutex_);
     return denied_.contains({probe.application, probe.is_secret_in_target});
@@ -141,11 +141,12 @@ class ProbeRunner {
   const ApolloSigner& sign_;
   std::vector<SourceClient> sources_;
   Mutex mutex_;
+  // Pairs of application and whether the denied config was secret.
   std::set<std::pair<std::string, bool>> denied_
-      GUARDED_BY(mutex_);  // applications, and whether it was for a secret config
+      GUARDED_BY(mutex_);
 };
 
-// If the plain read of a config differs, its variants differ for the same cause, and are left out.
+// If the plain read of a config differs, its variants differ for the same reason and are omitted.
 ProbeResults merge_results(const std::vector<Probe>& probes, std::vector<ProbeResults> results) {
   StringSet different;
   for (std::size_t index = 0; index < probes.size(); ++index) {

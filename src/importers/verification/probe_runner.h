@@ -1,4 +1,4 @@
-// Sends the questions to both servers.
+// Sends probes to the source and target servers and compares the responses.
 #pragma once
 
 #include <cstddef>
@@ -12,24 +12,25 @@
 
 namespace cc::verification {
 
-// For one thread.
+// One thread's connection to config-center.
 struct TargetConnection {
-  RequestSender send_as_client;  // adds no credential
-  RequestSender send_as_user;    // with the login of the user who verifies
+  RequestSender send_as_client;  // Adds no credential.
+  RequestSender send_as_user;  // Authenticates as the user running the verification.
 };
 
-// The headers with which a client of Apollo signs a request. Thread-safe.
+// Returns the headers with which an Apollo client signs a request. Must be thread-safe.
 using ApolloSigner =
     std::function<Headers(const std::string& application, const std::string& secret, const std::string& target)>;
 
 struct ProbeResults {
-  std::vector<Finding> findings{};  // in the order of the questions
-  std::size_t content_count = 0;    // questions for which the old server has content
-  std::size_t key_count = 0;        // in these contents
+  std::vector<Finding> findings{};  // In probe order.
+  std::size_t content_count = 0;  // Number of probes for which the source has content.
+  std::size_t key_count = 0;  // Total number of keys in that content.
 };
 
-// `targets`: kConnections of them. `on_progress` is called by one thread at a time. Fails only if a server cannot be
-// reached.
+// Runs the probes in parallel and blocks until they finish. `targets` must have importers::kMaxConcurrentRequests
+// elements. `on_progress` is called after each probe, by one thread at a time. Fails only if a server is unreachable or
+// keeps rate-limiting; other problems become findings.
 Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan& plan,
                                 const std::vector<TargetConnection>& targets, const ApolloSigner& sign,
                                 const std::function<void()>& on_progress);

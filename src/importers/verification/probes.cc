@@ -37,7 +37,7 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
     if (!requires_auth(entry)) continue;
     if (!scope.target_access_keys.contains(entry.application))
       plan.limitations[Limitation::credentials_untested].insert(entry.application);
-    // A secret config is also refused in an open application.
+    // Anonymous reads of a secret config are denied even in an open application.
     if (!entry.is_secret_in_target) probes.try_emplace(entry.application, entry);
   }
   for (auto& [application, probe] : probes) {

@@ -1,4 +1,6 @@
-// Lists the requests of applications. They come from the old server: its lists, and what it knows of its clients.
+// Plans the probes of a verification. A probe is a request that an application would send, whose responses from the
+// source (the old server) and the target (config-center) must match. Probes are derived from the source's listings and
+// its records of clients.
 #pragma once
 
 #include <functional>
@@ -27,85 +29,87 @@ using importers::SourceClient;
 using StringSet = std::set<std::string>;
 using RequestSender = std::function<Result<http::ClientResponse>(const http::ClientRequest&)>;
 
-// How a client says who it is.
+// How a client authenticates.
 struct Credential {
-  std::string name{};           // for people; empty: the client has no credential
-  std::string apollo_secret{};  // signs the request
+  std::string name{};  // Display name; empty for an anonymous client.
+  std::string apollo_secret{};  // Used to sign the request.
   Headers source_headers{}, target_headers{};
 };
 std::shared_ptr<const Credential> anonymous_credential();
 
 struct Probe {
-  std::string name;           // for people: "shop/dev", "shop+default+application", "ORDERS/shop.yml"
-  std::string application{};  // that the client reads here
-  std::string config_id{};    // equal for the variants of a read
+  std::string name;  // Display name: "shop/dev", "shop+default+application", "ORDERS/shop.yml".
+  std::string application{};  // The target application that the client reads.
+  std::string config_id{};  // Shared by all variants of a read.
   ProbeVariant variant = ProbeVariant::plain;
   ResponseFormat format = ResponseFormat::text;
-  std::string source_path{}, target_path{};  // path and query
+  std::string source_path{}, target_path{};  // Including the query.
   Headers source_headers{}, target_headers{};
-  std::shared_ptr<const Credential> credential{};       // null: unknown, so the logins of the user who verifies
-  std::function<ObservedContent()> expected_content{};  // if set, the old server is not asked
-  bool checks_access_only = false;                      // compares only whether the request is refused
+  std::shared_ptr<const Credential> credential{};  // If null (unknown), the verifying user's logins are used.
+  std::function<ObservedContent()> expected_content{};  // If set, replaces the request to the source.
+  bool checks_access_only = false;  // Compare only whether the request is denied.
   bool is_secret_in_target = false;
 };
 
 struct TargetConfig {
   bool is_secret = false;
-  bool is_imported = false;  // from this product
+  bool is_imported = false;  // Whether it was imported from the product being verified.
   std::vector<GrayRule> gray_rules{};
 };
 
-// What to verify: one environment.
+// Describes the environment to verify.
 struct VerificationScope {
   importers::SourceOptions source_options;
-  std::string server_url{};  // from which applications read, unless that is options.url
-  std::span<const ZipEntry> export_files{};
-  // --include and --exclude, for the name of a config in the source and its name here.
+  std::string server_url{};  // The URL that applications read from, if not `source_options.url`.
+  std::span<const ZipEntry> export_files{};  // Not owned.
+  // Applies --include and --exclude, given a config's names in the source and the target.
   std::function<bool(const std::string& source, const std::string& name)> name_filter;
   std::map<ConfigAddress, TargetConfig> target_configs{};
-  std::map<std::string, std::string> source_secrets{};  // by Apollo's application, or by Nacos' user
+  std::map<std::string, std::string> source_secrets{};  // Keyed by Apollo application or Nacos user.
+  // The access keys that clients will use after the migration, by application.
   std::map<std::string, std::string>
-      target_access_keys{};                  // by application: access keys that clients get with the move
-  StringSet skipped_namespaces{};            // namespaces of Nacos
-  bool allow_instance_registration = false;  // also sends the reads that add an instance to Apollo's lists
+      target_access_keys{};
+  StringSet skipped_namespaces{};            // namespaces of Nacos  // Nacos only.
+  bool allow_instance_registration = false;  // Also send reads that Apollo records as new instances.
 
   const std::string& client_url() const { return server_url.empty() ? source_options.url : server_url; }
   // Whether the config is in the target or shared with it, and is not excluded.
   bool is_selected(const ConfigAddress& address) const;
-  const TargetConfig& target_config(const ConfigAddress& address) const;  // empty if there is none
+  const TargetConfig& target_config(const ConfigAddress& address) const;  // Returns defaults if it does not exist.
 };
 
 struct ProbePlan {
   std::vector<Probe> probes{};
-  std::vector<Finding> findings{};  // known without a question
+  std::vector<Finding> findings{};  // Problems already found during planning.
   Limitations limitations{};
-  std::optional<SourceClient> source_client{};  // without a credential; nullopt if all answers are known
+  std::optional<SourceClient> source_client{};  // Has no credential. Unset if all responses are already known.
   Headers source_auth_headers{};
 };
 
+// The plan_*_probes() functions block while they query the source.
 Result<ProbePlan> plan_apollo_probes(const VerificationScope& scope);
-// `namespace_id`: the namespace. `send_to_target` sends no credential.
+// `send_to_target` must not add a credential.
 Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id,
                                     const RequestSender& send_to_target);
-// `source` has the new names of the keys.
+// `source` supplies the names under which the keys were imported.
 Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source,
                                      bool has_exclusions);
 Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source);
 
-// --- for the functions above ---
+// --- helpers for the planners above ---
 
-// Also a redirect, which leads to a login page.
+// Returns true for 401 and 403, and for 302, which leads to a login page.
 bool is_access_denied(const http::ClientResponse& response);
-// For each application with a question that needs a credential at the old server, asks one without a credential.
+// For each application that has a probe requiring authentication at the source, adds an anonymous access probe.
 void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
                           const std::function<bool(const Probe&)>& requires_auth);
-// Reports the configs here that are not `source_addresses`, if an import has brought them or their application has a
-// listed one.
+// Reports target configs that are missing from `source_addresses`, if they were imported or share their application and
+// cluster with a source config.
 void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
                           ProbePlan& plan);
-// For a product that has no gray releases.
+// Reports a finding if the target config has a gray release. Used for source products that have no such feature.
 void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan);
-// Whether a question for each of its labels and addresses covers all instances that it selects.
+// Returns whether one probe per label and IP address covers all instances that `rule` selects.
 bool can_probe(const GrayRule& rule);
 
 }  // namespace cc::verification

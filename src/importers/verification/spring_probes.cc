@@ -1,4 +1,4 @@
-// Spring's server lists nothing, so the questions come from the files of its repository, and from the configs here.
+// Spring's server cannot list anything, so probes are derived from its repository's files and the target's configs.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -15,7 +15,7 @@ namespace {
 
 using importers::SourceConfig;
 
-// With the shared configs that the target leaves out: its application has read them, too.
+// Includes the shared configs that the import skipped, because the application read those too.
 std::vector<const SourceConfig*> readable_configs(const importers::ImportedConfigs& source) {
   std::vector<const SourceConfig*> result;
   for (const auto* configs : {&source.configs, &source.skipped_configs}) {

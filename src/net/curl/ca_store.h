@@ -8,8 +8,8 @@
 
 namespace cc::curl {
 
-// Makes an SSL_CTX of OpenSSL verify servers with these certificates. Returns false if the file cannot be read. A
-// changed file is used after at most 10 seconds. Thread-safe.
+// Makes `ssl_context`, an OpenSSL SSL_CTX, verify servers against the cached certificates. Returns false if `ca_file`
+// is unreadable. Changes to the file take effect within 10 seconds. Thread-safe; may block to read the file.
 bool install_ca_store(void* ssl_context, const std::string& ca_file, TrustPolicy trust_policy);
 
 }  // namespace cc::curl

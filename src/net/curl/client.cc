@@ -20,7 +20,7 @@
 namespace cc::curl {
 namespace {
 
-constexpr long kMinBytesPerSecond = 1000;  // bytes a second
+constexpr long kMinBytesPerSecond = 1000;
 constexpr std::size_t kMaxHeaderBytes = 256u << 10;
 
 using SlistPtr = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
@@ -140,7 +140,7 @@ std::size_t read_mail_body(char* buffer, std::size_t, std::size_t size, void* da
   return copied;
 }
 
-// libcurl does not report the recipients that a mail server refuses, except in its trace of the SMTP commands.
+// libcurl reports rejected recipients only in its debug trace of the SMTP commands.
 struct RecipientTrace {
   std::string pending_recipient{};  // the recipient whose reply comes next
   std::vector<RejectedRecipient> rejected_recipients{};
@@ -211,7 +211,7 @@ TransferResult perform(CURL* c, const std::string& url, const TransferOptions& o
   const CURLcode code = curl_easy_perform(c);
   long status = 0;
   curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &status);
-  curl_easy_reset(c);  // forgets the options and the pointers to this stack, and keeps the connection
+  curl_easy_reset(c);  // Drops the options, which point into this stack frame, but keeps the connection.
   state.response.status = static_cast<unsigned>(std::max(status, 0L));
   if (code == CURLE_OK) return {.response = std::move(state.response)};
   return {.response = std::move(state.response),

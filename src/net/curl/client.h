@@ -1,6 +1,6 @@
-// Blocking requests and mails to the servers of others, with libcurl: object stores, receivers of notifications,
-// providers of single sign-on, sources of imports. Certificates are verified, and redirects are not followed.
-// Requests to our own nodes use net/http/client/client.h, which the static agent can link.
+// A blocking HTTP and SMTP client, built on libcurl, for third-party servers: object stores, notification receivers,
+// single sign-on providers and import sources. It verifies certificates and does not follow redirects. Requests to our
+// own nodes use net/http/client/client.h instead, which the static agent can link.
 #pragma once
 
 #include <chrono>
@@ -20,19 +20,19 @@
 namespace cc::curl {
 
 struct Url {
-  std::string host;    // without the brackets of an IPv6 address
-  std::string origin;  // "https://host:8443": without the user, path and query, which often are secrets
+  std::string host;  // IPv6 addresses have no brackets here.
+  std::string origin;  // As in "https://host:8443". Omits the user info, path and query, which may be secret.
 };
-// Accepts only http:// and https:// with a host. The error does not quote the text.
+// Accepts only http:// and https:// URLs with a host. The error does not quote `text`, which may contain secrets.
 Result<Url> parse_url(const std::string& text);
 
 using Headers = std::vector<std::pair<std::string, std::string>>;
 
 struct Request {
   std::string method = "GET";
-  std::string url{};  // encoded; can contain a user name and a password
+  std::string url{};  // Already percent-encoded. May include a user name and password.
   Headers headers{};
-  std::string_view body{};  // is not copied
+  std::string_view body{};  // Not copied. Sent only with PUT and POST.
 };
 
 struct Response {
@@ -41,42 +41,43 @@ struct Response {
   std::string body{};
 
   bool is_success() const { return status >= 200 && status < 300; }
-  std::string_view header(std::string_view name) const;  // empty if the header is missing
-  std::chrono::seconds retry_after() const;              // 0 unless the header Retry-After is in seconds
+  std::string_view header(std::string_view name) const;  // Ignores case. Returns "" if the header is missing.
+  std::chrono::seconds retry_after() const;  // Returns 0 unless Retry-After is a number of seconds.
 };
 
 struct MailServer {
-  std::string url{};  // smtp://host:port, or smtps:// for TLS from the start
+  std::string url{};  // smtp://host:port, or smtps://host:port for implicit TLS.
   std::string username{}, password{};
   enum class StartTls { required, opportunistic, never } start_tls = StartTls::required;
 };
 struct Mail {
-  std::string from{};  // addresses without names
+  std::string from{};  // This and `to` are bare addresses, without display names.
   std::vector<std::string> to{};
-  std::string raw_message{};  // including the header fields (RFC 5322)
+  std::string raw_message{};  // The complete RFC 5322 message, including its headers.
 };
 
 enum class TrustPolicy {
-  file_or_system,   // only the CA file; without one, the CAs of the system and that of this host's installation
-  file_and_system,  // the CA file, if there is one, and the CAs of the system
+  file_or_system,  // Trust only `ca_file` if it is set, and otherwise the system's CAs and kInstalledCaFile.
+  file_and_system,  // Trust the system's CAs, plus `ca_file` if it is set.
 };
 enum class IpVersion { any, v4, v6 };
 
 struct TransferOptions {
-  std::string ca_file{};  // PEM
+  std::string ca_file{};  // The path of a PEM file.
   TrustPolicy trust_policy = TrustPolicy::file_or_system;
-  // Empty: none. Not set: that of https_proxy, http_proxy and no_proxy, but none for a loopback address.
+  // An empty string disables proxying. If unset, the https_proxy, http_proxy and no_proxy variables apply, except that
+  // loopback addresses are never proxied.
   std::optional<std::string> proxy{};
   std::chrono::milliseconds timeout{35'000};
-  bool timeout_only_if_stalled = false;  // a transfer may take any time while it makes progress
+  bool timeout_only_if_stalled = false;  // If true, a transfer may exceed `timeout` while it makes progress.
   std::size_t max_body_bytes = std::numeric_limits<std::size_t>::max();
-  bool normalize_path = false;  // "/a/../b" is sent as "/b"
+  bool normalize_path = false;  // If true, "/a/../b" is sent as "/b".
   std::stop_token stop{};
-  std::chrono::milliseconds stop_grace_period{0};  // how long a running request may still take
-  // Is asked for each IP address just before the connection is opened, so that DNS cannot change in between.
+  std::chrono::milliseconds stop_grace_period{0};  // How long a transfer may continue after a stop request.
+  // Called with each resolved IP address just before connecting to it, so DNS rebinding cannot bypass the check.
   std::function<bool(const std::string& address)> is_address_allowed{};
   IpVersion ip_version = IpVersion::any;
-  bool force_new_connection = false;  // neither uses an open connection nor leaves one
+  bool force_new_connection = false;  // If true, uses a fresh connection and closes it afterwards.
 };
 
 enum class TransferFailure {
@@ -92,24 +93,24 @@ enum class TransferFailure {
 
 struct RejectedRecipient {
   std::string address{};
-  std::string reply{};  // "550 no such user"
+  std::string reply{};  // For example, "550 no such user".
 };
 
 struct TransferResult {
-  Response response{};  // what has arrived, also after a failure; at most TransferOptions::max_body_bytes of the body
+  Response response{};  // Whatever was received, even after a failure. The body is cut off at max_body_bytes.
   TransferFailure failure = TransferFailure::none;
-  std::string error_message{};                           // in the words of libcurl
-  std::vector<RejectedRecipient> rejected_recipients{};  // of a mail, which fails only if all are refused
+  std::string error_message{};  // libcurl's description of the failure.
+  std::vector<RejectedRecipient> rejected_recipients{};  // Sending mail fails only if all recipients are rejected.
 };
 
-// Keeps its connection for the next request. Not thread-safe.
+// Reuses its connection across requests. Not thread-safe.
 class Client {
  public:
   Client();
 
-  // Returns a response with any status. Errors name only the origin of the URL.
+  // Fails only if the transfer does; any HTTP status counts as success. Errors reveal only the origin of the URL.
   Result<Response> send(const Request& request, const TransferOptions& options);
-  // For callers that retry, continue, or have their own errors.
+  // Like send(), but returns the raw outcome, for callers that retry, resume or build their own errors.
   TransferResult transfer(const Request& request, const TransferOptions& options);
   TransferResult send_mail(const MailServer& server, const Mail& mail, const TransferOptions& options);
 

@@ -23,12 +23,13 @@ using Progress = http::Transport::Status;
 
 constexpr std::chrono::seconds kLingerTimeout{2};
 constexpr std::size_t kPrefaceSize = 24;
+// Larger receive buffers count against the memory budget.
 constexpr std::size_t kUnaccountedBufferBytes =
-    1024;  // bytes of a partial frame; larger ones count against the memory budget
-// bytes; larger ones count immediately, smaller ones only for slow clients
+    1024;
+// Larger responses count against the memory budget immediately, smaller ones only if the client reads slowly.
 constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::size_t kCallOverheadBytes = 512;
-constexpr std::uint32_t kWriteProgressBytes = 256u << 10;  // bytes with a time limit of their own
+constexpr std::uint32_t kWriteProgressBytes = 256u << 10;  // The write timeout restarts after this many bytes.
 constexpr int kMaxReads = 16;
 constexpr std::string_view kRequestMemoryExhausted =
     "the node has reached its memory limit for requests; try again in a moment";
@@ -80,8 +81,8 @@ void Connection::wait_for_socket(Progress status) {
                                  SocketReadyHandler{this, is_write});
 }
 
-// A wait on the socket is always pending while the connection is idle. So it is destroyed only here or in Answered,
-// never while code of its service runs.
+// An idle connection always has a wait pending on its socket. It is therefore destroyed only here or in
+// CompletionHandler, and never while its service's code is running.
 void Connection::on_socket_ready(bool is_write, bool ok) {
   (is_write ? write_pending_ : read_pending_) = false;
   processing_ = true;
@@ -366,7 +367,7 @@ void Connection::on_request(Stream& stream, const RequestHead& head) {
     return reject(stream, StatusCode::failed_precondition, kL7ProxyErrorMessage);
   }
   if (call.is_streaming && bidi_stream_id_ != 0) {
-    // Its calls could not be told from those of the first client.
+    // A second client's calls would be indistinguishable from the first one's.
     log_proxy_warning("a second client registers on a connection, which was closed");
     reject(stream, StatusCode::failed_precondition, "the connection already has such a stream");
     return drain();
@@ -414,8 +415,8 @@ void Connection::on_message_complete(CallStream& call) {
   service_->on_message(*call.path, call.reader.take_message());
 }
 
-// Reserves memory for the received part of a message. Refuses messages that this client may not send, and those for
-// which there is no memory.
+// Reserves memory for the received part of a message. Rejects the call and returns false if the client may not send
+// such a large message, or if the budget is exhausted.
 bool Connection::reserve_memory(CallStream& call) {
   const std::size_t size = call.reader.memory_usage();
   const bool large = std::max(size, call.reader.declared_size()) > Server::kSmallMessageBytes;

@@ -1,4 +1,5 @@
-// The connection of one client: its socket, calls and service.
+// One client's gRPC connection: its socket, calls and Service. It is owned by a ConnectionManager, and used only on
+// that manager's I/O thread.
 //
 // An idle connection has no coroutine, and no buffers except those of its nghttp2 session.
 #pragma once
@@ -33,12 +34,13 @@ class Connection final : public Peer, private Http2Session::Handler {
   void close() override { drain(); }
   void log_proxy_warning(std::string_view evidence) override;
 
-  void drain();  // sends GOAWAY; closes when the running calls have ended
-  void abort();  // ends now
+  void drain();  // Sends GOAWAY, and closes once the running calls have finished.
+  void abort();  // Closes the socket immediately, and cancels the running calls.
+  // Called by the manager's periodic sweep to enforce timeouts and replenish the session's frame credit.
   void check_timeouts(
       SteadyTime now,
-      std::int32_t frame_credit);  // called by the sweep; closes the connection when a time limit is over
-  std::list<Connection>::iterator list_position;  // its position in the list that owns it
+      std::int32_t frame_credit);
+  std::list<Connection>::iterator list_position;  // This connection's position in the manager's list.
   bool has_bidi_stream() const { return bidi_stream_id_ != 0; }
   bool has_active_calls() const { return !active_calls_.empty(); }
   SteadyTime last_activity_at() const { return last_activity_at_; }
@@ -46,19 +48,19 @@ class Connection final : public Peer, private Http2Session::Handler {
  private:
   enum class Phase : std::uint8_t { proxy_header, handshake, open, lingering, closed };
 
-  struct ActiveCall {  // a unary call being handled by the service
+  struct ActiveCall {  // A unary call that the service is handling.
     std::int32_t stream_id = 0;
     http::MemoryReservation request_memory;
     asio::cancellation_signal cancel_signal;
   };
-  // A stream with the memory of received data and of unsent data.
+  // A stream, with memory reservations for its received and unsent data.
   struct CallStream final : Stream {
     using Stream::Stream;
-    const std::string* path = nullptr;  // null: unknown method
+    const std::string* path = nullptr;  // Null if the method is unknown.
     bool is_streaming = false, admitted = false;
     MessageReader reader;
     http::MemoryReservation receive_memory, send_memory;
-    SteadyTime message_started_at = SteadyTime::max();  // start of its message
+    SteadyTime message_started_at = SteadyTime::max();  // max() unless a message is being received.
   };
   // Completion handlers for the socket and for calls. Small, since each idle client has one.
   struct SocketReadyHandler {
@@ -76,7 +78,7 @@ class Connection final : public Peer, private Http2Session::Handler {
 
   void wait_for_socket(http::Transport::Status status);
   void on_socket_ready(bool is_write, bool ok);
-  void destroy_if_done();  // may destroy `this`
+  void destroy_if_done();  // May delete `this`.
   void process_io();
   bool receive_proxy_header();
   bool run_handshake();
@@ -107,21 +109,22 @@ class Connection final : public Peer, private Http2Session::Handler {
   http::Transport transport_;
   Http2Session http2_;
   std::string remote_address_;
-  std::string pending_input_;  // received part of a frame
-  std::string unsent_output_;  // data that the socket has not accepted yet
+  std::string pending_input_;  // The start of an incomplete frame.
+  std::string unsent_output_;  // Bytes that the socket has not accepted yet.
   http::MemoryReservation pending_reservation_, unsent_reservation_;
   std::unique_ptr<Service> service_;
   std::unique_ptr<http::ProxyHeaderReader> proxy_header_reader_;
   std::list<ActiveCall> active_calls_;
   const SteadyTime connected_at_;
-  SteadyTime last_activity_at_;                         // when the client last sent something
-  SteadyTime write_blocked_since_ = SteadyTime::max();  // since when the client has not received pending data
-  std::uint32_t bytes_since_blocked_ = 0;               // bytes since then
-  std::int32_t bidi_stream_id_ = 0;                     // the bidirectional one
+  SteadyTime last_activity_at_;  // When the client last sent something.
+  SteadyTime write_blocked_since_ = SteadyTime::max();  // max() unless output is waiting for the client.
+  std::uint32_t bytes_since_blocked_ = 0;  // Bytes written since write_blocked_since_.
+  std::int32_t bidi_stream_id_ = 0;  // 0 if no bidirectional stream is open.
   Phase phase_ = Phase::open;
-  bool from_trusted_proxy_;                            // remote_address_ belongs to a trusted proxy
-  bool read_pending_ = false, write_pending_ = false;  // a wait for the socket is pending
-  bool processing_ = false;  // code of this connection is running; it calls flush() and destroy_if_done() at its end
+  bool from_trusted_proxy_;
+  bool read_pending_ = false, write_pending_ = false;  // An asynchronous wait on the socket is outstanding.
+  // Guards against reentrancy. While it is set, a caller up the stack will run flush() and destroy_if_done().
+  bool processing_ = false;
   bool draining_ = false, ping_sent_ = false;
 };
 

@@ -1,4 +1,5 @@
-// Manages the connections of one I/O thread: shared buffers, time limits, shutdown.
+// Owns the gRPC connections of one I/O thread, and handles their shared buffers, timeouts and shutdown. Use it only on
+// that thread.
 #pragma once
 
 #include <array>
@@ -25,14 +26,15 @@ class ConnectionManager {
   ConnectionManager(const ConnectionManager&) = delete;
   ConnectionManager& operator=(const ConnectionManager&) = delete;
 
-  // Serves an accepted connection. At the limit, connections without a stream, or from an address with very many of
-  // them, are closed instead. When there are none, the new connection is closed.
+  // Starts serving an accepted socket. At the connection limit, it evicts connections from the address that has the
+  // most, sparing those with a stream unless that address has disproportionately many. If none can be evicted, it
+  // closes the new socket.
   void add(http::Socket socket, std::string remote_address);
-  Task<> run_timeout_sweeps();  // runs until it is cancelled
+  Task<> run_timeout_sweeps();  // Runs until cancelled.
   Task<> stop(SteadyTime deadline);
   std::size_t connection_count() const { return connections_.size(); }
 
-  // For connections.
+  // The methods below are for Connection. The log_* methods are rate-limited.
   const Server::Options& options() const { return options_; }
   const ServerLimits& limits() const { return options_.limits; }
   http::ResourceUsage& resource_usage() { return usage_; }
@@ -41,11 +43,11 @@ class ConnectionManager {
   bool is_trusted_proxy(std::string_view address) const {
     return options_.is_trusted_proxy && options_.is_trusted_proxy(address);
   }
-  void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
-  void log_l7_proxy(std::string_view address, std::string_view evidence);  // likewise; see Peer::log_proxy_warning()
+  void log_untrusted_proxy(std::string_view address);
+  void log_l7_proxy(std::string_view address, std::string_view evidence);  // See Peer::log_proxy_warning().
   void remove(Connection& connection);
   const Http2Session::Options& http2_options() const { return http2_options_; }
-  // Scratch buffers: do not use them across a wait.
+  // All connections share these scratch buffers, so their contents do not survive a wait.
   std::array<char, kReadBufferBytes>& read_buffer() { return *read_buffer_; }
   std::string& write_buffer() { return write_buffer_; }
 
@@ -59,12 +61,12 @@ class ConnectionManager {
   const Clock& clock_;
   const std::chrono::milliseconds sweep_interval_;
   std::list<Connection> connections_;
-  asio::steady_timer drain_timer_;  // cancelled when a connection ends while stop() waits
+  asio::steady_timer drain_timer_;  // Cancelled to wake stop() when the last connection ends.
   const Http2Session::Options http2_options_;
   std::unique_ptr<std::array<char, kReadBufferBytes>> read_buffer_ =
       std::make_unique<std::array<char, kReadBufferBytes>>();
   std::string write_buffer_;
-  SteadyTime next_eviction_at_{};  // try_evict_connection() fails until then
+  SteadyTime next_eviction_at_{};  // After a failed eviction, no other is attempted until this time.
   http::LogRateLimiter untrusted_proxy_log_limiter_, l7_proxy_log_limiter_;
   bool stopping_ = false;
 };

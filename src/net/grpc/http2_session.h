@@ -1,5 +1,5 @@
-// Server side of an HTTP/2 connection, without the socket: takes received bytes, calls a Handler, and produces bytes to
-// send. An nghttp2 session implements the protocol, and this class adds the limits that nghttp2 lacks.
+// The server side of an HTTP/2 connection, without any I/O: it consumes received bytes, calls a Handler, and produces
+// bytes to send. nghttp2 implements the protocol, and this class adds the limits missing there. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace cc::grpc {
 
 using Headers = std::vector<std::pair<std::string, std::string>>;
 
-// A request and its response.
+// One request and its response. Owned by the Http2Session.
 class Stream {
  public:
   explicit Stream(std::int32_t id) : id_(id) {}
@@ -24,7 +24,7 @@ class Stream {
   Stream& operator=(const Stream&) = delete;
 
   std::int32_t id() const { return id_; }
-  bool is_finished() const { return finishing_ || closed_; }  // the end of the response was requested
+  bool is_finished() const { return finishing_ || closed_; }  // True after finish_stream() or a reset.
   std::size_t unsent_bytes() const { return send_buffer_.size() - send_offset_; }
   std::size_t memory_usage() const { return send_buffer_.capacity(); }
 
@@ -34,16 +34,16 @@ class Stream {
   const std::int32_t id_;
   bool finishing_ = false, closed_ = false;
   std::size_t send_offset_ = 0;
-  std::string send_buffer_;  // unsent data, from send_offset_ on
-  Headers trailers_;         // wait for the unsent data, which they would otherwise overtake
+  std::string send_buffer_;  // The bytes from send_offset_ onward are unsent.
+  Headers trailers_;  // Held back until the data is sent, which they would otherwise overtake.
 };
 
 struct RequestHead {
   std::string method, path, content_type;
-  bool is_proxied = false;  // it has a field that proxies add
+  bool is_proxied = false;  // The request has a Forwarded, X-Forwarded-* or Via header.
 };
 
-// The first frame of this server, by which a client can tell it from a proxy.
+// Returns the SETTINGS frame that this server sends first, by which a client can distinguish it from a proxy.
 std::string encode_server_settings(std::uint32_t max_streams);
 
 class Http2Session {
@@ -56,16 +56,18 @@ class Http2Session {
   class Handler {
    public:
     virtual ~Handler() = default;
-    virtual std::unique_ptr<Stream> make_stream(std::int32_t id) = 0;  // null: refuse the stream; the client may retry
+    // Returning null resets the stream with REFUSED_STREAM, which lets the client retry.
+    virtual std::unique_ptr<Stream> make_stream(std::int32_t id) = 0;
     virtual void on_request(Stream& stream, const RequestHead& head) = 0;
     virtual void on_data(Stream& stream, std::string_view data) = 0;
-    virtual void on_end_stream(Stream& stream) = 0;  // the client has sent everything
-    virtual void on_reset(Stream& stream) = 0;       // by the client or because of its error, before finish_stream()
+    virtual void on_end_stream(Stream& stream) = 0;  // The client has finished sending.
+    // Called if the client resets the stream, or causes a stream error, before finish_stream().
+    virtual void on_reset(Stream& stream) = 0;
   };
 
   struct Options {
     std::uint32_t max_streams = 100;
-    std::string http1_response;  // response to a client that uses HTTP/1.1
+    std::string http1_response;  // Sent verbatim to a client that speaks HTTP/1.1.
   };
 
   // Both arguments must outlive this object.
@@ -73,34 +75,35 @@ class Http2Session {
   Http2Session(const Http2Session&) = delete;
   Http2Session& operator=(const Http2Session&) = delete;
 
-  // Processes complete frames and returns their size. Pass the rest again with the next bytes.
+  // Processes all complete frames and returns the number of bytes consumed. Pass the remainder again with more input.
   std::size_t receive(std::string_view bytes);
   bool has_started() const { return started_ || terminated_; }
   bool has_partial_headers() const { return header_block_size_ > 0; }
-  bool is_settings_acked() const { return settings_acked_; }  // whether the client has acknowledged the settings
+  bool is_settings_acked() const { return settings_acked_; }
 
-  // The connection has ended: take_output() returns the last bytes, including GOAWAY with the reason.
+  // Returns true once the session has ended. take_output() then yields the final bytes, including GOAWAY.
   bool is_terminated() const { return terminated_; }
-  void terminate(std::uint32_t error_code, std::string_view reason);  // `error_code`: an nghttp2_error_code
-  void send_goaway();                                                 // refuses new streams; existing ones continue
+  void terminate(std::uint32_t error_code, std::string_view reason);  // Takes an nghttp2_error_code.
+  void send_goaway();  // Rejects new streams, but lets existing ones continue.
   void send_ping();
-  void close();  // frees the session and the streams, without sending their data
+  void close();  // Frees the session and its streams, discarding their unsent data.
 
-  // Responses. Ignored when the stream has already ended.
+  // These three queue parts of a response. They do nothing if the stream has already finished.
   void send_headers(Stream& stream, const Headers& headers);
-  void send_data(Stream& stream, std::string data);  // requires: send_headers()
-  // Ends the stream after its unsent data. Without a send_headers() before, `trailers` include the headers.
+  void send_data(Stream& stream, std::string data);  // REQUIRES: send_headers() has been called.
+  // Ends the stream once its queued data is sent. If send_headers() was not called, `trailers` must include the
+  // headers.
   void finish_stream(Stream& stream, Headers trailers);
 
-  Stream* find_stream(std::int32_t id);  // null: it has ended
+  Stream* find_stream(std::int32_t id);  // Returns null if the stream is closed.
   const std::vector<std::unique_ptr<Stream>>& streams() const { return streams_; }
 
-  // Appends data that may be sent now, about `max_bytes` bytes.
+  // Appends the bytes that can be sent now, stopping when `out` reaches roughly `max_bytes`.
   void take_output(std::string& out, std::size_t max_bytes = kMaxOutputBytes);
-  bool has_unsent_output() const;  // includes data blocked by flow control
+  bool has_unsent_output() const;  // Includes data that flow control is holding back.
 
-  // Protects against floods of control frames: useless frames cost credit, requests and responses earn it. Without
-  // credit the connection is closed.
+  // Replenishes the credit that limits frame floods. Frames that advance no request spend credit, while requests and
+  // responses earn it. The session is terminated when it runs out.
   void add_frame_credit(std::int32_t amount);
 
  private:
@@ -124,15 +127,15 @@ class Http2Session {
 
   Handler& handler_;
   const Options& options_;
-  std::unique_ptr<nghttp2_session, SessionDeleter> session_;  // null until the preface, so a silent client is cheap
+  std::unique_ptr<nghttp2_session, SessionDeleter> session_;  // Created on the preface, so silent clients are cheap.
   std::vector<std::unique_ptr<Stream>> streams_;
   FrameEvents events_;
   RequestHead head_;
-  std::size_t header_block_size_ = 0, header_list_size_ = 0;  // of the current headers: compressed, and decoded
-  std::string control_frames_;                                // frames other than DATA that wait for take_output()
-  std::string* output_ = nullptr;  // this and max_output_bytes_ are the arguments of the running serialize_frames()
+  std::size_t header_block_size_ = 0, header_list_size_ = 0;  // The current headers' compressed and decoded sizes.
+  std::string control_frames_;  // Non-DATA frames waiting for take_output().
+  std::string* output_ = nullptr;  // This and max_output_bytes_ pass serialize_frames()'s arguments to callbacks.
   std::size_t max_output_bytes_ = 0;
-  std::int32_t last_stream_id_ = 0;  // the latest one that the handler has seen
+  std::int32_t last_stream_id_ = 0;  // The latest stream that the handler accepted.
   std::int32_t frame_credit_ = kMaxFrameCredit;
   bool started_ = false, settings_acked_ = false, going_away_ = false, terminated_ = false;
 };

@@ -1,4 +1,3 @@
-// The logger of this directory.
 #pragma once
 
 #include "base/log.h"

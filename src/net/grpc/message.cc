@@ -8,7 +8,8 @@ namespace {
 
 constexpr std::size_t kPrefixSize = 5;
 constexpr std::size_t kMaxStatusMessageBytes = 1000;
-constexpr std::size_t kPreallocateThreshold = 64u << 10;  // bytes; then memory for the whole message is allocated
+// The declared size is allocated only after this many bytes have really arrived.
+constexpr std::size_t kPreallocateThreshold = 64u << 10;
 
 }  // namespace
 

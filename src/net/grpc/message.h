@@ -29,20 +29,20 @@ enum class StatusCode : std::uint8_t {
 };
 StatusCode to_grpc_status(Code code);
 
-// For the field grpc-message; uses the first 1000 bytes of `text`.
+// Percent-encodes up to 1000 bytes of `text` for the grpc-message trailer.
 std::string encode_status_message(std::string_view text);
 
-// "\0", the length, the message.
+// Prefixes `message` with a zero "compressed" flag and its big-endian length.
 std::string frame_message(std::string_view message);
 
-// Assembles a message from pieces.
+// Reassembles one length-prefixed message at a time from chunks of input.
 class MessageReader {
  public:
   enum class ReadStatus { partial, complete, compressed, too_large, malformed };
 
-  // Consumes bytes of `data` up to the end of the message. too_large: its announced length exceeds `max_bytes`.
+  // Advances `data`, at most to the end of the message. Returns too_large if the declared size exceeds `max_bytes`.
   ReadStatus consume(std::string_view& data, std::size_t max_bytes);
-  std::string take_message();  // returns the complete message and resets the reader
+  std::string take_message();  // Returns the complete message and resets the reader.
   bool has_started() const { return prefix_size_ > 0; }
   bool is_complete() const { return prefix_size_ == prefix_.size() && message_.size() == declared_size_; }
   std::string_view buffered_data() const { return message_; }

@@ -1,4 +1,4 @@
-// Shared by the tests of the server: a server on its own thread, with a service that echoes.
+// A test fixture that runs a gRPC server with an echo service on its own thread.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,4 @@
-// A gRPC client for tests, based on nghttp2's client session: the server is tested against another implementation. It
-// blocks, and fails the test after a time limit.
+// A blocking gRPC client for tests, built on nghttp2's client session. It fails the test if a read times out.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +19,7 @@ namespace cc::grpc {
 class TestClient {
  public:
   struct Call {
-    std::map<std::string, std::string> headers;  // of the headers and the trailers
+    std::map<std::string, std::string> headers;  // Includes the trailers.
     std::string received, unsent;
     bool end_stream = true, closed = false, deferred = false;
     std::uint32_t error_code = 0;
@@ -28,7 +27,7 @@ class TestClient {
     std::string status() const { return header("grpc-status"); }
     std::string status_message() const { return header("grpc-message"); }
     std::string header(const std::string& name) const { return headers.contains(name) ? headers.at(name) : ""; }
-    // The messages so far, each followed by a blank.
+    // Returns the messages received so far, each followed by a space.
     std::string format_messages() const {
       std::string joined;
       MessageReader reader;
@@ -40,7 +39,7 @@ class TestClient {
     }
   };
 
-  // `preamble`: bytes that a proxy sends first.
+  // `preamble` is sent before anything else, to imitate a proxy.
   explicit TestClient(std::uint16_t port, std::uint32_t window_bytes = 65'535, std::string_view preamble = "")
       : raw_client_(port) {
     raw_client_.send(preamble);
@@ -60,7 +59,7 @@ class TestClient {
   TestClient(const TestClient&) = delete;
   TestClient& operator=(const TestClient&) = delete;
 
-  // Starts a call with these bytes; `end_stream`: the client sends nothing else.
+  // Starts a call whose body begins with `bytes`, and returns its stream ID.
   std::int32_t start_call(std::string path, std::string bytes, bool end_stream = true,
                           std::map<std::string, std::string> extra_headers = {}) {
     std::map<std::string, std::string> fields{
@@ -100,7 +99,7 @@ class TestClient {
     flush();
   }
 
-  // Receives until `condition` is true for the call; false: the connection was closed before.
+  // Receives until `condition` holds for the call. Returns false if the connection closes first.
   template <class Condition>
   bool receive_until(std::int32_t stream_id, Condition condition) {
     while (!condition(*calls_.at(stream_id))) {

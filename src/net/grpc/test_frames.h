@@ -48,7 +48,6 @@ inline std::string encode_header_block(const Headers& headers) {
   return block;
 }
 
-// The big-endian number in the first four bytes.
 inline std::uint32_t read_uint32_be(std::string_view bytes) {
   std::uint32_t number = 0;
   for (const char byte : bytes.substr(0, 4))
@@ -62,7 +61,7 @@ struct Frame {
   std::string payload;
 };
 
-// Leaves out an incomplete frame at the end.
+// Ignores an incomplete frame at the end.
 inline std::vector<Frame> parse_frames(std::string_view bytes) {
   std::vector<Frame> frames;
   for (;;) {

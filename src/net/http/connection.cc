@@ -16,7 +16,7 @@ namespace cc::http {
 namespace {
 
 constexpr std::chrono::seconds kLingerTimeout{2};
-// Consecutive requests answered without waiting, before other connections get their turn.
+// After this many responses without waiting, a connection yields to the others.
 constexpr unsigned kMaxConsecutiveResponses = 32;
 
 }  // namespace

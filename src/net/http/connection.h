@@ -1,8 +1,9 @@
-// One HTTP connection: receives requests and sends responses.
+// The server side of one HTTP connection. Not thread-safe: only the thread of the ConnectionManager that currently
+// holds it may use it.
 //
-// A connection has one coroutine at a time. Parsing and writing are ordinary functions: they do what is possible
-// without waiting, and return what to wait for. While a handler waits, the connection has neither read buffer nor
-// parser. Memory for slow clients counts against http::ResourceUsage.
+// A connection runs one coroutine at a time. Parsing and writing are ordinary functions, which do what they can without
+// blocking and return what to wait for. While a handler waits, the connection holds no read buffer or parser. Memory
+// held for slow clients counts against ResourceUsage.
 #pragma once
 
 #include <memory>
@@ -23,7 +24,7 @@ class ConnectionManager;
 
 class Connection final : private LongPollObserver {
  public:
-  // `health_probe_only`: all regular places are taken; only health checks (Server::Options::probes) are answered.
+  // A `health_probe_only` connection is over the connection limit, and serves only Server::Options::health_probe_paths.
   Connection(ConnectionManager& manager, Socket socket, std::string remote_address, bool health_probe_only);
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -33,10 +34,10 @@ class Connection final : private LongPollObserver {
   // Continues after move_to(). On the background thread it ends after one response.
   Task<> resume();
 
-  // For moving between threads, while no coroutine of the connection runs.
-  ConnectionManager& owner() const { return owner_; }  // the manager that has accepted it
+  // These support handing the connection to another thread. Call them only while its coroutine is not running.
+  ConnectionManager& owner() const { return owner_; }  // Returns the manager that accepted it.
   bool has_offloaded_request() const { return offloaded_ && request_ && !aborted_; }
-  bool is_bounded_cost_read() const { return bounded_cost_read_; }  // which background server that request is for
+  bool is_bounded_cost_read() const { return bounded_cost_read_; }  // Selects the background server for reads.
   void move_to(ConnectionManager& manager, asio::io_context& context);
   bool is_aborted() const { return aborted_; }
   void mark_aborted() { aborted_ = true; }
@@ -45,27 +46,27 @@ class Connection final : private LongPollObserver {
   bool is_health_probe_only() const { return health_probe_only_; }
   const std::string& remote_address() const { return remote_address_; }
 
-  // Called by the sweep and at shutdown. They may destroy the connection before they return.
+  // The timeout sweep and shutdown call these three. They may destroy the connection before returning.
   void check_deadline(SteadyTime now);
   void close_when_idle();
-  void abort();  // the client has disconnected, or the time for shutdown is over
-  // Closes this connection in favour of a new one. Not while a handler runs: see eviction_priority().
+  void abort();  // Closes the socket and cancels the handler, after a disconnect or the shutdown deadline.
+  // Closes this connection to free a slot for a new one.
+  // REQUIRES: eviction_priority() != kNeverEvictPriority
   void evict();
-  // How much work closing it would lose, from 0 for an idle connection; kNeverEvictPriority while a handler runs, or
-  // when it is already closing.
+  // The eviction priority ranks how much work closing would lose, starting at 0 for an idle connection. It is
+  // kNeverEvictPriority while a handler runs, or if the connection was already evicted.
   static constexpr unsigned kNeverEvictPriority = 4;
   unsigned eviction_priority() const;
   SteadyTime deadline() const { return deadline_; }
-  // Whether the same handler was already running at the last call: then it is worth checking whether the client is
-  // still connected.
+  // Returns true if the same handler was running at the previous call, which makes a disconnect check worthwhile.
   bool detect_long_running_handler();
   int fd() { return transport_.socket().native_handle(); }
   bool is_long_polling() const { return phase_ == Phase::handling && request_ && request_->is_long_polling(); }
 
-  int watched_fd = -1;  // for ConnectionManager::watch_for_disconnect()
+  int watched_fd = -1;  // Maintained by ConnectionManager::watch_for_disconnect().
 
  private:
-  // The state, which determines the time limit.
+  // The phase determines which timeout applies.
   enum class Phase : unsigned char { handshake, idle, header, body, handling, sending, lingering };
   enum class ReceiveResult : unsigned char { complete, need_more, rejected, closed };
   friend class ChunkWriter;
@@ -76,11 +77,11 @@ class Connection final : private LongPollObserver {
     std::size_t bytes_written = 0;
   };
 
-  // The rest of a response that the socket did not accept at once: large bodies and streams.
+  // The part of a large or streamed response that could not be written immediately.
   struct PendingResponse {
     Response response;
     std::string head;
-    std::string_view body;  // of the response
+    std::string_view body;  // The unsent part, as a view into `response`.
   };
 
   SteadyTime on_long_poll_started() override;
@@ -88,7 +89,7 @@ class Connection final : private LongPollObserver {
   void enter_phase(Phase phase, SteadyTime now);
   Task<> wait_for_socket();
   Task<bool> run_handshake();
-  Task<bool> receive_proxy_header();  // false: close the connection
+  Task<bool> receive_proxy_header();  // Returns false if the connection should be closed.
 
   ReceiveResult start_receive();
   ReceiveResult receive();
@@ -103,7 +104,7 @@ class Connection final : private LongPollObserver {
   bool reserve_header_memory();
   void release_buffer();
 
-  const Handler* route_request();  // null: already answered with an error, or it goes to the background thread
+  const Handler* route_request();  // Returns null if it has responded itself, or the request must be offloaded.
   bool is_in_background() const { return manager_ != &owner_; }
   void respond(Response response);
   void respond_internal_error(std::string_view reason);
@@ -118,39 +119,39 @@ class Connection final : private LongPollObserver {
   Task<> linger();
 
   ConnectionManager& owner_;
-  ConnectionManager* manager_;  // of the thread on which the connection is now
+  ConnectionManager* manager_;  // The manager of the thread that currently runs the connection.
   Transport transport_;
   asio::cancellation_signal cancel_signal_;
-  std::string remote_address_;  // from the socket or the PROXY header; a request may name another one
-  std::string pending_input_;   // received but not parsed; begins at pending_offset_
+  std::string remote_address_;  // From the socket or the PROXY header. Request headers can override it per request.
+  std::string pending_input_;  // The bytes from pending_offset_ onward are not parsed yet.
   std::uint32_t pending_offset_ = 0;
-  MemoryReservation pending_reservation_;  // memory of a large, incomplete header
+  MemoryReservation pending_reservation_;  // Accounts for a large, incomplete header.
   HeaderScanner header_scanner_;
-  std::unique_ptr<Request> request_;       // from the end of the header until the response is sent
-  std::unique_ptr<RequestParser> parser_;  // while the body is received
+  std::unique_ptr<Request> request_;  // Set from the end of the header until the response is sent.
+  std::unique_ptr<RequestParser> parser_;  // Set while the body is being received.
   std::unique_ptr<RequestError> rejection_;
   std::unique_ptr<PendingResponse> pending_response_;
   boost::system::error_code error_;
   SteadyTime deadline_ = SteadyTime::max();
   SteadyTime started_at_{};
   AcceptedEncodings accepted_encodings_;
-  unsigned short response_status_ = 0;       // status of the response
-  unsigned char consecutive_responses_ = 0;  // consecutive requests without waiting
+  unsigned short response_status_ = 0;
+  unsigned char consecutive_responses_ = 0;  // Responses sent since the coroutine last yielded.
   Phase phase_ = Phase::idle;
   Transport::Status awaited_io_ = Transport::Status::want_read;
   const bool health_probe_only_;
-  bool from_trusted_proxy_;  // remote_address_ belongs to a trusted proxy
+  bool from_trusted_proxy_;  // Describes remote_address_.
   bool has_proxy_header_ = false;
   bool is_first_request_ = true;
   bool is_http11_ = true;
-  bool keep_alive_ = true;  // the connection stays open after this response
-  bool evicted_ = false;    // closed in favour of a new connection
+  bool keep_alive_ = true;
+  bool evicted_ = false;
   bool expired_ = false;
   bool aborted_ = false;
-  bool seen_by_sweep_ = false;      // see detect_long_running_handler()
-  bool offloaded_ = false;          // the current request goes to the background thread, or has been there
-  bool bounded_cost_read_ = false;  // see is_bounded_cost_read()
-  bool admitted_ = false;           // the client may send a large body
+  bool seen_by_sweep_ = false;  // See detect_long_running_handler().
+  bool offloaded_ = false;  // The current request is going to a background thread, or has been on one.
+  bool bounded_cost_read_ = false;
+  bool admitted_ = false;  // The current request has passed admit_large_body.
 };
 
 }  // namespace cc::http

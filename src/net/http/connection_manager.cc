@@ -22,8 +22,8 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kMaxProbeConnections = 64;  // most connections reserved for health checks
-constexpr std::size_t kMaxEvictionBatch = 64;     // most idle connections closed at a time
+constexpr std::size_t kMaxProbeConnections = 64;
+constexpr std::size_t kMaxEvictionBatch = 64;
 constexpr std::size_t kEvictionDivisor = 16;      // closes 1/16 of the connections from one address
 
 // Reserved connections of all servers in this process, since each needs a file descriptor.
@@ -119,7 +119,7 @@ void ConnectionManager::adopt(std::list<Connection> list_node) {
   const auto connection = list_node.begin();
   connections_.splice(connections_.end(), list_node);
   if (&connection->owner() != this) {
-    // After stop() nothing would enforce time limits here. The request returns, and is handled at home.
+    // After stop(), nothing would enforce timeouts here, so the owner handles the request itself.
     if (stopping_) return hand_off(connection, connection->owner());
   } else {
     --offloaded_count_;

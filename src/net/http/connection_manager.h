@@ -1,7 +1,8 @@
-// Manages the connections of one I/O thread: shared buffers, time limits, shutdown.
+// Owns the HTTP connections of one I/O thread, and handles their shared buffers, timeouts and shutdown. Use it only on
+// that thread.
 //
-// A connection has no timer. A sweep every 500 ms at most closes those whose time limit is over, and aborts requests
-// whose client has disconnected. For a request that waits, a DisconnectWatcher does that at once.
+// Connections have no timers of their own. A sweep, at least every 500 ms, closes those that have timed out and aborts
+// requests whose client has disconnected. For long polls, a DisconnectWatcher detects that immediately.
 #pragma once
 
 #include <array>
@@ -33,15 +34,15 @@ class ConnectionManager {
   ConnectionManager(const ConnectionManager&) = delete;
   ConnectionManager& operator=(const ConnectionManager&) = delete;
 
-  // Serves an accepted connection. At the limit, an idle connection from the address with most connections is closed
-  // instead. When there is none, up to kMaxProbeConnections connections are accepted that answer only health checks, so
-  // that monitoring does not consider the node dead; other requests get 503.
+  // Starts serving an accepted socket. At the connection limit, it evicts the least busy connections of the address
+  // that has the most. If none can be evicted, it still accepts a few connections that serve only health probes, so
+  // that monitoring does not declare the node dead. Other requests on those get 503.
   void add(Socket socket, std::string remote_address);
 
-  Task<> run_timeout_sweeps();      // runs until it is cancelled
-  Task<> run_disconnect_watcher();  // likewise
+  Task<> run_timeout_sweeps();  // Runs until cancelled.
+  Task<> run_disconnect_watcher();  // Runs until cancelled.
   void set_router(const Router& router) { router_ = &router; }
-  // See Server.
+  // These implement the corresponding methods of Server.
   void set_background_managers(ConnectionManager& general_manager, ConnectionManager& read_manager) {
     background_manager_ = &general_manager;
     background_read_manager_ = &read_manager;
@@ -50,29 +51,30 @@ class ConnectionManager {
   Task<> stop(SteadyTime deadline);
   std::size_t connection_count() const { return connections_.size(); }
 
-  // For connections.
+  // The methods below are for Connection. The log_* methods are rate-limited.
   const Server::Options& options() const { return options_; }
   const ServerLimits& limits() const { return options_.limits; }
   const Router& router() const { return *router_; }
-  void watch_for_disconnect(Connection& connection);  // until it leaves this manager
+  void watch_for_disconnect(Connection& connection);  // Lasts until the connection leaves this manager.
   bool is_health_probe_path(std::string_view path) const;
   bool is_stopping() const { return stopping_; }
   bool is_trusted_proxy(std::string_view address) const {
     return options_.is_trusted_proxy && options_.is_trusted_proxy(address);
   }
-  void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
-  void log_ignored_client_address(std::string_view proxy_address);  // likewise
+  void log_untrusted_proxy(std::string_view address);
+  void log_ignored_client_address(std::string_view proxy_address);
   bool is_keep_alive_disabled() const { return keep_alive_disabled_ || stopping_; }
   std::string_view date_header() const { return date_header_; }
   std::string next_request_id();
   SteadyTime now() const { return clock_.now(); }
   ResourceUsage& resource_usage() { return usage_; }
-  // Scratch buffers: do not use them across a wait.
+  // All connections share these scratch buffers, so their contents do not survive a wait.
   std::array<char, kReadBufferBytes>& read_buffer() { return read_buffer_; }
   std::string& response_head_buffer() { return response_head_buffer_; }
   bool can_offload() const { return background_manager_ != nullptr && !stopping_; }
-  TimeSliceLimiter& write_limiter() { return write_limiter_; }  // for their bodies and handlers: reads take no turns
-  Task<> compress_response(const Request& request, Response& response);  // requires: is_compressible(response)
+  // Limits the time spent on receiving request bodies and on PUT handlers, so that they cannot starve reads.
+  TimeSliceLimiter& write_limiter() { return write_limiter_; }
+  Task<> compress_response(const Request& request, Response& response);  // REQUIRES: is_compressible(response)
 
  private:
   // Completion handler of a connection's coroutine. It needs less memory than a lambda with bind_cancellation_slot().
@@ -105,15 +107,15 @@ class ConnectionManager {
   TimeSliceLimiter write_limiter_{context_, clock_, std::chrono::microseconds(300)};
   std::list<Connection> connections_;
   ConnectionManager* background_manager_ = nullptr;
-  ConnectionManager* background_read_manager_ = nullptr;  // null if background_manager_ is
-  std::size_t offloaded_count_ = 0;                       // connections of this manager that are there, or on their way
-  asio::steady_timer drain_timer_;                        // cancelled when a connection ends while stop() waits
+  ConnectionManager* background_read_manager_ = nullptr;  // Set together with background_manager_.
+  std::size_t offloaded_count_ = 0;  // Our connections that are on a background thread or in transit.
+  asio::steady_timer drain_timer_;  // Cancelled to wake stop() when the last connection ends.
   std::string request_id_prefix_;
   std::uint64_t request_id_counter_ = 0;
   bool keep_alive_disabled_ = false, stopping_ = false, aborted_ = false;
   LogRateLimiter untrusted_proxy_log_limiter_, ignored_address_log_limiter_;
   DisconnectWatcher disconnect_watcher_{context_};
-  std::vector<Connection*> watched_by_fd_;  // by their descriptors; null: none
+  std::vector<Connection*> watched_by_fd_;  // Null for descriptors that are not watched.
   std::string date_header_, response_head_buffer_;
   std::array<char, kReadBufferBytes> read_buffer_;
 };

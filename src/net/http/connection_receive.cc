@@ -16,7 +16,7 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kUnaccountedHeaderBytes = 4096;  // bytes; larger headers count against the memory budget
+constexpr std::size_t kUnaccountedHeaderBytes = 4096;  // Larger headers count against the memory budget.
 constexpr int kMaxReads = 4;                           // then other connections get their turn
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
@@ -27,7 +27,7 @@ constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 Connection::ReceiveResult Connection::start_receive() {
   const bool pending = pending_offset_ < pending_input_.size();
   if (manager_->is_stopping()) {
-    // Complete requests are still answered.
+    // Requests that have fully arrived are still served.
     const ReceiveResult received = pending ? receive() : ReceiveResult::closed;
     return received == ReceiveResult::need_more ? ReceiveResult::closed : received;
   }
@@ -149,8 +149,8 @@ Connection::ReceiveResult Connection::parse(std::string_view input, std::size_t&
   return parse_body(input, consumed);
 }
 
-// Reserves memory for the body as it grows. Refuses bodies that this client may not send, and those for which there is
-// no memory.
+// Reserves memory for the body as it grows. Rejects the request and returns false if the client may not send such a
+// large body, or if the budget is exhausted.
 bool Connection::reserve_body_memory() {
   const std::uint64_t size = request_->body.size();
   const std::size_t header = request_->header_bytes();

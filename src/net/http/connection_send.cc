@@ -15,8 +15,8 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kWriteProgressBytes = 1u << 20;  // bytes with a time limit of their own
-constexpr std::size_t kMaxWriteBytes = 64u << 10;      // bytes of a body; then other connections get their turn
+constexpr std::size_t kWriteProgressBytes = 1u << 20;  // The write timeout restarts after this many bytes.
+constexpr std::size_t kMaxWriteBytes = 64u << 10;  // A connection yields after writing this much of a body.
 constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::string_view kLastChunk = "0\r\n\r\n";
 
@@ -27,7 +27,7 @@ Response error_response(unsigned status, const Error& error, std::string_view re
 
 }  // namespace
 
-// Writes each piece as one chunk. For HTTP/1.0 it writes the bytes only, and the end of the connection ends the stream.
+// Writes with chunked transfer encoding. For HTTP/1.0 it writes raw bytes, and closing the connection ends the stream.
 class ChunkWriter final : public StreamWriter {
  public:
   explicit ChunkWriter(Connection& connection)

@@ -1,5 +1,5 @@
-// Tells at once when the client of a socket disconnects. A wait of Asio would also end when the client sends data, and
-// would cost memory for each socket.
+// Detects client disconnects immediately, using a separate epoll instance with EPOLLRDHUP. An Asio wait would also
+// complete when the client sends data, and would cost memory for every socket.
 #pragma once
 
 #include <functional>
@@ -11,14 +11,15 @@
 
 namespace cc::http {
 
-// Belongs to the thread of `context`. If the system has no resources for it, it reports nothing.
+// Use it only on the thread that runs `context`. If epoll resources are exhausted, it silently reports nothing.
 class DisconnectWatcher {
  public:
   explicit DisconnectWatcher(asio::io_context& context);
 
-  // The socket is reported once at most. Closing it ends the watch.
+  // Each socket is reported at most once. Closing the socket ends the watch.
   void watch(int socket_fd);
-  // Runs until it is cancelled. The descriptor that `on_disconnect` gets may belong to a newer socket by then.
+  // Runs until cancelled. The descriptor passed to `on_disconnect` may have been reused, so the callback must recheck
+  // it.
   Task<> run(std::function<void(int socket_fd)> on_disconnect);
 
  private:

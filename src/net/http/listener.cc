@@ -159,7 +159,7 @@ void Listener::drain_backlog() {
     tcp::endpoint peer;
     boost::system::error_code error;
     acceptor_.accept(socket, peer, error);
-    if (error) return;  // usually the backlog is empty; accept() reports other errors
+    if (error) return;  // Usually the backlog is empty. run_accept_loop() reports other errors.
     pending_connections_.push_back({.socket = std::move(socket), .remote_address = format_ip(peer.address())});
     usage_.connection_count.fetch_add(1, std::memory_order_relaxed);
   }

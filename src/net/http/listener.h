@@ -1,8 +1,8 @@
-// A listening socket of one I/O thread. The threads of this process share the port (SO_REUSEPORT).
+// The listening socket of one I/O thread. All I/O threads share the port through SO_REUSEPORT. Not thread-safe.
 //
-// When thousands of clients connect at once, the kernel's backlog overflows, and those that it drops retry after ever
-// longer pauses. So the listener empties the backlog into a queue of its own, and hands over a few connections in each
-// round of the event loop: these finish their handshakes in time, and established connections are still served.
+// When thousands of clients connect simultaneously, the kernel's backlog overflows, and dropped clients retry with
+// growing delays. The listener therefore drains the backlog into its own queue, and dispatches only a few connections
+// per event loop iteration. Those finish their handshakes in time, and established connections are still served.
 #pragma once
 
 #include <cstdint>
@@ -28,18 +28,18 @@ class Listener {
  public:
   using AcceptCallback = std::function<void(Socket socket, std::string remote_address)>;
 
-  // Queued connections count in `usage`.
+  // All three arguments must outlive the listener. Queued connections count against `usage`.
   Listener(asio::io_context& context, ResourceUsage& usage, const Clock& clock)
       : io_(context), usage_(usage), clock_(clock), acceptor_(context) {}
   ~Listener() { close(); }
   Listener(const Listener&) = delete;
   Listener& operator=(const Listener&) = delete;
 
-  // unavailable when the port is in use. `port_setting_name`: the setting that an error message names.
+  // Fails with unavailable if another process uses the port. The error points the operator to `port_setting_name`.
   Result<> open(const std::string& host, std::uint16_t port, std::string_view port_setting_name);
   std::uint16_t port() const { return port_; }
-  Task<> run_accept_loop(AcceptCallback on_accepted);  // runs until close() or cancellation
-  void close();                                        // also closes the queued connections
+  Task<> run_accept_loop(AcceptCallback on_accepted);  // Runs until close() or cancellation.
+  void close();  // Also closes the queued connections.
 
  private:
   struct PendingConnection {
@@ -53,7 +53,7 @@ class Listener {
   ResourceUsage& usage_;
   const Clock& clock_;
   asio::basic_socket_acceptor<asio::ip::tcp, asio::io_context::executor_type> acceptor_;
-  std::optional<asio::ip::tcp::endpoint> endpoint_;  // set while it listens
+  std::optional<asio::ip::tcp::endpoint> endpoint_;  // Set while listening.
   std::uint16_t port_ = 0;
   std::deque<PendingConnection> pending_connections_;
 };

@@ -1,4 +1,3 @@
-// A proxy with a wrong setting causes the same warning with each request.
 #pragma once
 
 #include <chrono>
@@ -7,10 +6,10 @@
 
 namespace cc::http {
 
-// Not thread-safe.
+// Throttles a warning that would otherwise repeat on every request, as with a misconfigured proxy. Not thread-safe.
 class LogRateLimiter {
  public:
-  // True at most once in ten seconds.
+  // Returns true at most once every ten seconds.
   bool should_log(SteadyTime now) {
     if (now < next_log_at_) return false;
     next_log_at_ = now + std::chrono::seconds(10);

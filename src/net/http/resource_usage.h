@@ -1,4 +1,5 @@
-// Limits shared by the servers of all I/O threads. Thread-safe.
+// Connection and memory limits that the servers of all I/O threads share. The counters are thread-safe. Set the limits
+// before the servers start.
 #pragma once
 
 #include <atomic>
@@ -7,16 +8,15 @@
 
 namespace cc::http {
 
-// A memory budget in bytes.
 struct MemoryBudget {
   std::atomic<std::uint64_t> used_bytes{0};
   std::uint64_t max_bytes = 256u << 20;
 
-  // The rest is reserved for small requests, so that a few large and slow ones do not block them.
+  // The last quarter is reserved for small transfers, so that a few large, slow ones cannot block them.
   std::uint64_t large_transfer_limit_bytes() const { return max_bytes / 4 * 3; }
 };
 
-// The part of a budget that a request uses; its destructor returns it.
+// Holds part of a MemoryBudget and returns it on destruction. The budget must outlive it. Not thread-safe.
 class MemoryReservation {
  public:
   MemoryReservation() = default;
@@ -31,7 +31,8 @@ class MemoryReservation {
 
   std::uint64_t bytes() const { return bytes_; }
 
-  // Returns false, without a change, when more than `max_bytes` would be in use.
+  // Grows the reservation to at least `bytes`. Returns false and changes nothing if the budget's total usage would
+  // exceed `max_bytes`. Always pass the same budget.
   bool try_grow_to(MemoryBudget& budget, std::uint64_t bytes, std::uint64_t max_bytes) {
     if (bytes <= bytes_) return true;
     const std::uint64_t extra = bytes - bytes_;
@@ -51,16 +52,17 @@ class MemoryReservation {
   void release() { shrink_to(0); }
 
  private:
-  MemoryBudget* budget_ = nullptr;  // set while bytes_ > 0
+  MemoryBudget* budget_ = nullptr;  // Not null while bytes_ > 0.
   std::uint64_t bytes_ = 0;
 };
 
 struct ResourceUsage {
   std::atomic<std::uint64_t> connection_count{0};
-  std::uint64_t max_connections = 100'000;  // at the limit, see ConnectionManager::add()
-  MemoryBudget request_memory;              // request bodies; beyond it, requests get 503
+  std::uint64_t max_connections = 100'000;  // ConnectionManager::add() describes what happens at the limit.
+  MemoryBudget request_memory;  // Covers request bodies. When it is exhausted, requests get 503.
+  // Covers unshared response bodies until they are sent. When it is exhausted, requests get 503.
   MemoryBudget
-      response_memory;  // response bodies that are not shared, until they are sent; beyond it, requests get 503
+      response_memory;
 };
 
 }  // namespace cc::http

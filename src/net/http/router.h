@@ -1,11 +1,13 @@
-// Maps method and path to a handler.
+// Maps a method and path to a handler.
 //
 //   router.add(Method::get, "/v1/configs/{env}/{app}/{cluster}/{name...}", handler);
 //
-// {x} matches one segment, percent-decoded after splitting; {x...} matches the rest, at least one segment. Literal
-// segments have priority over captures, and match only in their literal form: a load balancer that limits logins by
-// path must see the same path as the node. HEAD uses the handler of GET unless it has its own. Requests whose target is
-// not valid UTF-8 are refused. Immutable once the server runs, and then thread-safe.
+// {x} matches one segment, and {x...} matches the non-empty rest of the path. Both are percent-decoded after splitting.
+// Literal segments take priority over parameters. They do not match percent-encoded spellings, so that a load balancer
+// that limits logins by path cannot be bypassed. HEAD falls back to the GET handler. Targets that are not valid UTF-8
+// are rejected.
+//
+// Add all routes before the server starts. After that, the router is safe to share between threads.
 #pragma once
 
 #include <memory>
@@ -17,8 +19,8 @@
 
 namespace cc::http {
 
-// Whether the time that a handler needs on its thread has a small limit, about 0.1 ms for a request of up to
-// Server::kSmallRequestBytes. Such a handler gives larger work to workers, or calls Request::try_defer_to_background().
+// A `bounded` handler occupies its I/O thread for at most about 0.1 ms on a request of up to
+// Server::kSmallRequestBytes. It passes larger work to a worker or calls Request::try_defer_to_background().
 enum class HandlerCost : unsigned char { unbounded, bounded };
 
 class Router {
@@ -28,24 +30,25 @@ class Router {
   Router(Router&&) noexcept;
   Router& operator=(Router&&) noexcept;
 
+  // Aborts the process if `pattern` is malformed or the route already exists.
   void add(Method method, std::string pattern, Handler handler, HandlerCost cost = HandlerCost::unbounded);
 
   struct Match {
-    const Handler* handler = nullptr;         // null: see status
-    std::string_view pattern;                 // "" when no route matches
-    HandlerCost cost = HandlerCost::bounded;  // of the handler
-    unsigned status = 200;                    // 404, 405 or 400
-    std::string allowed_methods;              // of 405: "GET, HEAD, PUT"
-    Error error;                              // of 400
+    const Handler* handler = nullptr;  // If null, `status` says why.
+    std::string_view pattern;  // Empty if no route matches the path.
+    HandlerCost cost = HandlerCost::bounded;
+    unsigned status = 200;  // 400, 404 or 405 if there is no handler.
+    std::string allowed_methods;  // The Allow header for status 405.
+    Error error;  // The reason for status 400.
   };
-  // Fills request.captures and request.route.
+  // Finds the handler, and sets `request.path_params` and `request.route_pattern`.
   Match match(Request& request) const;
 
   struct Route {
     Method method;
     std::string pattern;
   };
-  std::vector<Route> routes() const;  // in order of addition
+  std::vector<Route> routes() const;  // Returns the routes in the order in which they were added.
 
  private:
   struct Impl;

@@ -1,14 +1,12 @@
-// The HTTP/1.1 server of one I/O thread (Asio and Beast).
+// The HTTP/1.1 server of one I/O thread, built on Asio and Beast. It supports keep-alive, pipelining, chunked bodies,
+// Expect: 100-continue, HEAD, gzip, zstd and TLS. Each I/O thread has its own Server, listening socket (SO_REUSEPORT)
+// and connections, so there are no locks.
 //
-// Each I/O thread has its own Server with a listening socket (SO_REUSEPORT) and connections; no locks. Supports
-// keep-alive, pipelining, chunked bodies, Expect: 100-continue, HEAD, gzip and zstd, TLS.
-//
-// A request that may need much time must not delay the other connections of the thread. So a server can have a
-// background server on another thread, with the same routes. The connection moves there for one request, and returns
-// after the response. This happens if the route is not Cost::bounded, if the request is larger than kSmallRequestBytes,
-// or if the handler calls Request::try_defer_to_background(). The reads among the bounded routes are those of
-// applications: they have a second background server, so that they do not wait for other work. That one also compresses
-// large responses.
+// An expensive request must not delay the thread's other connections. Its connection therefore moves to a background
+// server, which has the same routes on another thread, and returns after the response. This happens if the route is
+// HandlerCost::unbounded, the request exceeds kSmallRequestBytes, or the handler calls
+// Request::try_defer_to_background(). Reads on bounded routes come from applications, and get a second background
+// server so that they never wait behind other work. That server also compresses large responses.
 #pragma once
 
 #include <chrono>
@@ -31,28 +29,31 @@
 
 namespace cc::http {
 
-// Time limits are checked every half second at most, so each may last that much longer.
+// Timeouts are enforced by a periodic sweep, so they can fire up to 500 ms late.
 struct ServerLimits {
-  std::size_t max_header_bytes = 32u << 10;  // request line (half of it, otherwise 414) and fields (otherwise 431)
-  std::uint64_t max_body_bytes = 8u << 20;   // maximum size of a body (otherwise 413)
-  std::chrono::milliseconds header_timeout{10'000};  // for the header, from the first byte of a request; otherwise 408
-  std::chrono::milliseconds body_timeout{30'000};    // to receive a body
+  std::size_t max_header_bytes = 32u << 10;  // Exceeding it yields 431, or 414 if the request line exceeds half.
+  std::uint64_t max_body_bytes = 8u << 20;  // Exceeding it yields 413.
+  std::chrono::milliseconds header_timeout{10'000};  // Counts from the request's first byte, and yields 408.
+  std::chrono::milliseconds body_timeout{30'000};  // Counts from the end of the header, and yields 408.
+  // Limits the time spent waiting for the client to accept a response or stream. It restarts after every MiB.
   std::chrono::milliseconds write_timeout{
-      30'000};  // to send a response or a piece of a stream; for large ones, each MiB
-  std::chrono::milliseconds idle_timeout{300'000};           // between requests, and before the first
-  std::chrono::milliseconds max_long_poll_timeout{300'000};  // of a request that waits for a change, from its arrival
+      30'000};
+  std::chrono::milliseconds idle_timeout{300'000};  // Applies before and between requests.
+  std::chrono::milliseconds max_long_poll_timeout{300'000};  // Counts from the request's arrival.
 };
 
-// Certificate and key for TLS. reload() replaces them for new connections, but keeps the current ones when the new ones
-// are unreadable, do not belong together, are not valid now, or are for another host. Thread-safe.
+// A reloadable TLS server certificate and key. Thread-safe.
 class TlsContext {
  public:
+  // Reads the PEM files. If `client_ca_file` is set, clients must present a certificate signed by that CA.
   static Result<std::shared_ptr<TlsContext>> load(
       const std::string& certificate_file, const std::string& key_file,
-      const std::string& client_ca_file = "");  // PEM; when given, clients must present a certificate of this CA
+      const std::string& client_ca_file = "");
+  // Rereads the files for use by new connections. Fails and keeps the current certificate if the new one is unreadable,
+  // does not match its key, is not currently valid, or is for a different host.
   Result<> reload();
-  std::optional<Timestamp> expires_at();  // end of the certificate's validity
-  CertificateInfo current_certificate();  // of the certificate
+  std::optional<Timestamp> expires_at();
+  CertificateInfo current_certificate();
   ~TlsContext();
   struct Impl;
   Impl& impl() { return *impl_; }
@@ -66,61 +67,64 @@ class TlsContext {
 using ResponseCallback = std::function<void(std::string_view route, Method method, unsigned status,
                                             std::optional<std::chrono::nanoseconds> duration)>;
 
+// Not thread-safe: once the I/O thread is running, call the methods only on that thread.
 class Server {
  public:
   static constexpr std::uint64_t kSmallBodyBytes = 16u << 10;
-  static constexpr std::size_t kSmallRequestBytes = 1u << 10;  // bytes of target and body
+  static constexpr std::size_t kSmallRequestBytes = 1u << 10;  // Applies to the target and body together.
 
   struct Options {
     std::string host = "127.0.0.1";
-    std::uint16_t port = 8848;                           // 0: any free port, see port()
-    std::string_view port_setting_name = "server.port";  // the setting that error messages name
+    std::uint16_t port = 8848;  // 0 picks a free port, which port() returns.
+    std::string_view port_setting_name = "server.port";  // The setting to mention if listening fails.
     ServerLimits limits;
     bool compression_enabled = true;
-    // Compresses a response that has Response::content(), so that the result can be kept. Null: as other bodies.
+    // If set, compresses responses that have a Response::config_release(), which allows caching the result.
     std::function<Task<>(const Request&, Response&)> release_compressor = {};
-    // Gets each response that needs_secret_guard() before it is sent, and may replace it. Such a response is not
-    // compressed. Null: it is replaced by status 500.
+    // Called before sending any response that needs_secret_guard(), and may replace it. Such responses are never
+    // compressed. If this is null, they are replaced by a 500.
     std::function<Task<>(const Request&, Response&)> secret_guard = {};
-    std::shared_ptr<TlsContext> tls;  // null: without TLS
-    // Called before a body larger than kSmallBodyBytes is received. An error refuses the request before it reaches its
+    std::shared_ptr<TlsContext> tls;  // Null disables TLS.
+    // Called before receiving a body larger than kSmallBodyBytes. An error rejects the request without running its
     // handler.
     std::function<Result<>(const Request&)> admit_large_body;
     ResponseCallback on_response;
     // May add headers to each response with a status of 400 or more.
     std::function<void(Response&)> on_error_response{};
+    // These paths are served even at the connection limit.
     std::vector<std::string>
-        health_probe_paths;  // paths of health checks, which are answered also at the connection limit
-    // Whether the proxy with this address may send the address of its client with the PROXY protocol, X-Forwarded-For
-    // or Forwarded. Null: no proxy is trusted.
+        health_probe_paths;
+    // Decides whether a peer may report its client's address through the PROXY protocol, X-Forwarded-For or Forwarded.
+    // If null, none may.
     std::function<bool(std::string_view address)> is_trusted_proxy = {};
-    ExternalUrl external_url{};  // see outer_url(). A request may have its path before the target
-    // Is told of each request for one of `health_probe_paths`, before its handler.
+    ExternalUrl external_url{};  // See resolve_external_url(). Its path is stripped from targets that start with it.
+    // Called before the handler on each request for one of `health_probe_paths`.
     std::function<void(const Request&)> on_health_probe{};
   };
-  // Opens the listening socket; unavailable when the port is in use. `router`, `usage` and `clock` must outlive the
-  // server.
+  // Opens the listening socket. Fails with unavailable if the port is in use. `context`, `router`, `usage` and `clock`
+  // must outlive the server.
   static Result<std::unique_ptr<Server>> listen(asio::io_context& context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
-  // A server without a socket: see set_background_servers().
+  // Creates a server without a listening socket, for use with set_background_servers().
   static std::unique_ptr<Server> create_background_server(asio::io_context& context, Options options,
                                                           const Router& router, ResourceUsage& usage,
                                                           const Clock& clock);
-  ~Server();  // requires: stopped, or the io_context no longer runs
+  ~Server();  // REQUIRES: stop() has completed, or the io_context no longer runs.
 
   std::uint16_t port() const;
-  // Replaces the router, which must outlive the server, as must the previous one. On the I/O thread, or before it runs.
+  // Replaces the router. Both the old and the new one must outlive the server.
   void set_router(const Router& router);
-  // Before the threads run. Several servers can share them. Their threads must run until this server has stopped.
+  // Call this before the threads start. Several servers may share the same background servers, whose threads must keep
+  // running until this server has stopped.
   void set_background_servers(Server& general_server, Server& read_server);
-  void start();  // starts accepting; on the I/O thread, or before it runs
+  void start();  // Starts accepting connections. May be called before the I/O thread runs.
 
-  // On the I/O thread. From now on each connection is closed after its next response, with Connection: close. Before a
-  // shutdown, so that clients switch to another node without losing requests.
+  // Makes every connection close after its next response, with "Connection: close". Call it ahead of a shutdown, so
+  // that clients move to another node without losing requests.
   void disable_keep_alive();
 
-  // On the I/O thread. Stops accepting, closes idle connections, lets running requests finish (with Connection: close)
-  // until `deadline`, and closes the rest. Services end their waiting requests.
+  // Stops accepting, closes idle connections, lets running requests finish (with "Connection: close") until `deadline`,
+  // and then aborts the rest. It does not wake long polls; the services do that.
   Task<> stop(SteadyTime deadline);
 
   std::size_t connection_count() const;

@@ -1,4 +1,4 @@
-// Shared by the tests of the server: a server on its own thread, and a client that sends arbitrary bytes.
+// A test fixture that runs an HTTP server on its own thread, and a client that sends arbitrary bytes.
 #pragma once
 
 #include <netinet/in.h>
@@ -43,10 +43,10 @@ struct RawResponse {
   bool has_header(const std::string& name) const { return head.contains("\r\n" + name + ": "); }
 };
 
-// Fails the test after a time limit.
+// A blocking TCP client that fails the test if a read takes more than 20 seconds.
 class RawClient {
  public:
-  // `source_ip`: an address in 127.0.0.0/8.
+  // `source_ip` must be in 127.0.0.0/8, in host byte order.
   explicit RawClient(std::uint16_t port, in_addr_t source_ip = INADDR_LOOPBACK)
       : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
     sockaddr_in address{};
@@ -94,7 +94,7 @@ class RawClient {
     close();
   }
 
-  // Receives more bytes into the buffer; false if the server has closed the connection.
+  // Appends more bytes to the buffer. Returns false if the server has closed the connection.
   bool receive() {
     char buffer[65536];
     const ssize_t bytes_read = ::recv(socket_, buffer, sizeof buffer, 0);
@@ -123,13 +123,13 @@ class RawClient {
     return take(received_.size());
   }
   bool is_at_eof() { return read_to_end().empty(); }
-  // Whether bytes, or the end of the connection, can be received now.
+  // Returns true if a read would not block.
   bool is_readable() const {
     pollfd readable{.fd = socket_, .events = POLLIN, .revents = 0};
     return ::poll(&readable, 1, 0) != 0;
   }
 
-  // Receives one response. `head_only` after HEAD.
+  // Reads one response. Set `head_only` if the request was HEAD.
   RawResponse read_response(bool head_only = false) {
     RawResponse response;
     response.head = read_until("\r\n\r\n");
@@ -191,7 +191,7 @@ struct ServerTest : ::testing::Test {
     stop_async(timeout).get();
   }
   std::uint16_t port() const { return server->port(); }
-  // On the I/O thread.
+  // Queries the server on its I/O thread.
   std::size_t connection_count() {
     return asio::co_spawn(
                io, [this]() -> Task<std::size_t> { co_return server->connection_count(); }, asio::use_future)
@@ -200,7 +200,8 @@ struct ServerTest : ::testing::Test {
   void wait_for_connections(std::size_t expected_count) {
     wait_until([&] { return connection_count() == expected_count; });
   }
-  // Advances the clock, and returns when a sweep has then checked all connections. requires: body_time <= `duration`
+  // Advances the clock, and blocks until a sweep has checked all connections.
+  // REQUIRES: options.limits.body_timeout <= `duration`
   void advance_and_sweep(std::chrono::milliseconds duration) {
     RawClient probe(port());
     const auto before = usage.request_memory.used_bytes.load();

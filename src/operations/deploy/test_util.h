@@ -16,7 +16,7 @@ Secrets make_test_secrets();
 RenderedFile get_file(const RenderedFiles& files, std::string_view path);
 bool has_file(const RenderedFiles& files, std::string_view path);
 
-// The script of a step with this directory instead of kKept, so that a test can run it.
+// Replaces kDeployStateDir in a step's script with `directory`, so that a test can run it.
 std::string replace_state_dir(std::string script, const Path& directory);
 
 // Compares text with a file in tests/artifacts/golden. With WRITE_GOLDEN_FILES=1 in the environment, writes the file

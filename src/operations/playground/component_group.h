@@ -18,26 +18,27 @@ struct PlaygroundSpec {
   Layout layout;
   deploy::Secrets secrets;
   ProgramInventory programs;
-  std::string binary_path;  // the program config-center
-  // The user for PostgreSQL, which refuses to run as root; nullopt: the user of the playground.
+  std::string binary_path;  // The config-center executable.
+  // The user that runs PostgreSQL, which cannot run as root. Defaults to the user running the playground.
   std::optional<SystemUser> database_user = {};
-  // For all servers of a full playground: a certificate for 127.0.0.1 and localhost.
+  // A certificate for 127.0.0.1 and localhost, shared by all servers of a full playground.
   deploy::StandaloneCertificate certificate = {};
 
   Port port(const std::string& name) const { return layout.ports.at(name); }
   Path ca_file() const { return directory / "secrets/tls/ca.pem"; }
   std::string endpoint(const std::string& name) const;                                      // "127.0.0.1:15432"
-  std::string join_endpoints(std::string_view name, unsigned count, char separator) const;  // of name1, name2, …
+  // Joins the endpoints of the components numbered 1 to `count`, such as "node1" and "node2".
+  std::string join_endpoints(std::string_view name, unsigned count, char separator) const;
 };
 
 struct ComponentFile {
   Path path;
   std::string content;
-  bool create_only = false;  // the program rewrites the file itself, so it is only created
+  bool create_only = false;  // Never overwritten, because the program rewrites the file itself.
   std::optional<SystemUser> owner = {};
 };
 
-// Adds host.pem and host.pem.key to the component's directory, readable only by its user.
+// Appends host.pem, host.pem.key and ca.pem in `directory` to `files`. Only the component's user can read them.
 void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSpec& spec, const Path& directory,
                            const std::optional<SystemUser>& owner = {});
 

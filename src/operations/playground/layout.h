@@ -11,7 +11,7 @@
 
 namespace cc::playground {
 
-using PortMap = std::map<std::string, Port>;  // by what listens there: "node1", "node1.raft"
+using PortMap = std::map<std::string, Port>;  // Keyed by listener: "node1", "node1.raft".
 
 struct Layout {
   unsigned node_count = 3;
@@ -21,14 +21,14 @@ struct Layout {
 
 inline constexpr unsigned kBalancerCount = 2, kDatabaseCount = 3, kCacheCount = 2, kSentinelCount = 3;
 
-// "node", 2: "node2".
+// Returns "node2" for ("node", 2).
 std::string indexed_name(std::string_view name, unsigned number);
 
 // Names of all ports of such a playground, in the order in which --port-base assigns them.
 std::vector<std::string> port_names(unsigned node_count, bool full_stack);
 
-// Assigns consecutive ports from `base_port`, or free ports outside the range for outgoing connections. already_exists
-// if a port from `base_port` on is in use.
+// Assigns consecutive ports from `base_port`, failing with already_exists if one is in use. Without a base, picks free
+// ports outside the ephemeral range.
 Result<PortMap> allocate_ports(const std::vector<std::string>& names, std::optional<Port> base_port);
 // Returns already_exists if one of the ports is in use.
 Result<> check_ports_free(const PortMap& ports);

@@ -20,14 +20,14 @@ std::string_view to_string(ComponentState state) noexcept;
 
 struct ComponentStatus {
   ComponentState state = ComponentState::waiting;
-  pid_t pid = 0;                          // 0: not running
+  pid_t pid = 0;  // Zero if not running.
   unsigned restart_count = 0;             // since the start of the playground
   SteadyTime state_changed_at{};          // when it entered this state
   std::optional<ErrorValue> exit_reason;  // after an exit: the exit status, and the last line of its log
 };
 
-// Not thread-safe: all calls, including the destructor, must come from the thread that created it. If that thread ends,
-// the processes end as well.
+// Not thread-safe: all calls, including the destructor, must come from the thread that created it. If that thread
+// exits, so do the processes. Makes this process a subreaper and kills child processes that it does not manage.
 class Supervisor {
  public:
   // Writes the log of each process to NAME.log in `log_dir`. `clock` must outlive this.
@@ -39,21 +39,20 @@ class Supervisor {
   // Starts components whose dependencies are ready, and checks which have exited or become ready. Call it about ten
   // times a second; blocks while readiness is checked.
   void tick();
-  // After this call, tick() stops the components: each when no running component needs it. A component that does not
-  // exit in time is killed.
+  // Makes later calls to tick() stop each component once no running component depends on it. A component that does not
+  // exit within 20 seconds is killed.
   void request_stop();
 
   bool all_ready() const;
   bool all_stopped() const;
   const Components& components() const { return components_; }
-  const std::vector<ComponentStatus>& statuses() const { return statuses_; }  // for each component, in the same order
+  const std::vector<ComponentStatus>& statuses() const { return statuses_; }  // Parallel to components().
   Path log_path(const Component& component) const;
 
  private:
-  // The restarts of a component.
   struct RestartState {
     SteadyTime started_at{}, restart_at{};
-    unsigned quick_exit_count = 0;  // without a longer run between them
+    unsigned quick_exit_count = 0;  // Consecutive quick exits, which determine the backoff.
     std::size_t log_offset = 0;     // position in its log where the current run begins
   };
 
@@ -75,7 +74,7 @@ class Supervisor {
   bool stopping_ = false;
 };
 
-// The last line of a log that is not blank; empty: there is none.
+// Returns the line trimmed, escaped and truncated for display, or "" if there is none.
 std::string last_nonblank_line(std::string_view log);
 
 }  // namespace cc::playground

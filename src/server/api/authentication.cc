@@ -87,7 +87,7 @@ bool has_instance_headers(const http::Request& request) {
 
 void record_request_read(service::ServiceContext& services, const http::Request& request,
                          const service::Requester& requester, const Release& release, ReadKind kind) {
-  // The first gets no content, and the second is for a tool that changes it.
+  // A HEAD request receives no content, and a tool that requests encrypted values is only editing it.
   if (request.method == http::Method::head || (requester.is_possibly_tool && requests_encrypted_values(request)))
     return;
   service::record_instance_read(services, requester, release,
@@ -190,7 +190,8 @@ std::string requested_datacenter(const http::Request& request) {
 
 service::Requester make_requester(const http::Request& request, const identity::Caller& caller,
                                   std::string_view protocol, InstanceIdentity instance) {
-  // Terraform and `consul kv get`. Other clients of other protocols are programs, also with the login of a user.
+  // Matches Terraform and `consul kv get`. All other clients of non-native protocols count as applications, even with a
+  // user's login.
   const bool might_be_pipeline =
       protocol == "consul" && caller.kind == identity::Caller::Kind::access_key && !request.is_long_polling();
   return {.caller = caller,

@@ -1,5 +1,7 @@
-// Authenticates callers, for all protocols. `authorization` is the value of the Authorization header in the native
-// protocol: "Bearer" and a token or an access key, or empty. Each protocol has its own place for a client's credential.
+// Authentication for all protocols. Each protocol extracts the credential from its requests and passes it as
+// `authorization`, in the form of an Authorization header: "Bearer " plus a token or access key, or empty.
+//
+// Call these functions on the I/O thread that owns `services`.
 #pragma once
 
 #include <string>
@@ -14,93 +16,93 @@
 
 namespace cc::api {
 
-// GET or HEAD.
+// Returns true for GET and HEAD.
 bool is_read_request(const http::Request& request);
 
 // Writes an audit record for a request that was rejected because of its credential. The record contains the route, not
 // the path: there are few routes, but a client can invent any number of paths.
 void audit_auth_failure(service::ServiceContext& services, const http::Request& request, const Error& error);
 
-// The session for `authorization`. Rejects reads without a login if the Host header is not a known name of this node
-// (server/identity/allowed_hosts.h).
+// Returns the session for `authorization`, creating it if necessary. Rejects anonymous reads whose Host header is not a
+// known name of this node (see server/identity/allowed_hosts.h).
 Result<service::SessionPtr> open_session(service::ServiceContext& services, const http::Request& request,
                                          std::string_view authorization, Timestamp now);
 
-// Who sets RequestContext::fingerprint_source of a change: a handler does it itself if the bytes of the body do not
-// identify the request.
+// Selects who sets RequestContext::fingerprint for a write. The handler must do so if the raw body does not identify
+// the request.
 enum class FingerprintSource : unsigned char { request, handler };
 
-// The caller and the deadline of a request. Writes an audit record if the authentication fails; returns exhausted when
-// the caller sends too many requests. Call it once for each request.
+// Authenticates a request and returns its context. Authentication failures are audited. Fails with exhausted if the
+// caller is over its rate limit, so call it only once per request.
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
                                              std::string_view authorization,
                                              FingerprintSource fingerprint_source = FingerprintSource::request);
-// A call without a caller.
+// Returns a context whose caller and session are null.
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
                                                      const http::Request& request);
 
-// Whether the client may send a large body: returns unauthenticated, with an audit record, unless it is logged in, or
-// may read without a login.
+// Decides whether the client may send a large body. Fails with unauthenticated (audited) unless the client has a valid
+// credential or may read anonymously.
 Result<> admit_large_body(service::ServiceContext& services, const http::Request& request,
                           std::string_view authorization);
 
-// Waits until the node is as up to date as the client requires. The caller's permissions may have changed in the
-// meantime: they must be as new as the data, so the returned call replaces the previous one. `authorization` must stay
-// valid until then.
+// Waits until the node is as up to date as the client requires. It then authenticates again, because permissions must
+// be as fresh as the data: use the returned context instead of `ctx`. `authorization` must outlive the task.
 Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services,
                                                              service::RequestContext ctx, const http::Request& request,
                                                              std::string_view authorization,
                                                              service::ReadConsistency consistency);
 
-// The instance that sends the request: by the headers X-Config-Instance and X-Config-Labels, else by its address.
-// `application`: the one that the request names, for service::set_application().
+// Identifies the sending instance by X-Config-Instance and X-Config-Labels, or else by its IP. `application` is the one
+// named in the request; see service::assign_instance_application().
 InstanceIdentity identify_client_instance(const http::Request& request, const identity::Caller& caller,
                                           std::string_view application = {});
-// The same for the native protocol: users get the main release, unless they send one of the headers.
+// Like identify_client_instance(), except that a user who sends neither header gets the main release.
 InstanceIdentity identify_native_instance(const http::Request& request, const identity::Caller& caller);
 
-inline constexpr std::string_view kNativeProtocol = "config-center";  // as Instance::protocol
+inline constexpr std::string_view kNativeProtocol = "config-center";  // a value of Instance::protocol
 
-// The data center that a request of Consul names; empty if it names none.
+// Returns the datacenter named in a Consul request, or "".
 std::string requested_datacenter(const http::Request& request);
 
-// The sender of the request, for server/service/instances/instance_tracking.h. It refers to `request` and `caller`.
+// Describes the sender for server/service/instances/instance_tracking.h. `request` and `caller` must outlive the
+// result.
 service::Requester make_requester(const http::Request& request, const identity::Caller& caller,
                                   std::string_view protocol, InstanceIdentity instance);
 
-// What a read says about the content that its instance had before.
+// Whether a read is conditional, which implies that the instance already had some content.
 enum class ReadKind : unsigned char {
   infer_from_header,  // it is conditional if it has If-None-Match
   conditional,
 };
-// Notes that the instance of `ctx` gets `release`. Very cheap if the same was noted recently.
+// Records that the instance in `ctx` has read `release`. Very cheap if the same read was recorded recently.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
                           ReadKind kind = ReadKind::infer_from_header, const service::RequestedNames& names = {});
-// The same for all configs of a merged answer.
+// Records a read of every config in a merged response.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const service::SelectedSources& sources,
                           std::string_view protocol, const service::RequestedNames& names = {});
 
-// The header `X-Config-Values: sealed`: a caller who may see the encrypted values of a config requests them encrypted,
-// as published.
+// With `X-Config-Values: encrypted` ("sealed" in 1.x), a caller who may see a config's encrypted values requests them
+// as published, without decryption.
 inline constexpr std::string_view kConfigValuesHeader = "X-Config-Values";
 bool requests_encrypted_values(const http::Request& request);
 
-// The fast path of a read: returns the release without any copy if `address` is that of a config, and the caller is
-// known and may read it. Null: use the slow path, which reports what is wrong.
+// The fast path for reads. Returns the release without copying it if the config exists and the caller may read it.
+// Otherwise returns null, and the handler must take the slow path, which reports the error.
 ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view address,
                          std::string_view authorization, std::string_view protocol);
 
 // Sets X-Config-Stale if the data of this node may be older than what other nodes have acknowledged.
 void mark_if_stale(const service::ServiceContext& services, http::Response& response);
-// For http::Server::Options::on_error_response: in every protocol, a stale node may only lack the credential, the
-// permission or the object.
+// Implements http::Server::Options::on_error_response. Calls mark_if_stale() for statuses up to 404, because a stale
+// node may simply not know the credential, permission or object yet.
 void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response);
 
-// A response that is available immediately, as the result of a handler.
+// Wraps a response in a task that completes immediately.
 Task<http::Response> make_ready_task(http::Response response);
-// For a response that tells a client of changes, and was built from the view as it is now:
+// Holds back a response that notifies a client of changes until the view's current revision has propagated. See
 // server/service/cluster/propagation.h.
 Task<http::Response> respond_after_propagation(service::ServiceContext& services, http::Response response);
 

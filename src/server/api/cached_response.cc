@@ -9,7 +9,7 @@
 namespace cc::api {
 namespace {
 
-// Compressing a text takes about as long as making one of this many times its size.
+// The cost of compressing a body, relative to building it.
 constexpr std::uint64_t kCompressionCostFactor = 2;
 
 http::ContentEncoding select_coding(const http::Request& request, const service::ResponseCacheKey& key) {
@@ -19,7 +19,7 @@ http::ContentEncoding select_coding(const http::Request& request, const service:
 void set_encoded_body(const service::ServiceContext& services, const http::Request& request,
                       const service::ResponseCacheKey& key, http::Response& response,
                       service::CachedResponsePtr cached) {
-  // Checksums or names of secrets. With a note, the header follows in guard_secrets().
+  // The body may have checksums or names of secrets. If a secret access was recorded, guard_secrets() adds the header.
   if (key.has_secrets() && !request.secret_access_log.has_value()) response.add_header("Cache-Control", "no-transform");
   if (cached->compressed)
     response.add_header("Vary", "Accept-Encoding")
@@ -88,8 +88,8 @@ Task<> compress_response(service::ServiceContext& services, const http::Request&
       return service::CachedResponse{.bytes = std::move(bytes), .compressed = compressed};
     };
     const std::uint64_t cost = response.body().size() * kCompressionCostFactor;
-    // The caller is not known here. A published release is compressed once, so its application can pay. Reads of the
-    // history have no such limit: they must not replace the answers of the application, or wait in its queue.
+    // The caller is unknown here. A published release is compressed only once, so its application is charged. History
+    // reads are unbounded, so they must not evict the application's responses or fill its queue.
     const identity::Owner owner =
         is_from_history ? identity::Owner::from_ip(request.remote_address) : application_owner(release.address);
     cached = (co_await service::get_or_build_response(services, owner, key, cost, build)).value_or(nullptr);

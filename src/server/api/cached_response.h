@@ -1,4 +1,4 @@
-// Responses whose bodies are made and compressed once for all clients: see server/service/response_cache.h.
+// Responses whose bodies are built and compressed once for all clients. See server/service/response_cache.h.
 #pragma once
 
 #include <cstdint>
@@ -14,33 +14,36 @@
 
 namespace cc::api {
 
-// Makes a text from what is in `cache_key`, and from nothing else.
+// Describes a cacheable body. The result of `build_body` must depend only on what `cache_key` covers.
 struct CachedBodySpec {
   service::ResponseCacheKey cache_key;
   identity::Owner owner;              // see service::get_or_build_response()
-  std::uint64_t estimated_bytes = 0;  // the estimated size of the text
+  std::uint64_t estimated_bytes = 0;  // before compression
   std::function<Result<std::string>()> build_body;
 };
 
-// The owner of its access keys. The maker of what is made once for a published release, if the caller is not known.
+// Returns the owner of the application's access keys. If the caller is unknown, this owner is charged for work that is
+// done once per published release.
 identity::Owner application_owner(const ConfigAddress& address);
 
-// `response`, which has the status and the headers for this request, with the body in the encoding that the client
-// accepts. A body with secrets is not compressed: its size would help someone who can write another part of it to guess
-// them. Errors: those of `build_body` and of service::get_or_build_response(); unavailable without memory for
-// responses.
+// Completes `response`, which already has its status and headers, with the body in an encoding that the client accepts.
+// Bodies with secrets are never compressed: their size would help an attacker who controls another part to guess them.
+//
+// Returns the errors of `build_body` and service::get_or_build_response(), or unavailable if response memory runs out.
 Task<Result<http::Response>> make_cached_response(service::ServiceContext& services, http::Request& request,
                                                   http::Response response, CachedBodySpec body);
 
-// Does the same if the body with this key exists; otherwise false. For callers whose `build_body` needs preparation.
+// Sets the body and returns true on a cache hit. Use it to avoid preparing a `build_body` that is not needed.
 bool try_set_cached_body(service::ServiceContext& services, const http::Request& request,
                          service::ResponseCacheKey& key, http::Response& response);
 
-// Sets only the body, for an answer with its own encoding. Limits the memory of answers that the cache has dropped.
+// Sets only the body, for a response that handles its own encoding. Copies the bytes if the cache is overcommitted, so
+// that evicted entries cannot hold unbounded memory.
 void set_cached_body(const service::ServiceContext& services, http::Response& response,
                      service::CachedResponsePtr cached);
 
-// For http::Server::Options::compress_response.
+// Implements http::Server::Options::release_compressor. Leaves the response uncompressed if it has secrets, or on any
+// error.
 Task<> compress_response(service::ServiceContext& services, const http::Request& request, http::Response& response);
 
 }  // namespace cc::api

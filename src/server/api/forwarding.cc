@@ -84,7 +84,7 @@ bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_b
          has_no_line_break(request.target);
 }
 
-// Null: the request is not accepted through an observer.
+// Returns null if the request may not come through an observer.
 const http::Handler* find_forwarded_handler(const ForwardedRequestOptions& routes, http::Request& request) {
   if (request.target == kForwardedGrpcTarget) return routes.grpc_handler ? &routes.grpc_handler : nullptr;
   const http::Handler* const handler = routes.router.match(request).handler;
@@ -125,7 +125,7 @@ Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services,
   };
   const Result<std::string> bytes =
       co_await service::await_log_response(services, services.clock.now() + services.request_timeout, send);
-  // The error of the log can have paths and a value of raft.recover, and the sender is not authenticated.
+  // Hide the log's error: it can contain paths and a raft.recover code, and the sender is not authenticated.
   if (!bytes && consensus::is_definitely_not_applied(bytes.error()))
     co_return fail(errors::NoVoterReached{}, std::string(consensus::kNotAppliedErrorDetails));
   peer::ForwardedResponse in;

@@ -1,10 +1,9 @@
-// An observer decides nothing for the cluster (decision 0070). It passes each change and each login to a voter: the
-// whole request, with its credential. The voter handles it like a request of its own clients.
+// An observer decides nothing for the cluster (decision 0070). It forwards every write and login to a voter as a whole
+// request, including the credential. The voter handles it like a request from one of its own clients.
 //
-//   router.add(Method::put, path, with_voter_forwarding(context, handler, error_response));
+//   router.add(Method::put, path, with_voter_forwarding(services, handler, error_response));
 //
-// A route that lacks with_voter_forwarding() cannot make a change at an observer, because the leader refuses its
-// command.
+// Without with_voter_forwarding(), a write on an observer fails, because the leader rejects its command.
 #pragma once
 
 #include <cstdint>
@@ -21,17 +20,19 @@
 
 namespace cc::api {
 
-// Writes an error as the protocol of the route does.
+// Renders an error in the route's protocol.
 using ErrorRenderer = std::function<http::Response(const Error&, const http::Request&)>;
 
-// `handler` at a voter; at an observer it forwards the request. Without `render_error`, errors are those of /v1.
+// Returns a handler that runs `handler` on a voter, and forwards the request on an observer. Forwarding errors use the
+// /v1 format unless `render_error` is set. `services` must outlive the result.
 http::Handler with_voter_forwarding(service::ServiceContext& services, http::Handler handler,
                                     ErrorRenderer render_error = nullptr);
 
-// The response of a voter. This node then has all that the request has changed. Errors: unavailable.
+// Forwards the request and returns the voter's response. By then this node has applied the request's changes. Fails
+// with unavailable if no voter responds.
 Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services, const http::Request& request);
 
-// service::log_in(), also at an observer.
+// Calls service::log_in() on a voter, and forwards the login on an observer.
 Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& services,
                                                        const service::RequestContext& ctx, std::string user,
                                                        std::string password);
@@ -39,16 +40,18 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
 // The target of a forwarded request whose body is a gRPC message of Nacos. No client can send it.
 inline constexpr std::string_view kForwardedGrpcTarget = "nacos-grpc";
 
-// What a voter needs to answer observers. The references must stay valid until the answer.
+// What a voter needs to handle forwarded requests. The references must stay valid until it has responded.
 struct ForwardedRequestOptions {
   const http::Router& router;
   http::Handler grpc_handler;  // for kForwardedGrpcTarget; null without Nacos
   http::ResourceUsage& resource_usage;
   std::uint64_t max_body_bytes = 0;
-  // The nodes have certificates. Then not even a token that an observer has seen changes members or encryption keys.
+  // Set if the nodes use certificates. Rejects forwarded changes to members and encryption keys, so that a compromised
+  // observer cannot make them with a token that it has seen.
   bool deny_cluster_admin = false;
 };
-// Answers the bytes that forward_to_voter() has sent. Only handlers of with_voter_forwarding() are reached.
+// Handles a request encoded by forward_to_voter(), and returns the encoded response. The observer is not trusted: the
+// request is validated again, and can reach only routes wrapped in with_voter_forwarding().
 Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,
                                            std::string observer, std::string encoded_request);
 

@@ -8,9 +8,9 @@
 
 namespace cc::api {
 
-// For http::Server::Options::guard_secrets. Waits for the audit records, and forbids caches to keep or compress the
-// response. If the response must not be sent, it is replaced by an error. That has the form of /v1 in all protocols,
-// because their clients only look at the status of an error.
+// Implements http::Server::Options::secret_guard. Waits for the audit records, and forbids caches to store or compress
+// the response. A response that must not be sent is replaced by an error. That error uses the /v1 format in all
+// protocols, because their clients check only the status.
 Task<> guard_secrets(service::ServiceContext& services, const http::Request& request, http::Response& response);
 
 }  // namespace cc::api

@@ -19,7 +19,7 @@ std::span<const Protocol* const> protocols() {
 }
 
 Result<> admit_large_body(service::ServiceContext& services, const http::Request& request) {
-  // To have been refused by a node is all that doctor needs to know. That is no event for the audit log.
+  // doctor only needs to see that the rejection came from a node, so it is not audited.
   if (request.path().starts_with(probe::kProxyProbePath)) return fail(errors::LoginRequiredForLargeBody{});
   for (const Protocol* protocol : protocols()) {
     if (protocol->uses_custom_auth == nullptr || !protocol->uses_custom_auth(request.path())) continue;

@@ -11,27 +11,28 @@
 
 namespace cc::api {
 
-// The settings of a node on which routes depend.
+// The node settings that affect routes.
 struct ProtocolOptions {
   bool consul_allow_empty = false;  // consul::Options::allow_empty
 };
 
 struct Protocol {
-  // The name of its directory, of its setting `protocols.NAME`, and in the list of instances.
+  // The name used for its directory, in the setting `protocols.NAME`, and in the list of instances.
   std::string_view name;
   // `services` must outlive the router; both belong to one I/O thread.
   void (*add_routes)(http::Router& router, service::ServiceContext& services, const ProtocolOptions& options);
-  // Whether requests with this path have their credential in another place than those of /v1. Null: none has.
+  // Returns true if requests for `path` carry their credential differently from /v1. Null if no path does.
   bool (*uses_custom_auth)(std::string_view path) = nullptr;
-  // The credential of such a request as for call_of(), before its body is received. nullopt: the body has it, and may
-  // be received.
+  // Extracts the credential of such a request for authenticate(), before the body arrives. Returns nullopt if the
+  // credential is in the body, which is then admitted.
   std::optional<std::string> (*extract_credential)(service::ServiceContext& services,
                                                    const http::Request& request) = nullptr;
 };
 
+// Returns all protocols, including disabled ones.
 std::span<const Protocol* const> protocols();
 
-// admit_large_body() with the credential in the place that the path of the request has for it.
+// Extracts the credential as the request's protocol requires, and calls the overload in authentication.h.
 Result<> admit_large_body(service::ServiceContext& services, const http::Request& request);
 
 }  // namespace cc::api

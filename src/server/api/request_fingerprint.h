@@ -1,4 +1,4 @@
-// The fingerprint of a request, by which the cluster tells a retry from another request with the same idempotency key.
+// Request fingerprints let the cluster distinguish a retry from a different request with the same idempotency key.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,13 @@
 
 namespace cc::api {
 
-// Equal for a retry through another node, with another credential, and with the query in another order; also with
-// ?dry_run=true. `secret` must be the same on all nodes: the result is stored, and a body may have a password.
-// A request without a key needs one too: after a timeout, the error names a key for its retry.
+// The result does not depend on the node, the credential, the order of query parameters or ?dry_run=true. It is keyed
+// with `secret`, which must be the same on all nodes, because it is stored and a body may contain a password.
+//
+// Requests without an idempotency key need a fingerprint too, because a timeout error supplies a key for the retry.
 std::uint64_t compute_fingerprint(const http::Request& request, std::string_view secret);
 
-// One for each accepted secret, so that a retry is recognised while the nodes change security.jwt_secret.
+// Sets one fingerprint per accepted secret, so that retries are recognized while security.jwt_secret is being rotated.
 void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
                       const http::Request& request);
 

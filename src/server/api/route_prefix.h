@@ -12,11 +12,11 @@ namespace cc::api {
 
 class RoutePrefix {
  public:
-  // "/apollo/{env}"
+  // `pattern` captures the environment, as in "/apollo/{env}".
   static RoutePrefix from_pattern(std::string pattern) { return {std::move(pattern), {}}; }
   static RoutePrefix for_environment(std::string environment) { return {{}, std::move(environment)}; }
 
-  // The first capture of a request is its environment. The cost of the handler must be bounded.
+  // Registers a GET route whose first path parameter is the environment. The handler's cost must be bounded.
   void add_route(http::Router& router, std::string_view path, http::Handler handler) const {
     if (!environment_.empty()) {
       handler = [environment = environment_, handler = std::move(handler)](http::Request& request) {

@@ -39,7 +39,7 @@ Result<Authorization> extract_authorization(service::ServiceContext& services, c
 // The value of a cookie in the header "Cookie"; "" when it is absent.
 std::string_view find_cookie(std::string_view cookies, std::string_view name);
 
-// Values of Set-Cookie. The cookie is Secure when the request used TLS, to this node or to a proxy before it.
+// These return Set-Cookie values. The cookie is Secure if the client used TLS to reach this node or its proxy.
 std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request,
                                 std::string_view token, std::chrono::seconds lifetime);
 std::string make_expired_session_cookie(const service::ServiceContext& services, const http::Request& request);

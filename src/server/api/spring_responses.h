@@ -8,13 +8,13 @@
 
 namespace cc::api {
 
-// {"timestamp","status","error","message","path"}
+// Renders Spring Boot's error object: {"timestamp","status","error","message","path"}.
 http::Response spring_error_response(const service::ServiceContext& services, const Error& error,
                                      const http::Request& request);
 
-// 200 with the headers for a text in this format, and without a body. Browsers run no scripts in it.
+// Returns a 200 response with the headers for `format` and no body. The headers stop browsers from running scripts.
 http::Response make_empty_content_response(Format format);
-// The same with the published content, unchanged.
+// Like make_empty_content_response(), with the unmodified content of `release` as the body.
 http::Response raw_content_response(const ReleasePtr& release);
 
 }  // namespace cc::api

@@ -7,8 +7,8 @@
 
 namespace cc::api {
 
-// Browsers run no scripts in it. Otherwise a user who may publish could write a page that acts with the reader's
-// session: it has the same host as the web console. All responses already forbid browsers to guess another type.
+// Stops browsers from running scripts in the response. It shares the console's host, so a publisher could otherwise
+// write a page that acts with the reader's session. MIME sniffing is already disabled for all responses.
 inline constexpr std::string_view kSandboxHeaderLine = "Content-Security-Policy: sandbox\r\n";
 
 inline http::Response& mark_untrusted_content(http::Response& response, std::string_view content_type) {

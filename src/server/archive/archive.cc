@@ -24,7 +24,7 @@
 namespace cc::archive {
 namespace {
 
-// Leaves time for the next server if one does not answer.
+// Leaves time for the next server if one does not respond.
 constexpr std::chrono::seconds kArchiveTimeout{5};
 
 }  // namespace
@@ -77,8 +77,8 @@ struct Archive::Impl {
             .stop_token = {}};
   }
 
-  // Runs `query_fn(connection, position)` on the first server that answers, in one transaction. Nothing if no server
-  // answers.
+  // Runs `query_fn(connection, position)` in one transaction on the first server that responds. Returns nullopt if none
+  // does.
   template <class T, class QueryFn>
   std::optional<QueryResult<T>> query(const Deadline& deadline, const QueryFn& query_fn) {
     const LagMeasurement last_measurement = measurement();
@@ -375,7 +375,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
     }
     const MutexLock lock(impl_->feed_mutex);
     TRY(state::FeedBatch local, impl_->feed.read_batch(after, {.include_gray_contents = true}, deadline));
-    // Data that is not archived yet is no difference.
+    // Data that is not archived yet is not a mismatch.
     std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete_up_to.release_id; });
     std::erase_if(local.audit_records, [&](const auto& entry) { return entry.id > position->complete_up_to.audit_id; });
     VerifyResult result{

@@ -36,10 +36,10 @@ struct ArchiveOptions {
   std::chrono::milliseconds max_connection_lifetime{std::chrono::minutes(30)};
 };
 
-// invalid_argument for an invalid list of hosts.
+// Fails with invalid_argument if `hosts` is not a valid ArchiveOptions::hosts. An empty list is valid.
 Result<> validate_hosts(std::string_view hosts);
 
-// The source of an answer. Its latest part always comes from the node itself.
+// Where a result came from. Its most recent part always comes from the local node.
 enum class ResultSource { local_node, replica, primary };
 std::string_view to_string(ResultSource source);
 
@@ -49,7 +49,7 @@ struct QueryResult {
   ResultSource source = ResultSource::local_node;
 };
 
-// Wraps an answer that comes from the node alone.
+// Wraps a result that did not involve the archive.
 template <class T>
 Result<QueryResult<T>> make_local_result(Result<T> result) {
   TRY(T value, std::move(result));
@@ -58,24 +58,26 @@ Result<QueryResult<T>> make_local_result(Result<T> result) {
 
 class Archive {
  public:
-  // `state_file`: the node's state; `commit_notifier` is notified after each commit to it.
+  // Starts monitoring the servers without waiting for a connection. `commit_notifier` must be notified after each
+  // commit to `state_file`. It and `clock` must outlive the archive.
   static Result<std::unique_ptr<Archive>> open(const ArchiveOptions& options, const Path& state_file,
                                                EventNotifier& commit_notifier, const Clock& clock);
   ~Archive();
 
-  // Called on the leader, on its own thread: writes the archive until `stop` is requested.
+  // Writes the archive until `stop` is requested. Call it on the leader, on a dedicated thread.
   void run_writer(const std::stop_token& stop);
 
-  // The last known position up to which the archive is complete. Nothing while the primary is unreachable, or has no
-  // archive of this cluster.
+  // Returns the last known position up to which the archive is complete, or nullopt while the primary is unreachable or
+  // has no archive of this cluster.
   std::optional<state::FeedPosition> position() const;
 
-  // The status from the view of this node, whose revision is `local_revision`. While the primary is unreachable,
-  // revision and lag are measured from its last known position.
+  // Returns the status as seen by this node, which is at `local_revision`. While the primary is unreachable, revision
+  // and lag are based on its last known position.
   ProjectionStatus status(Revision local_revision) const;
 
-  // Like state::Queries, including the complete history. `local_queries` provides what is not archived yet. It provides
-  // everything if no reachable server has all history that this node may have deleted.
+  // These extend their counterparts in state::Queries to the complete history. `local_queries` supplies what is not
+  // archived yet. They fall back to local data alone if no reachable server has all the history that this node may have
+  // deleted.
   Result<QueryResult<Page<ReleaseInfo>>> list_releases(const state::Queries& local_queries,
                                                        const ConfigAddress& address, const PageRequest& page,
                                                        const Deadline& deadline);
@@ -86,31 +88,33 @@ class Archive {
                                                             const Deadline& deadline);
   Result<ReleasePtr> get_gray_content(const state::Queries& local_queries, const ConfigAddress& address,
                                       Revision revision, const Deadline& deadline);
-  // From the archive: only those that are based on the releases `first_release_number` to `last_release_number`, and at
-  // most the latest 1000.
+  // Adds to the local gray contents the latest 1000 archived ones whose base release is in the given range.
   Result<std::vector<GrayContentInfo>> list_gray_contents(const state::Queries& local_queries,
                                                           const ConfigAddress& address,
                                                           ReleaseNumber first_release_number,
                                                           ReleaseNumber last_release_number, const Deadline& deadline);
 
-  // The result of comparing a part of this node's history with the archive.
+  // The result of comparing one batch of this node's history with the archive.
   struct VerifyResult {
-    state::FeedPosition end_position;                         // end of this part; the next one continues there
-    state::FeedPosition archive_position;                     // the position of the archive
+    state::FeedPosition end_position;  // pass it as `after` for the next batch
+    state::FeedPosition archive_position;
     std::uint64_t release_count = 0, audit_record_count = 0;  // numbers of compared items
     std::vector<std::string> mismatches;
     bool done = false;  // nothing is left to compare
   };
+  // Compares the next batch of local history with the primary, skipping what is not archived yet. Fails during a
+  // rebuild.
   Result<VerifyResult> verify_batch(const state::FeedPosition& after, const Deadline& deadline);
 
-  // Calls `visitor` for the releases and gray contents of the primary that are encrypted, or may have encrypted values.
-  // Bytes that it changes are stored. Its first error ends that. With `require_complete`, it is unavailable unless the
-  // archive has all that this node has: then no older bytes are written afterwards.
+  // Calls `visitor` for each release and gray content on the primary that is encrypted or may have encrypted values,
+  // and writes back the bytes that it changes. Stops at the first error. With `require_complete`, fails with
+  // unavailable unless the archive catches up with this node within seconds, which ensures that no old ciphertext is
+  // written later.
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_complete,
                                    const Deadline& deadline);
 
-  // Requests the leader to write everything again that the nodes still have. Data that only the archive has is kept.
-  // Returns immediately.
+  // Resets the archive's position, so that the leader rewrites everything the nodes still have. Older data that only
+  // the archive has is kept, but rows beyond this node's position are deleted. Does not wait for the rebuild.
   Result<> request_rebuild(const Deadline& deadline);
 
  private:

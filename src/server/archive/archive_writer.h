@@ -18,21 +18,20 @@ namespace cc::archive {
 
 class ArchiveWriter {
  public:
-  // `commit_notifier` is notified after each commit to the state.
+  // `commit_notifier` must be notified after each commit to the state. All references must outlive this object.
   ArchiveWriter(ConnectionPool& pool, ServerMonitor& server_monitor, Path state_file, EventNotifier& commit_notifier,
                 const Clock& clock);
 
-  // Runs until `stop` is requested, and returns soon after that. One thread at a time.
+  // Writes batches until `stop` is requested, retrying errors with backoff. Only one thread may call it at a time.
   void run(const std::stop_token& stop);
 
-  // Thread-safe.
   struct Status {
     bool running = false;
     std::string error;
     std::optional<ArchivePosition> position;
     std::uint64_t batch_count = 0, error_count = 0, position_regression_count = 0;
   };
-  Status status() const;
+  Status status() const;  // thread-safe
 
  private:
   // Whether there is more to write, or another node has written.

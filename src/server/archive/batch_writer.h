@@ -13,9 +13,9 @@ namespace cc::archive {
 
 class BatchWriter {
  public:
-  // Writes one batch in one transaction, which also moves the position from `expected_position` to the end of the
-  // batch. Returns the new position. Returns nothing, and changes nothing, if the position is not `expected_position`
-  // because another node has written. Throws.
+  // Writes the batch and advances the position in one transaction, and returns the new position. Returns nullopt
+  // without changing anything if another node has moved the position from `expected_position`. Throws on database
+  // errors.
   std::optional<ArchivePosition> write(Connection& connection, const ArchivePosition& expected_position,
                                        const state::FeedBatch& batch);
 

@@ -24,7 +24,7 @@ struct Bytea {
   std::string_view bytes;
 };
 
-// For each type of a member: the type in which PostgreSQL gets and returns it, and its text in that type.
+// Maps a member's C++ type to its PostgreSQL type, and converts values to and from text.
 template <class T>
 struct SqlTraits;
 template <>
@@ -69,7 +69,7 @@ struct SqlTraits<Bytea> {
   static constexpr std::string_view kSqlType = "bytea";
 };
 
-// The content of a gray release, without its key, name and status.
+// The columns of a gray release's content, except for its address, name and status.
 inline constexpr auto kGrayContentTable = state::make_partial_table<ReleaseInfo>(
     "gray_content", state::column("revision", &ReleaseInfo::revision),
     state::column("base_version", &ReleaseInfo::number), state::column("format", &ReleaseInfo::format),
@@ -79,7 +79,7 @@ inline constexpr auto kGrayContentTable = state::make_partial_table<ReleaseInfo>
     state::column("size", &ReleaseInfo::size_bytes), state::column("change_request", &ReleaseInfo::change_request_id),
     state::column("source", &ReleaseInfo::source_json));
 
-// The list after SELECT from which read_row() reads.
+// Returns the SELECT list that read_row() expects.
 template <class Table>
 std::string build_select_list(const Table& table) {
   std::string list;
@@ -137,9 +137,11 @@ class BulkInsertBuilder {
   }
 
   std::string insert_statement() const;
-  // The same, but it updates a row that has the values of the first `key_column_count` columns and another `revision`.
+  // Like insert_statement(), but updates a row that matches in the first `key_column_count` columns and has a different
+  // `revision`.
   std::string upsert_statement(std::size_t key_column_count) const;
-  // Deletes the rows whose first `key_column_count` columns are not among the values. Takes only these values.
+  // Returns a statement that deletes the rows whose first `key_column_count` columns match no item. It takes only those
+  // columns as parameters.
   std::string delete_missing_statement(std::size_t key_column_count) const;
   const QueryParams& params() const { return params_; }
 

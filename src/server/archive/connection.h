@@ -19,21 +19,21 @@
 
 namespace cc::archive {
 
-// A server of the settings.
+// The address of a configured server.
 struct Endpoint {
   std::string host;
   std::uint16_t port = 5432;
 
   std::string to_string() const;
 };
-// Parses "db1,db2:5433,[::1]:5432"; `default_port` is the default. invalid_argument for an empty or invalid host.
+// Parses a list such as "db1,db2:5433,[::1]:5432". Fails with invalid_argument if a host is empty or invalid.
 Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t default_port);
 
 struct ConnectOptions {
   std::string username, password, database;
   std::string ssl_mode = "prefer";  // as in libpq
   std::string ca_file;              // a file, or empty
-  int connect_timeout_seconds = 2;  // seconds
+  int connect_timeout_seconds = 2;
 };
 
 // The deadline for operations on a connection. After it, or when they are cancelled, the connection is closed.
@@ -48,20 +48,20 @@ using QueryParams = std::vector<std::string>;
 // So a pooler may run each transaction on another connection to the server.
 class Connection {
  public:
-  // Throws an exception after at most two seconds.
+  // Blocks while connecting, by default for at most two seconds. Throws on failure.
   Connection(const Endpoint& server, const ConnectOptions& options);
 
   // Runs one statement, in the open transaction or in its own. `params` are $1, $2, … Names without a schema are those
   // of the schema config_center.
   pqxx::result execute(const std::string& sql, const QueryParams& params = {});
-  // `isolation_level`: "REPEATABLE READ READ ONLY". The server ends the transaction if it is idle for five seconds.
+  // Starts a transaction, for example as "REPEATABLE READ READ ONLY". The server aborts it after five idle seconds.
   void begin(std::string_view isolation_level = "READ COMMITTED");
-  // The same without a time limit, for a dump or a restore.
+  // Starts a transaction without a time limit, for a dump or a restore.
   void begin_without_timeout(std::string_view isolation_level = "READ COMMITTED");
   void commit();
   void rollback();
 
-  // For an idle connection: whether the server has closed it or has announced that.
+  // Returns true if the server has closed this idle connection, or has announced that it will.
   bool is_closed() const;
 
   int socket_fd() const { return connection_.sock(); }
@@ -102,10 +102,10 @@ struct PoolExhaustedError : std::runtime_error {
 // Converts an error of PostgreSQL or the network to an Error, with advice.
 Error exception_to_error(const std::exception& exception, const std::string& server_name);
 
-// `errors`: why each server is not the primary.
+// Combines `errors`, which explain for each server why it is not the primary.
 Error no_primary_error(const std::vector<Error>& errors);
 
-// Runs `operation`, which returns a Result, and converts exceptions of libpqxx to Errors. `server_name`: the server.
+// Runs `operation`, which returns a Result, and converts libpqxx exceptions to Errors.
 template <class Operation>
 auto catch_postgres_errors(const std::string& server_name, Operation&& operation) -> decltype(operation()) {
   try {

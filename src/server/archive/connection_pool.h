@@ -31,9 +31,9 @@ class ConnectionPool {
 
   const std::vector<Endpoint>& servers() const { return options_.servers; }
 
-  // Exclusive use of one connection to a server, until the lease ends or the limit is reached, which closes the
-  // connection. Waits for a free connection until the limit, then exhausted. Throws the exceptions of connecting.
-  // Uncommitted changes are rolled back at the end of the lease.
+  // A Lease gives exclusive use of one connection, which is closed if the deadline passes. Uncommitted changes are
+  // rolled back when the lease ends. acquire() blocks until a connection is free. It throws PoolExhaustedError at the
+  // deadline, and propagates exceptions from connecting.
   class Lease;
   Lease acquire(std::size_t server_index, const CancellableDeadline& deadline);
 

@@ -1,5 +1,6 @@
-// Writes the archive to a file, and restores it: for backups. It needs no program of PostgreSQL, and the file is the
-// same for all versions of the server (dump_file.h). Blocks; needs no running node, and can be used while nodes write.
+// Dumps the archive to a file for backups, and restores it. No PostgreSQL tools are needed, and the format
+// (dump_file.h) is independent of the server version. All functions block. They need no running node, and are safe
+// while nodes write.
 #pragma once
 
 #include <memory>
@@ -25,10 +26,11 @@ struct ArchiveInfo {
 };
 Result<ArchiveInfo> read_archive_info(const ArchiveOptions& options, const Clock& clock);
 
-// A snapshot of the archive, held until it is dumped or discarded: later changes are not in the dump.
+// A consistent view of the archive. It holds a read-only transaction open on the primary until it is destroyed, so
+// later changes are not in the dump. Not thread-safe.
 class ArchiveSnapshot {
  public:
-  // unavailable if there is no archive, or a newer version has written it. `clock` must outlive the snapshot.
+  // Fails with unavailable if there is no archive, or a newer version wrote it. `clock` must outlive the snapshot.
   static Result<ArchiveSnapshot> acquire(const ArchiveOptions& options, const Clock& clock);
   ~ArchiveSnapshot();
   ArchiveSnapshot(ArchiveSnapshot&&) noexcept;
@@ -36,7 +38,7 @@ class ArchiveSnapshot {
 
   const ArchiveInfo& info() const;
 
-  // Creates the file `path` with all rows of the archive's tables. unavailable once `stop` is requested.
+  // Writes all rows of the archive to the new file `path`. Fails with unavailable once `stop` is requested.
   Result<> write_dump(const Path& path, const std::stop_token& stop) const;
 
  private:
@@ -50,8 +52,8 @@ struct DumpSource {
   std::string cluster_id;  // the archive in it must belong to this cluster
 };
 
-// Restores the dump into temporary tables on the primary, and discards them. It neither changes nor locks the archive.
-// corruption if the dump is corrupt; permission_denied without the privilege TEMPORARY on the database.
+// Restores the dump into temporary tables on the primary and discards them, without changing or locking the archive.
+// Fails with corruption if the dump is corrupt, and with permission_denied without the TEMPORARY privilege.
 Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock,
                      const std::stop_token& stop);
 
@@ -64,12 +66,12 @@ struct RestoreResult {
   ArchiveInfo info;
   RenamedArchive previous_archive;
 };
-// Checks the conditions of restore_dump(): the database, and no existing archive unless `replace_existing` is set
-// (already_exists).
+// Checks that the primary is reachable for restore_dump(). Fails with already_exists if it has a non-empty archive and
+// `replace_existing` is false.
 Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing,
                                                 const Clock& clock);
-// Restores the archive in one transaction: completely, or the database is unchanged. With `replace_existing`, an
-// existing archive is renamed, not deleted. Nodes may be running: they wait, and continue from the restored position.
+// Restores the archive atomically. With `replace_existing`, an existing archive is renamed rather than deleted. Running
+// nodes wait, and then continue from the restored position.
 Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing,
                                    const Clock& clock);
 

@@ -36,7 +36,7 @@ class DumpWriter {
   GzipFile file_;
 };
 
-// Errors of the content are `corruption`.
+// Reads a dump line by line. Malformed content fails with corruption.
 class DumpReader {
  public:
   static Result<DumpReader> open(const Path& path);
@@ -44,7 +44,7 @@ class DumpReader {
   Result<std::string> read_line();
   // Reads a line that begins with this word, and returns what follows it.
   Result<std::string> read_tagged_line(std::string_view tag);
-  // Checks that there is no further line, and the checksum.
+  // Checks that no lines remain and that the checksum matches.
   Result<> verify_end();
 
  private:

@@ -15,14 +15,14 @@ ConnectOptions make_connect_options(const ArchiveOptions& options);
 
 class PrimaryConnection {
  public:
-  // unavailable if no server is a primary, with the errors of all servers.
+  // Fails with unavailable, listing each server's error, if none is a primary.
   static Result<PrimaryConnection> connect(const ArchiveOptions& options, const Clock& clock,
                                            const CancellableDeadline& deadline);
 
   const Endpoint& server() const { return server_; }
 
-  // Runs `operation(connection)`, which returns a Result; at the limit the connection is closed. Exceptions become
-  // Errors.
+  // Runs `operation(connection)`, which returns a Result, and converts exceptions to Errors. The connection is closed
+  // if the deadline passes.
   template <class Operation>
   auto with_connection(const CancellableDeadline& deadline, const Operation& operation) const
       -> decltype(operation(std::declval<Connection&>())) {

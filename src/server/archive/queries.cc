@@ -99,8 +99,8 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
     values.push_back(escape_like(filter.target_prefix()) + "%");
     where += fmt::format(" OR target LIKE ${}", values.size());
     if (const AuditFilter::ApplicationScope scope = filter.application_scope(); !scope.application.empty()) {
-      // The targets of change requests are a range of the index: "prod/" and a number. `after_id` is not read as JSON,
-      // because PostgreSQL refuses some of its escapes.
+      // The targets of change requests form a range of the index: "prod/" and a number. The `after` column is not read
+      // as JSON, because PostgreSQL rejects some of its escapes.
       constexpr std::string_view kApplications =
           R"sql(substring(after from '"applications":\[((?:"(?:[^"\\]|\\.)*",?)*)\]'))sql";
       values.push_back(scope.environment + "/1");

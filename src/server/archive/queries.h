@@ -15,8 +15,8 @@
 
 namespace cc::archive {
 
-// The archive also has the releases of an earlier config with the same key that the nodes have forgotten. They are not
-// read: their versions repeat, and nothing says any more whether they are secret.
+// Identifies a config in the archive. `first_release_id` excludes the releases of an earlier, purged config with the
+// same address: their numbers repeat, and it is no longer known whether they are secret.
 struct ArchivedConfigRef {
   ConfigAddress address;
   std::uint64_t first_release_id = 0;  // Queries::get_first_release_id()
@@ -28,17 +28,18 @@ struct RowWithId {
   T item;
 };
 
-// Latest first, with numbers less than `before_id`, at most `limit`.
+// These return up to `limit` rows with IDs below `before_id`, latest first.
 std::vector<RowWithId<ReleaseInfo>> query_releases(Connection& connection, const ArchivedConfigRef& config,
                                                    std::uint64_t before_id, std::size_t limit);
 std::vector<AuditRecord> query_audit_records(Connection& connection, const AuditFilter& filter, std::uint64_t before_id,
                                              std::size_t limit);
-// The next releases or gray contents after `cursor` that are encrypted, or may have encrypted values. Sets `cursor` to
-// the last row that it has looked at, and returns nothing if there was none. `cursor` begins with only its kind.
+// Returns the next releases or gray contents after `cursor` that are encrypted or may have encrypted values, and
+// advances `cursor` to the last row examined. Returns nullopt if no rows are left. Start with a cursor that has only
+// its kind set.
 std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& cursor);
 // Stores the bytes of such an item, and their checksums.
 void update_encrypted_item(Connection& connection, const EncryptedItem& item);
-// Null if there is none.
+// Returns null if there is no such release.
 ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber release_number);
 // The content that a gray release got in this revision; null if there is none.
 ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& config, Revision revision);
@@ -48,7 +49,7 @@ std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const A
                                                  ReleaseNumber first_release_number, ReleaseNumber last_release_number,
                                                  std::size_t limit);
 
-// All releases with numbers in (after, until], by number.
+// These return the rows with IDs in (after_id, last_id], ordered by ID.
 std::vector<state::FeedRelease> query_release_range(Connection& connection, std::uint64_t after_id,
                                                     std::uint64_t last_id);
 std::vector<AuditRecord> query_audit_range(Connection& connection, std::uint64_t after_id, std::uint64_t last_id);

@@ -13,8 +13,8 @@
 
 namespace cc::archive {
 
-// Creates or migrates the schema, in one transaction; several nodes may call it at the same time. unavailable if a
-// newer version of the product has written it.
+// Creates or migrates the schema in one transaction. Several nodes may call it concurrently. Fails with unavailable if
+// a newer version of the product wrote the schema.
 Result<> migrate(Connection& connection);
 // Whether migrate() would change something. Same errors as migrate().
 Result<bool> needs_migration(Connection& connection);
@@ -23,7 +23,7 @@ Result<std::uint64_t> read_schema_version(Connection& connection);
 
 // The version that migrate() creates.
 std::uint64_t latest_schema_version();
-// unavailable for a newer one.
+// Fails with unavailable if `version` is newer than latest_schema_version().
 Result<> check_schema_supported(std::uint64_t version);
 
 // The steps of migrate(), for the open transaction. Tables are those of the first schema of its search_path.
@@ -34,7 +34,7 @@ void create_schema(Connection& connection);
 // Changes the tables from one version to a later one. With `from_version` 0 it creates them.
 void migrate_tables(Connection& connection, std::uint64_t from_version, std::uint64_t to_version);
 
-// The partition of the table `audit_id` for one month in UTC: "audit_2026_11".
+// Returns the name of the `audit` table's partition for a month in UTC, such as "audit_2026_11".
 std::string partition_name(std::chrono::year_month month);
 void create_partition(Connection& connection, std::chrono::year_month month);
 
@@ -50,7 +50,7 @@ struct ArchivePosition {
     return complete_up_to.release_id < high_water_mark.release_id || complete_up_to.audit_id < high_water_mark.audit_id;
   }
 };
-// Nothing until a node has created the archive.
+// Returns nullopt until a node has created the archive.
 std::optional<ArchivePosition> read_archive_position(Connection& connection);
 
 }  // namespace cc::archive

@@ -1,5 +1,5 @@
-// The servers of the archive as seen by this node: which one is the primary, and the position of each. A thread checks
-// them regularly, and callers can check immediately.
+// Tracks which archive server is the primary, and the position of each server. A background thread polls them every two
+// seconds.
 #pragma once
 
 #include <functional>
@@ -18,35 +18,35 @@ namespace cc::archive {
 struct ServerState {
   bool reachable = false;
   bool is_primary = false;
-  std::optional<ArchivePosition> position;  // nothing if there is no archive
-  std::string error;                        // why it does not answer; "" before the first check
+  std::optional<ArchivePosition> position;  // nullopt if it has no archive
+  std::string error;  // why it is unreachable; empty before the first check
 };
 
 // Thread-safe.
 class ServerMonitor {
  public:
-  // `on_checked` runs on the checking thread after each check of all servers.
+  // `on_checked` runs on the background thread after each round. `pool` and `clock` must outlive this object.
   ServerMonitor(ConnectionPool& pool, const Clock& clock, std::function<void()> on_checked);
   ~ServerMonitor();
 
   std::vector<ServerState> server_states() const;
 
-  // The position that the primary had when it last answered, or that of a later record_position(). Without an archive
-  // there, it is empty. Nothing if neither has happened since the node's start.
+  // Returns the position last reported by the primary or passed to record_position(), or nullopt if there was none yet.
+  // A primary without an archive reports an empty position.
   std::optional<ArchivePosition> last_known_position() const;
   void record_position(const ArchivePosition& position);
 
-  // Checks now, the last known primary first. unavailable if no server is a primary.
+  // Checks the servers now, starting with the last known primary. Blocks. Fails with unavailable if none is a primary.
   Result<std::size_t> find_primary_index(const std::stop_token& stop);
 
-  // The order in which to query the servers: first the replicas that have everything up to `min_position`, in rotation,
-  // then the primary if it has that.
+  // Returns the servers that have reached `min_position`, in the order to try: the replicas (round robin), then the
+  // primary.
   std::vector<std::size_t> select_read_servers(const state::FeedPosition& min_position);
 
-  // The server is not used again before the next successful check.
+  // Excludes the server from reads until its next successful check.
   void mark_failed(std::size_t server_index, const Error& error);
 
-  // Checks the server now.
+  // Checks the server now. Blocks.
   ServerState check_server(std::size_t server_index, const std::stop_token& stop);
 
  private:

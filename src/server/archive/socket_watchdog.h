@@ -1,5 +1,5 @@
-// Time limits for blocking calls of a library without deadlines: closes their socket at the limit or when they are
-// cancelled, so that the calls fail immediately.
+// Enforces deadlines on blocking library calls that have none. A background thread shuts the socket down at the
+// deadline, as does cancellation, which makes the call fail immediately.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +13,14 @@
 
 namespace cc::archive {
 
-// Thread-safe.
+// Thread-safe. Must outlive its guards.
 class SocketWatchdog {
  public:
   explicit SocketWatchdog(const Clock& clock);
   ~SocketWatchdog();
 
-  // Watches a socket until it is destroyed, which must happen before the socket is closed.
+  // Watches a socket for the guard's lifetime. Destroy the guard before closing the socket, or the watchdog could shut
+  // down a reused descriptor.
   class Guard;
 
  private:

@@ -260,8 +260,7 @@ Result<> discard_chunk(std::string_view) {
   return {};
 }
 
-// Passes each piece of the state, and of the dump if there is one, to the given functions, and reads the file to its
-// end.
+// Reads the whole file, and passes each chunk of the state and of the dump, if any, to the callbacks.
 Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk,
                           const ChunkCallback& on_dump_chunk, const ProgressCallback& on_progress) {
   TRY(const auto tar, open_tar(file, encryption_key));

@@ -161,8 +161,8 @@ std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>
 }
 
 Result<> remove_backup(const StoredBackup& backup) {
-  // Deletes the records last. If that fails, tidy() deletes them later. The reverse order could leave an unverified
-  // backup.
+  // The verification records go last; if that fails, remove_orphaned_files() deletes them later. The reverse order
+  // could leave an unverified backup.
   const auto& [storage, name] = backup.file;
   TRYV(storage->remove(name));
   TRYV(storage->remove(marker_name(name, kVerifiedSuffix)));

@@ -21,7 +21,7 @@ namespace cc::backup {
 struct StoredBackup {
   FileRef file;
   std::uint64_t size_bytes = 0;
-  std::optional<Manifest> manifest;  // nothing if it is unreadable; then `read_error` has the reason
+  std::optional<Manifest> manifest;  // nullopt if unreadable; see `read_error`
   std::string read_error;
   bool is_incompatible = false;                // unreadable but not corrupt: it has another key or another format
   std::optional<Timestamp> verified_at;        // time of the last successful verification of every row
@@ -35,19 +35,19 @@ struct StoredBackup {
 Result<std::vector<StoredBackup>> list_backups(const std::shared_ptr<Storage>& storage, std::string_view encryption_key,
                                                Timestamp now = Timestamp::max());
 
-// Whether the backup is of `timeline`, or of one that it descends from and older than the restore that ended that one.
-// A backup that an original makes after a copy was restored from it is not in the history of the copy.
+// Returns true if the backup belongs to `timeline`, or to an ancestor and predates the restore that branched from it.
+// So backups that a cluster makes after a clone was restored from it are not in the clone's history.
 bool is_in_timeline_history(const state::Timeline& timeline, const Manifest& manifest);
 
-// The backup that has all readable ones in its history, with the highest revision of its timeline. Null if there is
-// none: then several timelines have gone on side by side. `backups`: from list_backups().
+// Returns the backup that has all readable ones in its history and the highest revision of its timeline. Returns null
+// if there is none because timelines have diverged. `backups` must come from list_backups().
 const StoredBackup* find_latest_backup(const std::vector<StoredBackup>& backups);
 
-// Removes the readable backups of other timelines from the list, so that they are neither counted nor deleted. Also
-// those of earlier ones: a cluster cannot know whether it has replaced its original, or is a copy of it.
+// Removes the readable backups of other timelines, so that they are neither counted nor deleted. This includes
+// ancestors, because a cluster cannot know whether it replaced the original or is a clone of it.
 void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timeline& timeline);
 
-// Records in a file beside the backup that every row was verified, or also that a trial restore succeeded. not_found
+// These record a full verification or a successful trial restore in a file next to the backup. They fail with not_found
 // if the backup does not exist.
 Result<> mark_verified(const FileRef& file, Timestamp now);
 Result<> mark_restore_tested(const FileRef& file, Timestamp now);
@@ -61,7 +61,7 @@ struct RetentionPolicy {
   std::size_t max_backups = 7;
   std::chrono::milliseconds max_age{};
 };
-// How long there has been a revision newer than the given one.
+// Returns how long ago the given revision was superseded.
 using RevisionAgeFn = std::function<std::chrono::milliseconds(Revision)>;
 // Selects the backups to delete from `backups`, which must be ordered from the latest. Keeps at most max_backups. Of
 // the backups older than max_age it keeps only the latest, so that a restore to that time is possible. Only verified

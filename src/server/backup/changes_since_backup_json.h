@@ -11,9 +11,9 @@
 
 namespace cc::backup {
 
-// requires: the password hashes are encrypted, as node::read_changes_since_backup() returns them
+// The password hashes must be encrypted, as node::read_changes_since_backup() returns them.
 boost::json::object to_json(const state::ChangesSinceBackup& changes);
-// invalid_argument if the text was not written by to_json().
+// Fails with invalid_argument if `text` was not produced by to_json().
 Result<state::ChangesSinceBackup> parse_changes_since_backup(std::string_view text);
 
 }  // namespace cc::backup

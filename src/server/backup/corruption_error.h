@@ -8,7 +8,7 @@
 
 namespace cc::backup {
 
-// `detail`: a phrase, or the text of a library.
+// `detail` is a localized phrase or a library's error text.
 inline std::unexpected<Error> corruption_error(const std::string& location, const ErrorValue& detail) {
   return fail(errors::BackupCorrupt{.backup = location, .how = detail});
 }

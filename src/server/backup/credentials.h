@@ -1,4 +1,4 @@
-// The credentials of an object store can be a mapping of names, which the settings pass on as a JSON object.
+// Object store credentials may be configured as named fields, which the settings pass on as a JSON object.
 #pragma once
 
 #include <string>
@@ -8,9 +8,9 @@
 
 namespace cc::backup {
 
-// Converts such a mapping to the text form of the store's type (docs/operators/backup.md). Returns other credentials
-// unchanged, also the JSON key of a service account. invalid_argument for missing or unknown names; it contains no
-// value.
+// Converts such an object to the text form for the store's type (docs/operators/backup.md). Other credentials,
+// including a service account's JSON key, are returned unchanged. Fails with invalid_argument for missing or unknown
+// fields, without quoting any value.
 Result<std::string> normalize_credentials(std::string_view type, std::string_view credentials);
 
 }  // namespace cc::backup

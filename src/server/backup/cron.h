@@ -41,7 +41,7 @@ class CronSchedule {
   std::string expression_;
 };
 
-// Refuses an invalid schedule, and one without a next time.
+// Rejects a schedule that is invalid or never fires.
 Result<> validate_cron(std::string_view expression);
 
 }  // namespace cc::backup

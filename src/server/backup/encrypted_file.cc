@@ -45,7 +45,7 @@ StreamKey derive_stream_key(std::string_view encryption_key) {
   return out;
 }
 
-// Distinguishes a wrong key from damage.
+// Lets a reader distinguish a wrong key from corruption.
 std::string derive_key_id(std::string_view encryption_key) {
   return hmac_sha256(encryption_key, "config-center backup key id").substr(0, kKeyIdBytes);
 }

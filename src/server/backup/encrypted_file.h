@@ -1,8 +1,7 @@
-// Backups that are encrypted with the installation's encryption key (libsodium's secretstream: XChaCha20-Poly1305),
-// in pieces of limited size. Without the key they cannot be read, and every change, omission or truncation is
-// detected.
+// Encrypts backups in 256 KiB chunks with libsodium's secretstream (XChaCha20-Poly1305), using a key derived from the
+// installation's encryption key. Any modification, omission or truncation is detected. The layout is:
 //
-// "CCSEAL01"  key id, 16 bytes  header, 24 bytes  { length, 4 bytes  encrypted piece }…
+//   "CCSEAL01" | key ID (16 bytes) | header (24 bytes) | { length (4 bytes, little-endian) | encrypted chunk }…
 //
 // An unencrypted backup is a .tar.zst that any tar can open, followed by a skippable Zstandard frame with the SHA-256
 // of everything before it.
@@ -19,10 +18,10 @@
 
 namespace cc::backup {
 
-// Writes a new file, which appears under its name after finish().
+// Writes a new file, which is kept only if finish() succeeds. Blocks, and is not thread-safe.
 class EncryptedFileWriter {
  public:
-  // `encryption_key`: security.encryption_key; empty for an unencrypted file.
+  // `encryption_key` is security.encryption_key, or empty to disable encryption.
   static Result<EncryptedFileWriter> create(const Path& file, std::string_view encryption_key);
   ~EncryptedFileWriter();
   EncryptedFileWriter(EncryptedFileWriter&&) noexcept;
@@ -37,17 +36,18 @@ class EncryptedFileWriter {
   std::unique_ptr<Impl> impl_;
 };
 
-// Reads a file sequentially, from any storage.
+// Reads a file sequentially from any storage. Blocks, and is not thread-safe.
 class EncryptedFileReader {
  public:
-  // corruption if the file is not a backup; invalid_argument if it is encrypted with another key, or if it is
-  // encrypted and `encryption_key` is empty.
+  // Fails with corruption if the file is not a backup, and with invalid_argument if it is encrypted and
+  // `encryption_key` is empty or does not match.
   static Result<EncryptedFileReader> open(const FileRef& file, std::string_view encryption_key);
   ~EncryptedFileReader();
   EncryptedFileReader(EncryptedFileReader&&) noexcept;
   EncryptedFileReader& operator=(EncryptedFileReader&&) = delete;
 
-  // The next bytes, valid until the next call; empty at the end. corruption if they were changed or truncated.
+  // Returns the next chunk, which is valid until the next call and empty at the end. Fails with corruption if the file
+  // was modified or truncated. An unencrypted file is verified only at its end.
   Result<std::string_view> read_chunk();
 
  private:

@@ -65,7 +65,7 @@ class LocalStorage final : public Storage {
     std::error_code error;
     const std::uint64_t bytes = std::filesystem::file_size(source_file, error);
     std::filesystem::rename(source_file, path_ / name, error);
-    if (error) {  // `to` is on another disk
+    if (error) {  // the destination is on another file system
       const Path temp_file = path_ / (name + std::string(kTempSuffix));
       std::filesystem::remove(temp_file, error);
       TRYV(copy_file(source_file, temp_file, 0600, stop_));

@@ -1,4 +1,4 @@
-// A directory as a storage of backups, and any local file as a file of a storage.
+// Implements Storage on a local directory.
 #pragma once
 
 #include <memory>

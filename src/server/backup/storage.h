@@ -1,8 +1,5 @@
-// A storage for backups: a directory, or part of a bucket of an object store. It contains files by name; an incomplete
-// file is never visible.
-//
-// All functions that read or write a backup use a File; a local file is one, too (local_storage.h). Failed requests
-// are retried with growing pauses; a broken download continues where it stopped. Not thread-safe.
+// The interface to where backups are stored: a directory, or a prefix in an object store's bucket. Functions that read
+// or write a backup take a FileRef, which can also refer to a local file (local_storage.h).
 #pragma once
 
 #include <chrono>
@@ -19,7 +16,6 @@
 
 namespace cc::backup {
 
-// Called with the number of bytes that are done, and the total number.
 using ProgressCallback = std::function<void(std::uint64_t done_bytes, std::uint64_t total_bytes)>;
 
 struct FileInfo {
@@ -27,18 +23,20 @@ struct FileInfo {
   std::uint64_t size_bytes = 0;
 };
 
+// A flat set of named files, in which an incomplete file is never visible. Failed requests are retried with backoff,
+// and interrupted downloads resume. Calls block. Not thread-safe.
 class Storage {
  public:
   virtual ~Storage() = default;
 
-  // For messages: "/backups/one.ccbackup", "s3://bucket/prefix/one.ccbackup".
+  // Returns the file's location for messages, such as "/backups/one.ccbackup" or "s3://bucket/prefix/one.ccbackup".
   virtual std::string location(const std::string& name) const = 0;
 
   virtual Result<std::vector<FileInfo>> list_files() = 0;
-  // Reads up to `max_bytes` bytes from `offset`: fewer at the end of the file, none after it. not_found if there is no
-  // such file.
+  // Reads up to `max_bytes` starting at `offset`. The result is short at the end of the file, and empty beyond it.
+  // Fails with not_found if there is no such file.
   virtual Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t max_bytes) = 0;
-  // Replaces a file of that name. Takes over `source_file`, which may be moved.
+  // Stores `source_file` as `name`, replacing any existing file. May move `source_file` instead of copying it.
   virtual Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) = 0;
   virtual Result<> put_text(const std::string& name, const std::string& text) = 0;
   virtual Result<> remove(const std::string& name) = 0;  // no error if it does not exist
@@ -52,7 +50,7 @@ struct FileRef {
   std::string location() const { return storage->location(name); }
 };
 
-// The settings backup.storage.
+// The backup.storage settings.
 struct StorageOptions {
   std::string type = "local";                  // or s3, azure, gcs
   std::string path;                            // a directory; or a bucket, with /prefix or without
@@ -63,8 +61,8 @@ struct StorageOptions {
   std::string ca_file;                         // PEM; empty for the system's CA certificates
   std::chrono::milliseconds timeout{30'000};   // for a response without progress
 };
-// Does not connect yet. invalid_argument if an option is missing or invalid. Reading and writing of backups ends early,
-// with `unavailable`, once `stop` is requested. The clock must outlive the storage.
+// Creates the storage without connecting. Fails with invalid_argument if an option is missing or invalid. Once `stop`
+// is requested, transfers fail with unavailable. `clock` must outlive the storage.
 Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, const Clock& clock,
                                               const std::stop_token& stop = {});
 

@@ -18,7 +18,7 @@ namespace cc::identity {
 // example.com, "*" any name. "" is safe, too: browsers always send a host.
 bool is_allowed_host(std::string_view host, const std::vector<std::string>& allowed_hosts);
 
-// "config.example.com, .example.org". invalid_argument for an invalid name.
+// Parses a list such as "config.example.com, .example.org". Fails with invalid_argument if a name is invalid.
 Result<std::vector<std::string>> parse_allowed_hosts(std::string_view list);
 
 }  // namespace cc::identity

@@ -18,76 +18,81 @@
 namespace cc::identity {
 
 using ApplicationTeams = std::unordered_map<std::string, std::string>;  // application → team
-// Those that all callers read, each with its environments: Application::anonymous_read. No list is empty.
+// Maps each application that anyone may read to its Application::anonymous_read_environments. No list is empty.
 using PublicApplications = std::map<std::string, std::vector<std::string>, std::less<>>;
 
+// Once built, a Caller is shared as an immutable CallerPtr, which any thread may read.
 struct Caller {
   enum class Kind { anonymous, user, access_key, system } kind = Kind::anonymous;
   std::string name;  // user name; format_access_key_actor(); "anonymous"; "system"
-  // Of a user: its own and those of its teams. Of an access key: its role in each scope, then viewer of the shared
-  // application.
+  // A user has its own grants and those of its teams. An access key has its role in each of its scopes, followed by
+  // viewer on the shared application.
   std::vector<Grant> grants;
   std::string token_id;            // id of the JWT, for revoking it
   Timestamp expires_at{};          // expiry of the credential; the caller must not be used after it
-  Timestamp renewable_until{};     // of a token: TokenClaims::renewable_until
-  std::string token_public_key{};  // of a token: TokenClaims::public_key
+  Timestamp renewable_until{};  // tokens only; see TokenClaims
+  std::string token_public_key{};  // tokens only; the key that verified the token
   std::shared_ptr<const ApplicationTeams> application_teams;
   bool allow_anonymous_read = false;   // setting security.anonymous_read; not for secret configs
-  bool can_read_secrets = false;       // AccessKey::secrets, unless it is delegated: then it has grants of secrets
-  std::string workload_description{};  // the pod or job whose token stands for the access key: Workload::description
+  bool can_read_secrets = false;  // for access keys; a delegated key has `secrets` grants instead
+  std::string workload_description{};  // workloads only; see Workload::description
   std::string shared_application{};    // setting security.shared_application
-  std::string workload_source{};       // Workload::workload_source
-  std::optional<Owner> key_owner{};    // of an access key: Owner::of_key()
-  // Of a workload that several access keys accept: the caller of each, by priority. It has the name of the first, and
-  // the grants of all.
+  std::string workload_source{};  // workloads only; see Workload::release_source
+  std::optional<Owner> key_owner{};  // access keys only; see Owner::from_access_key()
+  // If a workload matches several access keys, this holds the caller for each, by priority. The merged caller has the
+  // name of the first and the grants of all.
   std::vector<std::shared_ptr<const Caller>> key_callers{};
-  std::shared_ptr<const Caller> narrowed_from{};  // what narrow_to_authorized_keys() has made this one from
-  std::vector<std::string> access_key_names{};    // of a workload: all that accept it, also those that add no right
-  std::shared_ptr<const TeamByConfigName> config_teams{};  // of a user: those of the shared application; may be null
-  std::shared_ptr<const PublicApplications> public_applications{};  // null: none
+  std::shared_ptr<const Caller> narrowed_from{};  // the original, set by narrow_to_authorized_keys()
+  std::vector<std::string> access_key_names{};  // every key that a workload matches, even redundant ones
+  std::shared_ptr<const TeamByConfigName> config_teams{};  // users only; teams owning shared configs, or null
+  std::shared_ptr<const PublicApplications> public_applications{};  // may be null
 
-  // Whether this caller is the author or actor with that name. A workload acts under each of its access keys.
+  // Returns true if `actor` names this caller. A workload matches the name of each of its access keys.
   bool matches_actor(std::string_view actor) const;
 
-  // Whose quotas its requests from this address use.
+  // Returns the owner whose quotas this caller uses. `client_ip` matters only for anonymous callers.
   Owner owner(std::string_view client_ip) const {
     if (key_owner) return *key_owner;
     return kind == Kind::anonymous ? Owner::from_ip(client_ip) : Owner::from_user(name);
   }
 
-  // The team of an application; empty if it has none or does not exist.
+  // Returns the application's team, or "" if it has none or does not exist.
   std::string_view application_team(std::string_view application) const;
 
-  // Of an access key for one application: that one, unless it is the shared application. Otherwise empty.
+  // Returns the application if the caller is an access key for exactly one, not counting the shared application.
+  // Otherwise returns "".
   std::string_view sole_application() const;
 
-  // Whether the caller has the permission there. Empty environment or application: not for a specific one.
+  // Returns true if the caller has the permission in the given scope. An empty environment or application requires a
+  // grant that is not limited to one.
   bool has_permission(Permission permission, std::string_view environment = {},
                       std::string_view application = {}) const;
-  // For one config. Unlike the other form, it knows that a team can own a config of the shared application.
+  // Checks a single config. Unlike the overload above, it considers that a team can own a config of the shared
+  // application.
   bool has_permission(Permission permission, const ConfigAddress& address) const;
-  // Whether the caller has the permission anywhere within the given place: for lists, and for seeing the place itself.
+  // Returns true if the caller has the permission in any part of the scope; an empty argument matches anything. Used
+  // for listings, and to decide whether the scope itself is visible.
   bool has_permission_anywhere(Permission permission, std::string_view environment = {},
                                std::string_view application = {}) const;
-  // Whether the caller has the permission everywhere within the scope: for granting roles there.
+  // Returns true if the caller has the permission throughout the scope, as is needed to grant roles there.
   bool has_permission_in_entire_scope(Permission permission, const Scope& scope) const;
-  // Whether the caller has the permission anywhere within the scope, by its grants.
+  // Like has_permission_anywhere(), but `scope` may name a team.
   bool has_permission_anywhere_in_scope(Permission permission, const Scope& scope) const;
-  // Like has_permission(), with an error: permission_denied names the permission, the place and the role that includes
-  // it; unauthenticated for the anonymous caller.
+  // Like has_permission(), but fails with permission_denied, naming the permission, the scope and a role that grants
+  // it. Anonymous callers get unauthenticated instead.
   Result<> require_permission(Permission permission, std::string_view environment = {},
                               std::string_view application = {}) const;
-  // A scope without a team, for an error. The shared application is named by what it is.
+  // Describes a scope without a team for an error message. The shared application is described rather than named.
   ErrorValue describe_scope(const Scope& scope) const;
 };
 using CallerPtr = std::shared_ptr<const Caller>;
 
-// The caller for a workload that all these access keys accept. requires: `key_callers` is not empty
+// Builds the caller for a workload that matches all these access keys. `key_callers` must not be empty.
 Caller merge_key_callers(std::vector<CallerPtr> key_callers);
 
-// A change has one actor, which must be allowed all of it. So a workload with several access keys goes on with those
-// that have this permission; with the others it still reads. Does nothing for other callers, for permissions that
-// change nothing, or if the permission is missing. References to the old caller stay valid while the new one exists.
+// Restricts a workload that matches several access keys to those that have `permission`, because a change has a single
+// actor, who must be allowed all of it. The other keys still grant reads. Does nothing for other callers, for read-only
+// permissions, or if no key has the permission. The new caller keeps the old one alive, so references to it stay valid.
 void narrow_to_authorized_keys(CallerPtr& caller, Permission permission, std::string_view environment,
                                std::string_view application);
 

@@ -10,8 +10,8 @@ namespace cc::identity {
 
 // Signed with `secret`. Does not expire.
 std::string make_device_token(std::string_view user, std::string_view secret);
-// The identity of the device, used instead of the address; nothing if the token is invalid or belongs to another
-// user.
+// Returns the device's identity, which the lockout uses instead of the IP, or nullopt if the token is invalid or
+// belongs to another user.
 std::optional<std::string> verify_device_token(std::string_view token, std::string_view user, std::string_view secret);
 
 }  // namespace cc::identity

@@ -18,9 +18,9 @@ struct IdTokenExpectations {
   Timestamp now{};
 };
 
-// Returns the claims of a token signed by the provider (RS256, PS256, ES256 and longer variants). `jwks`: the
-// provider's JWK set. not_found if it does not contain the token's key: the provider may have a new one.
-// unauthenticated, with the reason, for any other invalid token.
+// Verifies a token against the provider's JWK set (RS256, PS256, ES256 and longer variants), and returns its claims.
+// Fails with not_found if `jwks` lacks the token's key, which may be new, and with unauthenticated if the token is
+// otherwise invalid.
 Result<boost::json::object> verify_id_token(std::string_view token, std::string_view jwks,
                                             const IdTokenExpectations& expected);
 

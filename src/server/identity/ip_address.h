@@ -17,7 +17,7 @@ bool is_ip_in_range(std::string_view ip, std::string_view range) noexcept;
 // A parsed list of ranges. Thread-safe.
 class IpRanges {
  public:
-  // "10.0.0.0/8, fd00::/8"; "" is an empty list. Errors as validate_ip_range().
+  // Parses a possibly empty list such as "10.0.0.0/8, fd00::/8". Fails as validate_ip_range() does.
   static Result<IpRanges> parse(std::string_view list);
   bool empty() const noexcept { return ranges_.empty(); }
   bool contains(std::string_view ip) const noexcept;
@@ -25,7 +25,7 @@ class IpRanges {
  private:
   struct Range {
     std::array<unsigned char, 16> base;
-    unsigned prefix_bits;  // bits that count
+    unsigned prefix_bits;
     bool is_v4;
   };
   std::vector<Range> ranges_;

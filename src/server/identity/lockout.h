@@ -1,13 +1,12 @@
 // Limits password guessing without locking out the legitimate user.
 //
-// Wrong passwords are counted for each account and network. After a few of them, the account must wait in that network,
-// and longer with each further one; other networks are not affected. Two more counters limit attackers with many
-// networks or many accounts. They apply only where the account has not logged in before:
-//   * for the account in all networks: after many failures, new networks have no free attempts;
-//   * for the network with all accounts: after many failures, each further one causes a short wait for all new accounts
-//   there.
+// Failed logins are counted per account and network. After a few, the account is locked in that network only, for
+// longer with each failure. Two more counters stop attackers with many networks or many accounts. They apply only where
+// the account has not logged in before:
+// * Per account, across networks: after many failures, new networks get no free attempts.
+// * Per network, across accounts: after many failures, each additional one briefly locks all new accounts there.
 //
-// Kept in the memory of each node, with limited size. Nodes exchange it through an Observer. Thread-safe.
+// Each node keeps a bounded number of counters in memory, and shares them through a Listener. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -32,7 +31,7 @@ class Lockout {
   struct Options {
     unsigned max_failures = 5;         // failures of an account in one network before it must wait there
     unsigned max_total_failures = 50;  // failures of an account in all networks, and of a network with all accounts
-    milliseconds max_lock_duration{std::chrono::minutes(10)};  // the longest wait
+    milliseconds max_lock_duration{std::chrono::minutes(10)};
     std::size_t max_entries = 10'000;                          // counters, and the same number of known logins
   };
   explicit Lockout(const Clock& clock) : Lockout(clock, Options{}) {}
@@ -48,7 +47,7 @@ class Lockout {
   };
   void set_listener(Listener listener);  // call it once, before any other function
 
-  // exhausted, with details {"retry_after_seconds": N}, while the user must wait in this network.
+  // Fails with exhausted, and the details {"retry_after_seconds": N}, while the user is locked in this network.
   Result<> check_not_locked(std::string_view user, std::string_view client_ip);
 
   void record_failure(std::string_view user, std::string_view client_ip);
@@ -56,7 +55,7 @@ class Lockout {
   // Records that the user has logged in there before, perhaps on another node.
   void add_known_login(std::string_view user, std::string_view client_ip);
   bool is_known_login(std::string_view user, std::string_view client_ip);
-  // Recent failures of all accounts.
+  // Returns the number of recent failures from this network, across all accounts.
   unsigned network_failure_count(std::string_view client_ip);
   // Whether any user has logged in from this network before, on any node.
   bool is_known_network(std::string_view client_ip);
@@ -69,7 +68,7 @@ class Lockout {
   };
   Status get_status(std::string_view user);
 
-  // Sets a counter that was reported to the observer to the sum of all nodes.
+  // Sets a counter that was reported to the Listener to its total across all nodes.
   void set_failure_count(const std::string& counter_key, std::uint64_t failure_count);
   // Applies a lock of another node for the remaining time.
   void apply_remote_lock(const std::string& counter_key, milliseconds remaining);

@@ -23,15 +23,15 @@ struct LoginCode {
   Timestamp issued_at{};
 };
 
-// The challenge of a verifier, by the method S256.
+// Computes the PKCE challenge with the S256 method.
 std::string compute_code_challenge(std::string_view verifier);
 bool is_code_challenge(std::string_view text);
 
 std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret);
-// nullopt unless it was signed with this secret for the challenge of this verifier, and is valid now.
+// Returns nullopt unless the code was signed with `secret` for this verifier's challenge, and is valid at `now`.
 std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier,
                                            std::string_view secret, Timestamp now);
-// What the code claims, for a client. nullopt if the text is no code.
+// Decodes the code without verifying it, for clients. Returns nullopt if it is malformed.
 std::optional<LoginCode> parse_login_code(std::string_view signed_code);
 
 }  // namespace cc::identity

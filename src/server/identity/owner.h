@@ -14,22 +14,24 @@ struct AccessKey;
 
 namespace cc::identity {
 
-// Get it from Caller::owner() or service::Call::owner().
+// Obtain it from Caller::owner() or service::RequestContext::owner().
 class Owner {
  public:
   Owner() = default;  // the node itself: work that is done for all callers
 
   static Owner from_user(std::string_view name) { return Owner(std::string(name)); }
-  // The creator of a delegated key. Otherwise its first application, or its environment if it is for all applications.
-  // An application is another owner in each environment to which a key is limited.
+  // A delegated key is owned by its creator. Any other key is owned by its first application or, if it covers all
+  // applications, by its environment. An application is a separate owner in each environment to which a key is limited.
   static Owner from_access_key(const AccessKey& key);
-  // For a caller without a login: the network of its address (client_network()).
+  // An anonymous caller is charged by its client_network().
   static Owner from_ip(std::string_view ip);
-  // For a workload whose access keys have these owners. With several, it is none of them: otherwise the creator of a
-  // rule could use up the quotas of all workloads that it matches. requires: not empty
+  // Returns the owner of a workload whose access keys have these owners, of which there must be at least one. Several
+  // owners combine into a distinct one, or else the creator of a rule could exhaust the quotas of every workload that
+  // it matches.
   static Owner combine(const std::set<Owner>& owners);
 
-  // "ann", "app/dev/shop", "env/prod" or "net/10.0.0.7"; a name has no '/'. The same on all nodes.
+  // Returns an ID that is the same on all nodes: "ann", "app/dev/shop", "env/prod" or "net/10.0.0.7". Names contain no
+  // '/'.
   const std::string& id() const { return id_; }
   auto operator<=>(const Owner&) const = default;
 

@@ -12,11 +12,11 @@ namespace cc::identity {
 PasswordChecker::PasswordChecker(Lockout& lockout, const Clock& clock, VerifyFunction verify)
     : lockout_(lockout), clock_(clock), verify_(std::move(verify)), hmac_key_(random_bytes(32)) {}
 
-// The memory is asked only here, where a miss is always followed by the hash and the count. If it answered before a
-// request waits for its turn, an attacker could try any number of passwords, and disconnect when no answer comes.
+// The cache is consulted only here, where a miss is always hashed and counted. If it were consulted before a request is
+// queued, an attacker could try any number of passwords, and disconnect whenever the response is not immediate.
 Result<PasswordChecker::Outcome> PasswordChecker::check(std::string_view user, std::string_view client_id,
                                                         std::string_view hash, std::string_view password) {
-  // With the name: otherwise all users without a hash would wait for each other, which shows that they have none.
+  // Include the name, or all users without a hash would wait for each other, which would reveal that they have none.
   const std::string digest =
       hmac_sha256(hmac_key_, fmt::format("{} {} {}{}{}", user.size(), hash.size(), user, hash, password));
   MutexLock lock(mutex_);

@@ -24,7 +24,7 @@ namespace cc::identity {
 
 class PasswordChecker {
  public:
-  static constexpr std::chrono::minutes kCacheTtl{5};  // from the hash; use does not extend it
+  static constexpr std::chrono::minutes kCacheTtl{5};  // counted from hashing; hits do not extend it
   static constexpr std::size_t kMaxCacheEntries = 10'000;
 
   enum class Outcome : unsigned char { incorrect, correct, correct_cached };
@@ -33,8 +33,9 @@ class PasswordChecker {
   // `lockout` and `clock` must outlive it. `verify` must not throw.
   PasswordChecker(Lockout& lockout, const Clock& clock, VerifyFunction verify = verify_password);
 
-  // Blocks for the time of a hash: use a worker thread. The errors of Lockout::check(), also for a remembered password.
-  // `client_id`: the address or device for which wrong passwords are counted. `hash`: "" if the user cannot log in.
+  // Blocks while hashing, so call it on a worker. Fails if Lockout::check_not_locked() does, even for a cached
+  // password. `client_id` is the IP or device that failures count against. Pass an empty `hash` if the user cannot log
+  // in.
   Result<Outcome> check(std::string_view user, std::string_view client_id, std::string_view hash,
                         std::string_view password);
 
@@ -51,7 +52,6 @@ class PasswordChecker {
   const std::string hmac_key_;
   Mutex mutex_;
   CondVar hash_done_;
-  // Digests.
   std::set<std::string> verified_digests_ GUARDED_BY(mutex_);
   std::set<std::string> in_flight_digests_ GUARDED_BY(mutex_);
   std::deque<CacheEntry> expiry_queue_ GUARDED_BY(mutex_);  // of verified_digests_, the oldest first

@@ -10,7 +10,7 @@ namespace cc::identity {
 
 inline constexpr std::string_view kProbeSignatureHeader = "X-Config-Probe-Signature";
 
-// It is never the signed text of a token, which has no blank.
+// The space ensures that this never equals the signed part of a token.
 inline std::string probe_signing_input(std::string_view probe_id) {
   return "probe " + std::string(probe_id);
 }

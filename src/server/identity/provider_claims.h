@@ -1,4 +1,4 @@
-// What the provider of single sign-on says about a user: groups, and how the user has authenticated.
+// Reads the SSO provider's claims about a user: group memberships and authentication methods.
 #pragma once
 
 #include <string>
@@ -16,14 +16,13 @@ const boost::json::value* find_claim(const boost::json::object& claims, std::str
 // The text of that claim, or the texts in its list.
 std::vector<std::string> get_claim_strings(const boost::json::object& claims, std::string_view name);
 
-// invalid_argument if the provider only says where to ask for the groups of the user, as Microsoft Entra ID does for
-// users in more than 200 groups. Without their groups, they would lose all roles. `claim_name`: the claim with the
-// groups.
+// Fails with invalid_argument if the provider sent only a link to the user's groups instead of the claim, as Microsoft
+// Entra ID does above 200 groups. Treating that as no groups would strip the user of all roles.
 Result<> check_groups_claim(const boost::json::object& claims, std::string_view claim_name);
 
-// The values of a setting, which are separated by commas.
+// Splits a comma-separated setting.
 std::vector<std::string> parse_accepted_claim_values(std::string_view setting);
-// permission_denied unless the claim ("acr" or "amr") has one of the `accepted_values` values, or there are none.
+// Fails with permission_denied unless the claim ("acr" or "amr") has one of `accepted_values`, or that list is empty.
 Result<> check_second_factor(const boost::json::object& claims, std::string_view claim_name,
                              const std::vector<std::string>& accepted_values);
 

@@ -13,25 +13,25 @@
 
 namespace cc::identity {
 
-// The JSON object in the first (0: header) or second (1: claims) part of a token. Nothing is verified.
+// Decodes a token's header (index 0) or claims (index 1) without verifying anything.
 std::optional<boost::json::object> decode_jwt_segment(std::string_view token, std::size_t index);
-// Empty if the member is missing or no text.
+// Returns "" if the member is missing or not a string.
 std::string_view get_string_member(const boost::json::object& object, std::string_view name);
-// A claim in seconds since 1970, which may have a fraction. Nothing if it is missing or no such time.
+// Reads a time in possibly fractional Unix seconds. Returns nullopt if the member is missing or invalid.
 std::optional<Timestamp> get_time_member(const boost::json::object& object, std::string_view name);
 
-// RS256, PS256, ES256 and their longer variants: not "none", and none with a shared key.
+// Returns true for RS256, PS256, ES256 and their longer variants, and false for "none" and shared-key algorithms.
 bool is_public_key_algorithm(std::string_view algorithm);
 
 // Immutable, and thread-safe.
 class PublicKey {
  public:
-  // The keys for signatures in a JWK set, without RSA keys of less than 2048 bits. Nothing if the text is no JWK set.
+  // Returns the signing keys in a JWK set, skipping RSA keys under 2048 bits, or nullopt if `text` is not a JWK set.
   static std::optional<std::vector<PublicKey>> parse_jwks(std::string_view text);
 
   const std::string& id() const { return id_; }
   bool supports_algorithm(std::string_view algorithm) const;
-  // Requires: supports_algorithm() the algorithm in the token's header. Keys and addresses in that header are ignored.
+  // Requires supports_algorithm() for the algorithm in the token's header. Keys and URLs in that header are ignored.
   bool verify_signature(std::string_view token) const;
   bool operator==(const PublicKey& other) const { return jwk_ == other.jwk_; }
 

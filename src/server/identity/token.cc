@@ -94,7 +94,8 @@ Result<TokenClaims> verify_token(std::string_view token, std::span<const std::st
   const auto epoch = find_revision_claim(*body, "epoch");
   const auto issued_at = find_time_claim(*body, "iat"), claimed_expiry = find_time_claim(*body, "exp");
   if (!user || !id || !epoch || !issued_at || !claimed_expiry) return invalid;
-  // A date far ahead would extend its life. But a node whose clock is hours behind must not refuse all new tokens.
+  // A date far ahead would extend the token's life. But a node whose clock is hours behind must not reject all new
+  // tokens.
   if (*issued_at > now + std::max<std::chrono::milliseconds>(lifetime, kVoterClockSkew)) return invalid;
   const Timestamp expires_at = std::min<Timestamp>(*claimed_expiry, *issued_at + lifetime);
   if (expires_at <= now) return invalid;

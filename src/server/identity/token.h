@@ -15,11 +15,11 @@
 
 namespace cc::identity {
 
-// The subject of a token that a holder of the secret signs for itself. It is no valid name of a user, and has the role
-// `operator`.
+// The subject of a token that a holder of the secret signs for itself. It is not a valid user name, and has the
+// `operator` role.
 inline constexpr std::string_view kSecretHolderSubject = "cluster:secret";
 
-// A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
+// A password login can be renewed for this many token lifetimes, so that a stolen token eventually expires.
 inline constexpr int kMaxTokenLifetimesPerLogin = 7;
 
 struct TokenClaims {
@@ -29,12 +29,12 @@ struct TokenClaims {
   Timestamp issued_at{};
   Timestamp expires_at{};
   Timestamp renewable_until{};  // the end of the login: no renewed token expires later
-  std::string public_key{};     // that has verified the token; not part of it
+  std::string public_key{};  // the key that verified the token; not a claim
 };
 
 std::string issue_token(const TokenClaims& claims, std::string_view secret);
-// unauthenticated unless the signature is valid for one of `public_keys` (base/crypto/signature.h), and the token is
-// valid now. Whatever it claims, it expires at most `lifetime` after it was issued, and is renewable for at most
+// Fails with unauthenticated unless the token is signed by one of `public_keys` (base/crypto/signature.h) and valid at
+// `now`. Whatever it claims, it expires at most `lifetime` after it was issued, and is renewable for at most
 // kMaxTokenLifetimesPerLogin times as long.
 Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
                                  std::chrono::milliseconds lifetime, Timestamp now);
@@ -46,14 +46,14 @@ Result<std::string> compute_secret_proof(std::string_view unsigned_token, std::s
                                          std::string_view challenge);
 std::string expected_secret_proof(std::string_view token, std::string_view challenge);
 std::string_view strip_signature(std::string_view token);
-// Whether the claims say that their token was signed with this secret. They may lie.
+// Returns true if the token claims to be signed with `secret`. The claim is not verified.
 bool key_id_matches_secret(std::string_view unsigned_token, std::string_view secret);
 
 struct GeneratedAccessKey {
   std::string id, plaintext, secret_hash;
 };
 std::string generate_access_key_id();
-// Random: "ck_<id>_<secret>".
+// Generates a random key of the form "ck_<id>_<secret>".
 GeneratedAccessKey generate_access_key();
 std::string hash_access_key(std::string_view plaintext);
 

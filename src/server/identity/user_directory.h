@@ -1,6 +1,5 @@
-// Users, access keys and permissions. An immutable value that all I/O threads share, and replace when the state
-// changes. Lookups take no lock and do no I/O. A directory with other users or keys shares all else with the one
-// before.
+// An immutable snapshot of users, access keys and permissions. All I/O threads share it, and replace it when the state
+// changes. Lookups take no lock and do no I/O. An updated directory shares its unchanged data with the previous one.
 #pragma once
 
 #include <chrono>
@@ -39,8 +38,8 @@ struct ContentRules {
   using StringListMap = std::unordered_map<std::string, std::vector<std::string>>;
   StringListMap parsers_by_application;           // by application: "spring-boot@3.5"
   StringListMap refused_warnings_by_environment;  // by environment: codes, or "all"
-  // By environment: the teams whose applications need steps there, or "" for all applications. Only says for which
-  // changes the state needs facts about instances: it decides itself.
+  // The teams whose applications require a rollout in each environment; "" stands for all applications. This only
+  // determines which commands need to carry facts about instances. The state makes the actual decision.
   StringListMap rollout_teams_by_environment;
 };
 
@@ -54,13 +53,13 @@ struct Credential {
 
 // Settings of a node for authentication and access.
 struct AuthPolicy {
-  // The public keys of the secrets whose tokens are accepted. None: those of the state, for an observer.
+  // The public keys that verify tokens. Empty on an observer, which uses the keys in the state.
   std::vector<std::string> token_public_keys{};
   std::chrono::milliseconds token_lifetime = std::chrono::hours(24);  // the setting security.jwt_expiration
   bool allow_anonymous_read = false;
   std::vector<std::string> allowed_hosts{};       // host names for anonymous reads, see is_allowed_host()
   std::string shared_application{};               // readable with every access key; empty if there is none
-  WorkloadVerifier* workload_verifier = nullptr;  // must outlive its use; null: their tokens are not accepted
+  WorkloadVerifier* workload_verifier = nullptr;  // not owned; if null, workload tokens are rejected
 };
 
 class UserDirectory {
@@ -74,13 +73,13 @@ class UserDirectory {
     std::vector<Team> teams{};                                        // ordered by name
     std::shared_ptr<const TeamByConfigName> config_teams{};           // of the shared application; null if it has none
     std::vector<std::string> applications{};                          // without those that a publish has created since
-    std::shared_ptr<const PublicApplications> public_applications{};  // null: none
+    std::shared_ptr<const PublicApplications> public_applications{};  // may be null
   };
-  // `previous`: the directory that it replaces, whose parsed rules of workloads it shares.
+  // Reuses the parsed workload rules of `previous`, the directory being replaced.
   UserDirectory(Data data, AuthPolicy policy, const UserDirectory* previous = nullptr);
 
   struct Update {
-    // Of the users and keys that have changed. Those that `users` and `access_keys` lack were deleted.
+    // The users and keys that changed. Those missing from `users` and `access_keys` were deleted.
     std::vector<std::string> changed_user_names{}, changed_key_ids{};
     std::vector<User> users{};
     std::vector<AccessKey> access_keys{};
@@ -88,7 +87,8 @@ class UserDirectory {
     std::vector<std::string> new_applications{};    // without a team or any other property
   };
   UserDirectory with_update(Update update) const;
-  // Whether `caller`, which `previous` has found, is certainly the same here. Much cheaper than to find it again.
+  // Returns true if `caller`, as resolved by `previous`, is certain to be the same here. Much cheaper than resolving it
+  // again.
   bool is_caller_unchanged(const Caller& caller, const UserDirectory& previous) const;
 
   // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
@@ -104,30 +104,29 @@ class UserDirectory {
   // Finds a user or access key by its name in audit records, with its current permissions. For scheduled jobs. Null
   // if it was deleted, disabled or revoked, or has expired.
   CallerPtr find_caller_by_name(std::string_view name, Timestamp now) const;
-  CallerPtr make_caller_if_valid(const AccessKey& key, Timestamp now) const;  // the same for one of access_keys()
+  CallerPtr make_caller_if_valid(const AccessKey& key, Timestamp now) const;  // likewise, for one of access_keys()
 
-  // What the user may do while it is enabled. It need not be one of users().
+  // Returns the caller that `user` is while enabled. It need not be one of users().
   Caller make_caller(const User& user) const;
 
   const User* find_user(std::string_view name) const;
-  // `name`, if Data::applications has it; otherwise the first that differs only in upper and lower case, or "".
+  // Returns `name` if it is in Data::applications, or else the first case-insensitive match, or "".
   std::string_view canonical_application_name(std::string_view name) const;
   const Team* find_team(std::string_view name) const;
   const std::vector<Team>& teams() const { return organization_->teams; }  // by name
   const MembershipIndex& memberships() const { return organization_->memberships; }
-  // The valid access keys of an application for the environment, without those of pipelines and workloads. Their
-  // address ranges are not checked. With the application "": the keys for all applications, which are not among those
-  // of any other.
+  // Returns the application's valid access keys for the environment, except those of pipelines and workloads. IP ranges
+  // are not checked. Keys that cover all applications are returned only for an empty `application`.
   std::vector<const AccessKey*> find_signing_keys(std::string_view environment, std::string_view application,
                                                   Timestamp now) const;
   const Users& users() const { return users_; }
   const AccessKeys& access_keys() const { return keys_; }
   const std::shared_ptr<const ApplicationTeams>& application_teams() const { return organization_->application_teams; }
   const Caller& anonymous_caller() const { return *anonymous_; }
-  // By Application::anonymous_read, whatever the setting of the node is.
+  // Considers only Application::anonymous_read_environments, not the node's setting.
   bool allows_anonymous_read(std::string_view environment, std::string_view application) const;
   const ContentRules& content_rules() const { return organization_->content_rules; }
-  // By ContentRules::rollout_teams_by_environment. `config`: its name.
+  // Consults ContentRules::rollout_teams_by_environment. `config` is the config's name.
   bool requires_rollout(const std::string& environment, const std::string& application,
                         const std::string& config) const;
   const AuthPolicy& policy() const { return policy_; }
@@ -141,7 +140,7 @@ class UserDirectory {
   void index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added);
   void add_applications(std::vector<std::string> names);
 
-  // What no Update changes.
+  // The data that an Update never changes.
   struct Organization {
     std::shared_ptr<const ApplicationTeams> application_teams;
     ContentRules content_rules;
@@ -160,7 +159,7 @@ class UserDirectory {
   std::shared_ptr<const RevokedTokens> revoked_tokens_;
   std::shared_ptr<const NameIndex> applications_ = std::make_shared<const NameIndex>();
   std::shared_ptr<const WorkloadRules> workload_rules_;
-  AccessKeys workload_keys_;        // keys_, when workload_rules_ were made: these have indexes into it
+  AccessKeys workload_keys_;  // the copy of keys_ that workload_rules_ indexes into
   std::uint64_t update_count_ = 0;  // since organization_ was made
   std::set<std::string, std::less<>> updated_users_, updated_keys_;  // by the last Update
   CallerPtr anonymous_;

@@ -142,7 +142,8 @@ WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const Workl
         old != known.end() && old->second->stored == keys[i]->secret_hash ? old->second : parse_rule(*keys[i]);
     if (parsed) entries_.push_back({.parsed = std::move(parsed), .key_index = i});
   }
-  // The first key that allows a change is its actor. So a user with the role keys cannot become the author of others.
+  // The first key that allows a change becomes its actor. This order keeps a user with the `keys` role from becoming
+  // the author of other people's changes.
   std::ranges::sort(entries_, {}, [&](const Entry& entry) {
     return std::tuple(keys[entry.key_index]->delegated, keys[entry.key_index]->created_at, entry.key_index);
   });

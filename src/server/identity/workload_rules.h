@@ -1,8 +1,8 @@
-// Finds the access keys that the token of a workload stands for.
+// Matches workload tokens to access keys.
 //
-// A value of a rule is compared exactly, except for one "*", which stands for any text. One claim of each rule names
-// the owner of the workload. Its only pattern is "/*" at the end: "acme*" would also match the repositories of
-// "acme-evil".
+// A rule's values are compared exactly, except that a single "*" matches any text. Each rule must have a claim that
+// identifies the workload's owner. That claim allows only a trailing "/*", because "acme*" would also match the
+// repositories of "acme-evil".
 #pragma once
 
 #include <cstddef>
@@ -20,20 +20,21 @@
 
 namespace cc::identity {
 
-// invalid_argument for other patterns, and for a rule without a claim that names the owner of the workload: all
-// customers of GitHub have the same issuer, choose their audience, and have a branch "main". `owner_claim`: that of the
-// issuer, beside the well-known ones; may be empty.
+// Fails with invalid_argument if a pattern is invalid or no claim identifies the workload's owner. Other claims prove
+// nothing: all GitHub customers share an issuer, choose their audience, and have a "main" branch. `owner_claim`
+// optionally names an issuer-specific owner claim in addition to the well-known ones.
 Result<> validate_workload_rule(const WorkloadRule& rule, std::string_view owner_claim = {});
 
 // Immutable, and thread-safe.
 class WorkloadRules {
  public:
-  // Parses only the rules that `previous` does not have.
+  // Indexes the rules of `keys`, reusing those that `previous` has already parsed. Neither argument needs to outlive
+  // this object.
   explicit WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* previous = nullptr);
 
-  // The indexes of the keys whose rule matches and that `is_usable`: at least one, the oldest first, delegated keys
-  // last. The error is unauthenticated. It names a claim that does not match only if the rule names the owner of this
-  // workload, and never the values of a rule.
+  // Returns the indexes of the matching keys that pass `is_usable`, oldest first and delegated keys last. Fails with
+  // unauthenticated if there are none. The error names a mismatched claim only if the rule is for this workload's
+  // owner, and never reveals a rule's values.
   Result<std::vector<std::size_t>> find_matching_keys(const Workload& workload,
                                                       const std::function<bool(std::size_t)>& is_usable) const;
 

@@ -18,14 +18,14 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::chrono::minutes kIssuerClockSkew{1};  // its clock
+constexpr std::chrono::minutes kIssuerClockSkew{1};
 constexpr std::size_t kTokenCacheBytes = 32u << 20;
 constexpr std::size_t kClaimOverheadBytes = 128;  // in addition to its name and value
 constexpr std::size_t kMaxUnknownKeys = 4096;
-constexpr unsigned kMaxSignatureFailuresPerSecond = 200;  // per second, from one network
+constexpr unsigned kMaxSignatureFailuresPerSecond = 200;  // per network
 constexpr std::size_t kMaxClaimName = 128, kMaxDescribedValue = 200;
 
-// Of Kubernetes, GitHub and GitLab.
+// The claims that identify a pod or job in Kubernetes, GitHub and GitLab.
 constexpr std::array<std::string_view, 8> kDescribedClaims{
     "sub", "kubernetes.io/pod/name", "workflow_ref", "run_id", "actor", "pipeline_id", "job_id", "user_login"};
 
@@ -84,7 +84,7 @@ std::string ci_job_source(const WorkloadClaims& claims) {
        .verified = true}));
 }
 
-// Nothing if the claim is missing.
+// Returns nullopt if the claim is missing.
 Result<std::optional<Timestamp>> time_claim(const json::object& claims, std::string_view name) {
   const json::value* const value = claims.if_contains(name);
   if (value == nullptr || value->is_null()) return std::optional<Timestamp>();
@@ -159,7 +159,7 @@ Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string
   const auto claims = decode_jwt_segment(token, 1);
   if (!claims || !claims->contains("iss")) return nullptr;
   TRY(const Signer signer, check_signature(token, get_string_member(*claims, "iss"), client_ip, now));
-  // A refusal is kept, too: everybody can get a token that GitHub has signed.
+  // Rejections are cached too, because anyone can obtain a token signed by GitHub.
   Result<WorkloadPtr> workload = parse_workload(*claims, issuers_[signer.issuer_index], signer.key, audiences_);
   const MutexLock lock(mutex_);
   token_cache_.put(hash, workload, workload ? workload_bytes(**workload) : token.size());
@@ -172,7 +172,7 @@ Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_v
   if (!header || header->contains("crit")) return workload_token_error(errors::IdTokenNotJwt{});
   TRY(const std::vector<Signer> signers, find_signers(issuer_url, *header));
 
-  // Networks share the counters, but with other ones in each second.
+  // Networks share counters. Hashing the time changes every second which of them collide.
   const std::int64_t second = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
   const std::size_t slot = hash128(fmt::format("{} {}", second, client_network(client_ip))).low % kFailureCounters;
   {

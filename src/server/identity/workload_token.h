@@ -1,5 +1,5 @@
-// Verification of the tokens of workloads: of service accounts of Kubernetes, and of jobs in GitHub Actions and GitLab
-// CI. Which access keys a token stands for is decided in workload_rules.h.
+// Verifies workload tokens, which are issued to Kubernetes service accounts and to GitHub Actions and GitLab CI jobs.
+// workload_rules.h then matches them to access keys.
 #pragma once
 
 #include <array>
@@ -29,23 +29,24 @@ struct IssuerKey {
   std::atomic<bool> withdrawn{false};  // the issuer no longer publishes it
 };
 
-// A nested claim has its path as name: "kubernetes.io/pod/name". A list has one entry for each item. Numbers, true and
-// false are text.
+// Flattened claims. A nested claim is named by its path, such as "kubernetes.io/pod/name". An array has one entry per
+// element. Numbers and booleans are stored as strings.
 using WorkloadClaims = std::multimap<std::string, std::string, std::less<>>;
 
-// What a token with a valid signature and audience says.
+// The contents of a token whose signature and audience are valid.
 struct Workload {
-  std::string issuer;  // its name
+  std::string issuer;  // the issuer's name, not its URL
   WorkloadClaims claims;
   std::string description;       // for audit records: the issuer and the claims that name the pod or job; printable
-  std::string release_source{};  // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
+  std::string release_source{};  // CI jobs only; in the format of ReleaseInfo::source_json
   std::string owner_claim{};     // WorkloadVerifier::Issuer::owner_claim
   Timestamp not_before{}, expires_at{};
   std::optional<Timestamp> issued_at{};
   std::chrono::milliseconds max_lifetime{};
   std::shared_ptr<const IssuerKey> signing_key;
 
-  // unauthenticated if the token has expired, is not valid yet or for too long, or if its key was withdrawn.
+  // Fails with unauthenticated if the token has expired, is not valid yet, exceeds `max_lifetime`, or its key was
+  // withdrawn.
   Result<> validate(Timestamp now) const;
 };
 using WorkloadPtr = std::shared_ptr<const Workload>;
@@ -55,8 +56,8 @@ class WorkloadVerifier {
  public:
   struct Issuer {
     std::string name;
-    std::string url;  // the claim `iss`. Clusters of Kubernetes often have the same one: their keys tell them apart
-    std::string owner_claim;  // names the owner of a workload, beside the well-known claims; may be empty
+    std::string url;  // the `iss` claim; Kubernetes clusters often share it and differ only in their keys
+    std::string owner_claim;  // optional; identifies a workload's owner, like the well-known claims
     std::chrono::milliseconds max_lifetime;
   };
   // `request_key_refresh` is called with the index of an issuer that may have a new key. It must not block or call this
@@ -66,15 +67,17 @@ class WorkloadVerifier {
 
   const std::vector<Issuer>& issuers() const { return issuers_; }
 
-  // Null if the text is no JWT with an issuer. A token's signature is verified once, in about 0.1 ms; the caller checks
-  // Workload::validate(). Errors: unauthenticated; unavailable until it is known whether the issuer has the token's
-  // key; exhausted while the client's network sends many wrong signatures.
+  // Verifies the signature and audience, which takes about 0.1 ms and is cached. The caller must still call
+  // Workload::validate(). Returns null if `token` is not a JWT with an issuer.
+  //
+  // Fails with unauthenticated if the token is invalid, with unavailable while its key may yet be fetched, and with
+  // exhausted while the client's network sends many invalid signatures.
   Result<WorkloadPtr> verify(std::string_view token, std::string_view client_ip, Timestamp now);
 
-  // Call it before each request for an issuer's keys. Keys that were unknown until then count as wrong after the next
-  // set_keys().
+  // Call it before each fetch of an issuer's keys. Unknown key IDs seen before this call are rejected if the next
+  // set_keys() does not supply them.
   void on_fetch_started(std::size_t issuer_index);
-  // Returns whether keys were withdrawn.
+  // Replaces the issuer's keys. Returns true if any were withdrawn.
   bool set_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys);
 
  private:
@@ -103,7 +106,7 @@ class WorkloadVerifier {
   const std::vector<std::string> audiences_;
   const std::function<void(std::size_t)> request_key_refresh_;
   Mutex mutex_;                                                   // not held while a signature is verified
-  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);         // as issuers_
+  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);  // parallel to issuers_
   LruCache<Result<WorkloadPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
   std::array<FailureCounter, kFailureCounters> signature_failures_ GUARDED_BY(mutex_){};  // by the hash of the network
 };

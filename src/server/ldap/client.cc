@@ -34,7 +34,7 @@ Client::Client(Options options, const Clock& clock)
       hmac_key_(random_bytes(32)),
       ordered_servers_(options_.servers) {}
 
-// A server that hangs leaves time for the others.
+// The timeout is divided among the servers, so that a hung one leaves time for the others.
 Result<std::unique_ptr<Connection>> Client::open_connection(const Server& server, const Deadline& deadline) const {
   const std::chrono::milliseconds step = options_.timeout / static_cast<int>(options_.servers.size());
   return Connection::open(server, options_, {.deadline = deadline, .operation_timeout = step}, clock_.wall_time());
@@ -84,7 +84,7 @@ Result<> Client::check_password(const Server& server, const UserEntry& user, std
     const auto it = rejected_passwords_.find(digest);
     if (it != rejected_passwords_.end() && clock_.now() < it->second) return fail(errors::LdapPasswordWrongAgain{});
   }
-  // The other connection stays that of the service account.
+  // Use a second connection, so that the first stays bound as the service account.
   TRY(const auto connection, open_connection(server, deadline));
   Result<> bound = connection->bind(user.dn, password);
   if (bound || !bound.error().is<errors::LdapPasswordWrong>() || user.password_version.empty()) return bound;

@@ -1,8 +1,8 @@
-// The directory of the company, with all its servers. Each call blocks, and opens its own connections. Thread-safe. The
-// process must ignore SIGPIPE.
+// A client for an LDAP directory with one or more servers. Thread-safe. Each call blocks and opens its own connections.
+// The process must ignore SIGPIPE.
 //
-// A call goes on with the next server after any error but a refusal of the person. A server that has failed becomes the
-// last one, so only the first call waits for it.
+// A call fails over to the next server if one is unavailable, but not if it rejects the user. A failed server moves to
+// the end of the list, so only the first call waits for it.
 #pragma once
 
 #include <chrono>
@@ -30,7 +30,7 @@ struct AuthResult {
   std::vector<std::string> groups;
 };
 
-// What a login of a person would find, up to the first error.
+// The steps that a user's login would take, up to the first error.
 struct Diagnosis {
   struct Step {
     std::string name;      // "server", "certificate", "service_account", "entry", "groups"
@@ -43,23 +43,24 @@ struct Diagnosis {
 
 class Client {
  public:
-  // requires: there is a server, and `clock` outlives this object
+  // `options` must list at least one server. `clock` must outlive this object.
   Client(Options options, const Clock& clock);
 
   std::chrono::milliseconds timeout() const { return options_.timeout; }
 
-  // `pre_bind_check` is called when the person is found; its error ends the login before the directory sees the
-  // password. unauthenticated, with the reason, if the person is refused; unavailable if no server could decide.
+  // Verifies the password, and returns the user's entry and groups. `pre_bind_check` runs once the entry is found, and
+  // can abort the login before the directory sees the password. Fails with unauthenticated if the user is rejected, and
+  // with unavailable if no server could decide.
   //
-  // A wrong password is not sent again for an hour, if the directory tells when a password changes. So a program with
-  // an old password does not lock the account in the directory.
+  // If the directory reports password changes, a rejected password is not sent again for an hour. This keeps a program
+  // with an old password from locking the account.
   Result<AuthResult> authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
                                   const std::function<Result<>(const UserEntry&)>& pre_bind_check);
 
-  // Calls `callback` with one server after the other, until it succeeds.
+  // Calls `callback` with a searcher bound as the service account, and again for each failover.
   Result<> with_searcher(const Deadline& deadline, const std::function<Result<>(const UserSearcher&)>& callback);
 
-  // Tries all servers, and searches at the first that works. Needs no password of the person.
+  // Tests every server, and looks the user up on the first that works. Does not need the user's password.
   Diagnosis diagnose(std::string_view name, const Deadline& deadline);
 
  private:
@@ -72,11 +73,11 @@ class Client {
 
   const Options options_;
   const Clock& clock_;
-  const std::string hmac_key_;  // of the digests in `rejected_passwords_`
+  const std::string hmac_key_;  // keys the digests in rejected_passwords_
   Mutex mutex_;
   std::vector<Server> ordered_servers_ GUARDED_BY(mutex_);
   std::map<std::string, SteadyTime> rejected_passwords_
-      GUARDED_BY(mutex_);  // digest of a wrong password → until when it is not sent
+      GUARDED_BY(mutex_);  // password digest → expiry
 };
 
 }  // namespace cc::ldap

@@ -28,7 +28,7 @@ namespace {
 constexpr std::chrono::milliseconds kDeadlinePollInterval{50};
 constexpr std::size_t kMaxPassword = 1024, kMaxDiagnostic = 300;
 
-// A blocking socket, or the number of the error.
+// Returns a blocking socket, or an errno value.
 std::expected<UniqueFd, int> connect_to_address(const addrinfo& address, const Deadline& deadline,
                                                 SteadyTime connect_deadline) {
   UniqueFd socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
@@ -49,7 +49,7 @@ std::expected<UniqueFd, int> connect_to_address(const addrinfo& address, const D
   return socket;
 }
 
-// The name of a domain has the addresses of all its controllers. They share the time.
+// A domain name resolves to all its controllers, which share the timeout.
 Result<UniqueFd> connect_to_host(const Server& server, const Timeouts& timeouts) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
@@ -109,7 +109,7 @@ Error bind_error(std::string_view diagnostic) {
   return errors::LdapBindRefused{.cause = escape_unprintable(diagnostic, kMaxDiagnostic)};
 }
 
-// Nothing if the message is corrupt.
+// Returns nullopt if the message is corrupt.
 std::optional<Entry> read_entry(LDAP* handle, LDAPMessage* message, const std::vector<std::string>& attributes) {
   const std::unique_ptr<char, decltype(&ldap_memfree)> dn(ldap_get_dn(handle, message), ldap_memfree);
   if (!dn) return std::nullopt;
@@ -202,9 +202,9 @@ Result<> Connection::start_tls(const Options& options, bool verify_certificate) 
     const auto set = [&](int option, const void* value) {
       return ldap_set_option(handle_, option, value) == LDAP_OPT_SUCCESS;
     };
-    if (get_string_option(handle_, LDAP_OPT_X_TLS_PACKAGE) == "GnuTLS")  // it ignores the oldest version
+    if (get_string_option(handle_, LDAP_OPT_X_TLS_PACKAGE) == "GnuTLS")  // it ignores the minimum version
       set(LDAP_OPT_X_TLS_CIPHER_SUITE, "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1");
-    // The options have no effect before the last one.
+    // The options take effect only with LDAP_OPT_X_TLS_NEWCTX.
     if (!set(LDAP_OPT_X_TLS_REQUIRE_CERT, &require) || !set(LDAP_OPT_X_TLS_PROTOCOL_MIN, &min_version) ||
         !set(LDAP_OPT_X_TLS_CACERTFILE, ca_file.c_str()) || !set(LDAP_OPT_X_TLS_NEWCTX, &is_server)) {
       return fail(errors::LdapCaFileUnusable{.file = ca_file});
@@ -253,7 +253,7 @@ Result<> Connection::bind(const std::string& dn, std::string_view password) {
   if (result == LDAP_SUCCESS) return {};
   if (result == LDAP_INVALID_CREDENTIALS)
     return fail(bind_error(get_string_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE)));
-  // Other servers answer so for an account that is locked or has no password.
+  // Some servers return these codes for an account that is locked or has no password.
   if (result == LDAP_INAPPROPRIATE_AUTH || result == LDAP_UNWILLING_TO_PERFORM || result == LDAP_CONSTRAINT_VIOLATION)
     return fail(errors::LdapBindRefused{.cause = describe_result(result)});
   if (const auto error = connection_error(result)) return fail(*error);

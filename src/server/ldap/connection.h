@@ -23,24 +23,25 @@ struct ldap;  // LDAP of libldap
 namespace cc::ldap {
 
 struct Timeouts {
-  Deadline deadline;                            // of the connection
+  Deadline deadline;  // for the connection's whole lifetime
   std::chrono::milliseconds operation_timeout;  // for the connect, the handshake, each bind and each search
 };
 
 class Connection {
  public:
-  // Connects, and starts TLS unless the options allow plain text for this server. Only the resolver limits the time for
-  // the lookup of the host. The error says what is wrong with a certificate; `now` is for that.
+  // Connects, and starts TLS unless the options allow plaintext for this server. The timeouts do not cover the DNS
+  // lookup. `now` is used only to explain certificate errors.
   static Result<std::unique_ptr<Connection>> open(const Server& server, const Options& options,
                                                   const Timeouts& timeouts, Timestamp now);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // unauthenticated if the server refuses it, and for a password that a server could take for an anonymous bind.
+  // Performs a simple bind. Fails with unauthenticated if the server rejects it, or could mistake the password for an
+  // anonymous bind.
   Result<> bind(const std::string& dn, std::string_view password);
-  Result<std::vector<Entry>> search(const SearchRequest& query);  // a Search
-  std::optional<CertificateInfo> certificate() const;             // nothing without TLS
+  Result<std::vector<Entry>> search(const SearchRequest& query);  // implements SearchFunction
+  std::optional<CertificateInfo> certificate() const;  // nullopt without TLS
 
  private:
   Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts);

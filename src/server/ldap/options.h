@@ -14,7 +14,8 @@ struct Options {
   bool active_directory = false;
   std::string base_dn{}, bind_dn{}, bind_password{}, ca_file{};
   bool allow_plaintext = false;
-  // Empty: apply_defaults() fills them in. The group filter of Active Directory stays empty, which means tokenGroups.
+  // apply_defaults() fills in those that are empty. For Active Directory, `group_filter` stays empty, which selects
+  // tokenGroups.
   std::string user_filter{}, name_attribute{}, id_attribute{}, display_name_attribute{}, group_base{}, group_filter{};
   std::chrono::milliseconds timeout{10'000};
 };

@@ -23,7 +23,7 @@ struct Entry {
   std::map<std::string, std::vector<std::string>, std::less<>>
       attributes{};  // by the names in SearchRequest::attributes
 
-  // Empty if there is none.
+  // Returns "" if the attribute has no value.
   std::string first_value(std::string_view attribute) const {
     const auto it = attributes.find(attribute);
     return it == attributes.end() || it->second.empty() ? std::string() : it->second.front();

@@ -64,7 +64,7 @@ Result<std::string> normalize_dn(std::string_view dn) {
   // An escape can stand for any byte.
   if (std::ranges::any_of(normalized, is_control) || find_invalid_utf8(normalized) != std::string_view::npos)
     return fail(errors::LdapDnInvalid{.dn = dn});
-  // Servers differ in the other letters. Two groups must never get one name.
+  // Servers differ in how they fold non-ASCII letters, and two groups must never get the same name.
   std::ranges::transform(normalized, normalized.begin(), [](char c) { return to_ascii_lower(c); });
   return normalized;
 }

@@ -1,5 +1,5 @@
-// Finds people and their groups. An error with the code unauthenticated is about the person; any other says nothing
-// about anybody.
+// Looks up users and their groups. Only an unauthenticated error is a verdict on the user. Any other error means that
+// the lookup failed.
 #pragma once
 
 #include <map>
@@ -17,29 +17,31 @@
 namespace cc::ldap {
 
 struct UserEntry {
-  std::string account_id;  // for User::account_id; it stays when the entry is renamed or moved
+  std::string account_id;  // stored with the user; stable when the entry is renamed or moved
   std::string dn{}, name{}, display_name{};
-  // Why the account is disabled or expired. A lock after wrong passwords is neither, because anybody can cause it.
+  // Set if the account is disabled or expired. A lockout after failed logins does not count, because anyone can cause
+  // one.
   std::optional<Error> inactive_reason{};
-  // Changes with the password. Empty if the directory does not tell, or if it would also refuse the right one.
+  // Changes whenever the password does. Empty if the directory does not report it, or if the account is locked, so that
+  // even the correct password would be rejected.
   std::string password_version{};
 };
 
-// Whether a User::account_id is one of a directory.
+// Returns true if a user's account ID came from LDAP.
 bool is_ldap_account(std::string_view account_id);
 
 class UserSearcher {
  public:
-  // requires: `options` are from apply_defaults(), and outlive this object
+  // `options` must come from apply_defaults() and outlive this object.
   UserSearcher(const Options& options, SearchFunction search, Timestamp now)
       : options_(options), search_(std::move(search)), now_(now) {}
 
-  // The only person with this login name.
+  // Returns the user with this login name. Fails unless there is exactly one.
   Result<UserEntry> find_by_name(std::string_view name) const;
-  // Those that exist and match the user filter, by account. Fails if the directory shows no person at all.
-  // requires: is_ldap_account() of each
+  // Returns the accounts that exist and match the user filter, keyed by ID. Each ID must satisfy is_ldap_account().
+  // Fails if the directory shows no users at all, which is how it looks to a service account that lost its permissions.
   Result<std::map<std::string, UserEntry>> find_by_account_ids(const std::vector<std::string>& account_ids) const;
-  // The normalize_dn() of each, sorted; also the groups of these groups.
+  // Returns the sorted, normalized DNs of the user's groups, including indirect memberships.
   Result<std::vector<std::string>> list_groups(const UserEntry& user) const;
 
  private:

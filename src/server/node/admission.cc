@@ -56,7 +56,7 @@ Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& 
 
 void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
                         const Clock& clock, const std::stop_token& stop) {
-  std::map<NodeId, std::string> rejection_reasons;  // the reason that was logged last, for the nodes that still ask
+  std::map<NodeId, std::string> rejection_reasons;  // the last reason logged for each pending request
   while (!stop.stop_requested()) {
     interruptible_sleep(kJoinRequestPollInterval, stop);
     const consensus::Status status = log.status();
@@ -76,7 +76,7 @@ void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, servic
                       .target = fmt::format("node {} at {}", request.id, request.address),
                       .outcome = "done",
                       .message = fmt::format("it asked to join as {}", membership)});
-        break;  // the list is old now
+        break;  // the list of requests is now stale
       }
       // Another voter may have been faster.
       if (added.error().is<errors::NodeAlreadyInCluster>() || stop.stop_requested()) continue;

@@ -1,4 +1,4 @@
-// Adds the nodes that ask for it (raft.join_as), as far as the settings of this node allow (decision 0049).
+// Admits nodes that request to join (raft.join_as), as far as this node's settings allow (decision 0049).
 #pragma once
 
 #include <stop_token>
@@ -15,13 +15,14 @@ struct AdmissionRules {
   std::string voter_patterns, observer_patterns;  // for matches_node_pattern()
 };
 
-// The change that adds the applicant to a cluster of so many members, or why it is not added.
+// Returns the membership change that adds the requesting node, or the reason for rejecting it. `member_count` is the
+// current size of the cluster.
 Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules,
                                                           const consensus::Status::JoinRequest& request,
                                                           std::size_t member_count);
 
-// Runs until `stop` is requested. Any voter adds the nodes that are connected to it, because they may not know the
-// address of the leader.
+// Handles join requests until `stop` is requested, blocking the calling thread. Every voter admits the nodes connected
+// to it, because they may not know the leader's address.
 void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
                         const Clock& clock, const std::stop_token& stop);
 

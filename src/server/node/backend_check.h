@@ -17,7 +17,7 @@ struct BackendCheckResult {
   std::optional<LocalizedMessage> warning;
 };
 
-// One result for each server that the settings name. The error has one line for each server that a node could not use.
+// Returns one result per configured backend. On failure, the error has one line per backend that a node could not use.
 Result<std::vector<BackendCheckResult>> check_backends(const Settings& settings, const Clock& clock);
 
 }  // namespace cc::node

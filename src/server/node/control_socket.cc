@@ -42,7 +42,7 @@ std::unexpected<Error> socket_error(const LocalizedMessage& operation, const Pat
                                           .cause = std::system_category().message(errno)});
 }
 
-// A socket address has room for 107 bytes. For a longer path, it refers to the open directory through /proc.
+// A socket path is limited to 107 bytes. A longer one refers to the open directory through /proc instead.
 sockaddr_un control_socket_address(const Path& data_dir, const UniqueFd& directory) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   std::string path = data_dir / kSocketName;
@@ -168,7 +168,7 @@ void ControlSocket::run(const std::stop_token& stop) {
 
 namespace {
 
-// Sends the request to the running node, and waits for its answer.
+// Sends the request to the running node, and waits for its response.
 Result<> send_control_request(const Path& data_dir, const std::string& request) {
   const UniqueFd directory(::open(data_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (directory.get() < 0) {

@@ -1,9 +1,9 @@
-// Requests to a running node from its own machine, without a login, for an operator who can read its data directory:
-// reset a password, write the state file, and check its health.
+// A Unix socket through which a local operator can reset a password, flush the state file, or check the health of a
+// running node without logging in.
 //
-// File permissions protect it: the socket is in the data directory, which other users cannot open, and the node accepts
-// only its own user and root. These can read the secrets that sign tokens anyway. No secret is sent over a network,
-// and the audit log records the change.
+// This is safe because the socket is in the data directory, which other users cannot open, and the node accepts only
+// its own user and root, who can read the token signing secrets anyway. No secret crosses a network, and password
+// resets are audited.
 #pragma once
 
 #include <functional>
@@ -30,7 +30,8 @@ using HealthCheckHandler = std::function<Result<>(HealthProbe)>;  // may block
 
 class ControlSocket {
  public:
-  // Serves requests on its own thread until it is destroyed.
+  // Serves requests one at a time on its own thread until destroyed. `log`, `state_machine` and `clock` must outlive
+  // it.
   static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log,
                                                      const StateMachine& state_machine, const Clock& clock,
                                                      HealthCheckHandler check_health);
@@ -52,15 +53,15 @@ class ControlSocket {
   std::jthread thread_;
 };
 
-// The client: sends the request to the node that runs on this data directory, and waits for the result. unavailable if
-// no node runs.
+// Sends the request to the node running on `data_dir`, and blocks until it is done. Fails with unavailable if no node
+// is running.
 Result<> reset_password(const Path& data_dir, const ResetPasswordRequest& request);
 
-// Asks the node that runs on this data directory. An error says why it is not healthy.
+// Queries the node running on `data_dir`. Blocks. The error explains why it is unhealthy.
 Result<> check_node_health(const Path& data_dir, HealthProbe probe);
 
-// If a node runs on this data directory, waits until its state file contains every change that it has acknowledged.
-// Under load, it commits to that file up to 250 ms later.
+// Blocks until the state file has every change that the node has acknowledged. Under load, the file lags by up to 250
+// ms. Succeeds if no node is running.
 Result<> flush_running_node(const Path& data_dir);
 
 }  // namespace cc::node

@@ -36,7 +36,7 @@ bool try_lock_file(int fd, std::chrono::milliseconds timeout) {
 
 Result<> check_data_directory_version(const Path& path) {
   constexpr std::string_view kV1LogHeader = "config-center log 3\n";
-  // An interrupted restore leaves its log in the second place, and the next start would move it to the first.
+  // An interrupted restore leaves its log at the second path, and the next start would move it to the first.
   for (const char* file : {"raft/node", "restoring/raft/node"}) {
     if (read_file(path / file).value_or("").starts_with(kV1LogHeader))
       return fail(errors::DataDirectoryTooOld{.directory = (path / "").parent_path().string()});  // no final slash

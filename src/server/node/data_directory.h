@@ -14,12 +14,12 @@ namespace cc::node {
 // Call it before any other access: even taking the lock or reading the state with SQLite writes to the directory.
 Result<> check_data_directory_version(const Path& path);
 
-// Movable. Must outlive everything that uses the directory.
+// Holds the lock until destroyed. Must outlive everything that uses the directory.
 class DataDirectory {
  public:
-  // Creates the directory with access for its owner only if it does not exist, and locks it. Waits up to `timeout`
-  // while another process holds the lock, such as one that was just killed. After that: conflict, with the id of that
-  // process. unavailable if the directory cannot be created or written to.
+  // Locks the directory, creating it with mode 0700 if necessary. Blocks for up to `timeout` while another process,
+  // such as one that was just killed, holds the lock, and then fails with conflict, naming its PID. Fails with
+  // unavailable if the directory cannot be created or written.
   static Result<DataDirectory> open(const Path& path, std::chrono::milliseconds timeout = {});
   ~DataDirectory();
   DataDirectory(DataDirectory&& other) noexcept
@@ -31,7 +31,7 @@ class DataDirectory {
  private:
   DataDirectory(Path path, int lock_fd) : path_(std::move(path)), lock_fd_(lock_fd) {}
   Path path_;
-  int lock_fd_;  // file descriptor
+  int lock_fd_;
 };
 
 }  // namespace cc::node

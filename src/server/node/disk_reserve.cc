@@ -8,7 +8,7 @@ namespace cc::node {
 namespace {
 
 constexpr std::uint64_t kStartupReserveBytes = 16u << 20;   // the log allocates 8 MiB at a time
-constexpr std::uint64_t kDeletionReserveBytes = 20u << 20;  // the log refuses deletions below 16 MiB
+constexpr std::uint64_t kDeletionReserveBytes = 20u << 20;  // the log rejects deletions below 16 MiB
 
 Path startup_reserve_path(const Path& data_dir) {
   return data_dir / "reserve";

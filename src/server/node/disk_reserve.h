@@ -1,6 +1,5 @@
-// Disk space that a node reserves for the case that something else fills the disk: with it the node can still start,
-// serve what is published, and accept deletions, which free space. It is allocated to files in the data directory that
-// hold no data.
+// Two placeholder files in the data directory reserve space in case something else fills the disk. One lets the node
+// still start and serve. The other lets it accept deletions, which free more space.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +8,11 @@
 
 namespace cc::node {
 
-// Call it at the start. Creates the files while there is enough space, and deletes the first one if there is almost
-// none. Returns whether this call deleted it.
+// Call it at startup. Creates the files if there is ample space above `min_free_bytes`, or deletes the startup reserve
+// if the disk is almost full. Returns true if it deleted the file.
 bool adjust_disk_reserve(const Path& data_dir, std::uint64_t min_free_bytes);
 
-// Call it while the node runs. Returns whether there was still a file to delete.
+// Releases the reserve for deletions while the node runs. Returns false if there was none left.
 bool free_disk_reserve_for_deletes(const Path& data_dir);
 
 }  // namespace cc::node

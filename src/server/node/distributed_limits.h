@@ -1,5 +1,5 @@
-// Counters that all nodes share in Redis: failed logins, so that a lockout applies on all nodes; requests, so that a
-// limit applies to the whole group; and revoked tokens, which also reach a node that has no connection to the group.
+// Shares failed logins and request counts through Redis, so that lockouts and rate limits apply across the cluster.
+// Also shares revoked tokens, which thereby reach even a node that is cut off from its peers.
 #pragma once
 
 #include <functional>

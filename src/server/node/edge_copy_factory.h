@@ -14,8 +14,7 @@
 
 namespace cc::node {
 
-// The address of Redis in the settings; nothing if none is configured. invalid_argument if a Sentinel is not
-// host:port.
+// Returns nullopt if Redis is not configured. Fails with invalid_argument if a Sentinel is not host:port.
 Result<std::optional<redis::ConnectOptions>> make_redis_options(const Settings& settings);
 
 // Arguments passed by reference must outlive the result.

@@ -35,7 +35,7 @@ void run_index_updater(const Settings& settings, EventNotifier& commit_notifier,
     interruptible_sleep(kIndexRetryDelay, stop);
   };
   while (!stop.stop_requested()) {
-    // The room that is left belongs to deletions and revocations.
+    // The remaining disk space is reserved for deletions and revocations.
     if (free_disk_bytes(settings.data_dir).value_or(settings.server.min_free_disk) < settings.server.min_free_disk) {
       back_off();
       continue;

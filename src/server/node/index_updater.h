@@ -1,5 +1,5 @@
-// Keeps the index of this node's state current (src/store/state/index). While many changes are made, it works slowly
-// and falls behind: searches then take longer, and changes do not.
+// Keeps the index of this node's state up to date (src/store/state/index). Under heavy write load it throttles itself
+// and falls behind, so that searches slow down rather than writes.
 #pragma once
 
 #include <atomic>
@@ -11,8 +11,8 @@
 
 namespace cc::node {
 
-// Runs until `stop` is requested. `commit_notifier`: notified after each commit to the state. `index_lag` gets
-// IndexWriter::Progress::index_lag.
+// Runs until `stop` is requested. `commit_notifier` must be notified after each commit to the state. `index_lag`
+// receives IndexWriter::Progress::pending_entry_count.
 void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& index_lag,
                        const std::stop_token& stop);
 

@@ -357,9 +357,8 @@ void IoThread::check_gray_step(std::string address, std::string gray_release_nam
   });
 }
 
-// A node that returns lacks what it has missed, and after a crash also its own last changes. Clients that are not
-// behind a load balancer do not look at /readyz, and most ignore X-Config-Stale. So their connections wait in the
-// kernel.
+// Delays accepting connections, which wait in the kernel, while a restarted node catches up. After a crash it may even
+// lack its own last changes. Clients without a load balancer do not check /readyz, and most ignore X-Config-Stale.
 Task<> IoThread::accept_when_caught_up() {
   constexpr std::chrono::milliseconds kMaxWait{2000}, kInterval{10};
   const SteadyTime deadline = dependencies_.clock.now() + kMaxWait;
@@ -419,7 +418,7 @@ void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committe
   for (const std::string& name : update.deleted_environments)
     services_.read_counts->remove(name);
   if (!update.probes.empty()) services_.recent_probes.add(update.probes);
-  // The watchers that this wakes are first in the queue of this thread, and are answered there.
+  // The woken watchers are already in this thread's queue, so the handler posted here runs after they have responded.
   if (view_.waiter_count() < waiting)
     asio::post(io_, [this, committed_at] { watch_latency_.observe(dependencies_.clock.now() - committed_at); });
   if (update.cluster_id.empty()) return;
@@ -430,7 +429,7 @@ void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committe
     listener.server->set_router(listener.router);
 }
 
-// Requests are served between the parts.
+// Merges one shard at a time, so that requests are served in between.
 Task<> IoThread::load_view() {
   constexpr std::chrono::milliseconds kLoadPollInterval{5};
   asio::steady_timer timer(io_);

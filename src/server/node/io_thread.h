@@ -1,7 +1,7 @@
-// One I/O thread with its io_context, view, services, routes and listening socket. Threads share only immutable
-// releases. Until it receives a message with a cluster id, it answers that the node is not ready.
+// An I/O thread with its own io_context, view, services, routes and listening socket. The views of different threads
+// share only immutable releases. It responds with "not ready" until it receives a StateUpdate with a cluster ID.
 //
-// A background thread is the same without sockets. It handles the expensive requests of other I/O threads: see
+// A background thread is an IoThread without sockets. It handles expensive requests for the others; see
 // net/http/server.h.
 #pragma once
 
@@ -65,55 +65,57 @@ struct IoThreadDependencies {
   const notifications::Options& notification_options;
   std::function<bool()> has_retired_keys{};
   PreemptionPolicy::SharedDeadline& preemption_deadline;
-  ldap::Client* ldap = nullptr;  // null without a directory
+  ldap::Client* ldap = nullptr;  // null without LDAP
   service::LoginQueue* ldap_login_queue = nullptr;
 };
 
 class IoThread {
  public:
+  // `dependencies` must outlive this object.
   explicit IoThread(const IoThreadDependencies& dependencies);
   ~IoThread();  // calls join()
 
-  // Opens the listening sockets of the API and of the protocols with a separate port. Port 0 takes a free one. Call
-  // it before start().
+  // Opens the listening sockets for the API and for protocols with a separate port, and returns the API port. Port 0
+  // picks a free one. Call it before start(), and after init_as_background() on the two other threads.
   Result<std::uint16_t> listen(std::uint16_t port, IoThread& background_thread, IoThread& large_read_thread);
-  // Instead of listen(): makes this a background thread of so many others.
+  // Call it instead of listen() to make this a background thread that serves `io_thread_count` I/O threads.
   Result<> init_as_background(unsigned io_thread_count);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before start().
   Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting_name);
-  // Opens the listening socket for metrics. This thread answers /livez and /readyz there, so that they do not wait for
-  // expensive requests; `background_thread` handles the routes of `add_routes`. Call it before start(), on one I/O
-  // thread.
+  // Opens the listening socket for metrics. This thread serves /livez and /readyz there, so that they do not wait
+  // behind expensive requests, while `background_thread` serves the routes from `add_routes`. Call it before start(),
+  // for one I/O thread only.
   Result<std::uint16_t> listen_metrics(const std::function<void(http::Router&)>& add_routes,
                                        http::ResourceUsage& resource_usage, IoThread& background_thread);
   // Runs a task on this thread until the thread stops. Call it before start(), or on this thread.
   void spawn_task(std::string_view name, Task<> task);
-  void start();  // starts the thread
+  void start();
 
   // Thread-safe. Publishes a scheduled change request; `on_done` is called on this thread, unless it stops.
   void publish_scheduled_change(state::DueChangeRequest change_request, std::function<void(Result<>)> on_done);
-  // Thread-safe. A consensus::Log::ForwardHandler; do not call it after stop().
+  // Thread-safe. Implements consensus::Log::ForwardHandler. Do not call it after stop().
   void post_forwarded_request(const NodeId& observer, std::string request, consensus::Log::ResponseCallback respond);
-  // Thread-safe. Runs service::check_gray_step(); `on_done` as above.
+  // Thread-safe. Runs service::check_gray_step(); `on_done` is called on this thread, unless it stops.
   void check_gray_step(std::string address, std::string gray_release_name,
                        std::function<void(Result<Revision>)> on_done);
 
-  // Answers as /livez or /readyz would. Blocks, for a few seconds at most; call it on another thread.
+  // Runs the check behind /livez or /readyz. Blocks for up to five seconds, so call it from another thread.
   Result<> check_health(HealthProbe probe);
 
-  // Thread-safe. Messages are handled in the order in which they are posted.
+  // Thread-safe. Updates are applied in the order in which they are posted. `on_handled`, if set, then runs on this
+  // thread.
   void post_state_update(StateUpdatePtr update, std::function<void()> on_handled);
 
-  // Thread-safe. As revoked_tokens of a message, for tokens that no message contained yet.
+  // Thread-safe. Revokes tokens ahead of the StateUpdate that will contain them.
   void revoke_tokens(const identity::RevokedTokens& tokens);
 
-  // Thread-safe. As SessionCache::revalidate_workload_sessions().
+  // Thread-safe. Posts a call of SessionCache::recheck_workloads().
   void revalidate_workload_sessions();
 
-  // Thread-safe. From now on /readyz responds with 503, and each connection is closed after its next response.
-  // Requests are still served. `duration`: until stop() will be called.
+  // Thread-safe. Makes /readyz respond with 503, and closes each connection after its next response. Requests are still
+  // served. `duration` is the time until stop() will be called.
   void start_drain(std::chrono::milliseconds duration);
-  // Thread-safe. Answers watchers, lets requests finish until `deadline`, then runs `on_stopped` on the I/O thread.
+  // Thread-safe. Ends all watches, lets requests finish until `deadline`, and then runs `on_stopped` on this thread.
   void stop(SteadyTime deadline, std::function<void()> on_stopped);
   // Ends the thread, and waits for it. Work can still be posted, but never runs.
   void join();
@@ -158,7 +160,7 @@ class IoThread {
   bool serving_ = false;
   monitoring::RequestStats request_stats_;
   PreemptionPolicy preemption_policy_{dependencies_.preemption_deadline};
-  monitoring::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered
+  monitoring::Histogram watch_latency_;  // from a commit to the response to the last watcher that it woke
   std::unique_ptr<http::Server> server_, metrics_server_;
   std::list<ProtocolListener> protocol_listeners_;
   std::optional<api::nacos::GrpcClientRegistry> nacos_clients_;  // must outlive nacos_server_

@@ -22,7 +22,7 @@ namespace cc::node {
 
 class IssuerKeyRefresher {
  public:
-  // Reads the keys that are in files, and sends no request.
+  // Loads the keys that are stored in files. Sends no requests.
   IssuerKeyRefresher(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences, Path cache_dir);
 
   identity::WorkloadVerifier& verifier() { return verifier_; }
@@ -42,7 +42,7 @@ class IssuerKeyRefresher {
   std::function<void()> on_key_removed_;
   Mutex mutex_;
   StoppableCondVar refresh_cv_;
-  std::vector<bool> refresh_requested_ GUARDED_BY(mutex_);  // as issuers_: a token has named an unknown key
+  std::vector<bool> refresh_requested_ GUARDED_BY(mutex_);  // per issuer; set when a token names an unknown key
   identity::WorkloadVerifier verifier_;
   std::vector<std::jthread> threads_;  // last, because they use the other members
 };

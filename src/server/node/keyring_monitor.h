@@ -1,5 +1,4 @@
-// What each node does about its own keys: a voter stops if it cannot decrypt the keyring, and every node removes
-// retired keys from its files.
+// Runs on every node. Stops a voter that cannot decrypt the keyring, and purges retired keys from the node's files.
 #pragma once
 
 #include <stop_token>
@@ -19,11 +18,11 @@ class KeyringMonitor {
   // The arguments must outlive it.
   KeyringMonitor(Path data_dir, const StateMachine& state_machine, consensus::Log& log, const Clock& clock);
 
-  // invalid_argument if this node is a member that votes or will vote, and lacks keys.
+  // Fails with invalid_argument if this node is or will be a voter, and is missing keys.
   Result<> check_voter_has_keys() const;
   // Whether the log, a snapshot or SQLite's write-ahead log may still have a keyring with retired keys. Thread-safe.
   bool has_retired_keys() const;
-  // Does both until a stop is requested, or check_voter_has_keys() fails on a node that is not stale.
+  // Runs until `stop` is requested, or until check_voter_has_keys() fails while the node is not stale.
   Result<> run(const std::stop_token& stop);
 
  private:
@@ -35,7 +34,7 @@ class KeyringMonitor {
   consensus::Log& log_;
   const Clock& clock_;
   mutable Mutex mutex_;
-  std::string oldest_key_id_ GUARDED_BY(mutex_);  // the files have no older key than this one: its id in hex
+  std::string oldest_key_id_ GUARDED_BY(mutex_);  // in hex; the node's files contain no older key
 };
 
 }  // namespace cc::node

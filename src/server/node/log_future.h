@@ -40,9 +40,10 @@ class LogFuture {
       return fail(errors::NodeNoLongerLeads{});
     return *std::move(shared_->result);
   }
-  // For a thread that has other work: a log thread that hangs does not report the end of `timeout`.
+  // Also gives up shortly after `timeout`, for threads with other work: a hung log thread would never report the
+  // timeout itself.
   Result<T> get(const std::stop_token& stop, std::chrono::milliseconds timeout) {
-    constexpr std::chrono::seconds kGrace{1};  // the error of the log has the reason
+    constexpr std::chrono::seconds kGrace{1};  // prefer the log's own error, which has the reason
     MutexLock lock(shared_->mutex);
     if (shared_->ready.wait_for(lock, stop, timeout + kGrace,
                                 [&]() REQUIRES(shared_->mutex) { return shared_->result.has_value(); }))
@@ -59,10 +60,10 @@ class LogFuture {
   std::shared_ptr<SharedState> shared_ = std::make_shared<SharedState>();
 };
 
-// An empty command of the server itself, with a new id.
+// Returns an empty command issued by the server itself, with a new ID.
 log::Command make_system_command(Timestamp now);
 
-// Proposes a log::Command. Returns the error if it is refused.
+// Proposes a serialized log::Command and blocks for the outcome. Returns the error if it is rejected.
 Result<> propose_and_wait(consensus::Log& log, std::string command, std::chrono::milliseconds timeout,
                           const std::stop_token& stop);
 

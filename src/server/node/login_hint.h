@@ -13,7 +13,7 @@ struct LoginHint {
   std::string url;
   std::string cli_flags;  // --server and, with TLS, the files
 };
-// `certificate`: that of server.tls, or null.
+// `certificate` is the one configured in server.tls, or null.
 LoginHint make_login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate);
 
 }  // namespace cc::node

@@ -28,13 +28,13 @@ struct MaintenanceResult {
   // restore has set aside for longer than maintenance.keep.
   std::vector<ObsoleteFile> removed_files;
 };
-// not_found if there is no state.
+// Fails with not_found if there is no state.
 Result<MaintenanceResult> run_maintenance(const Settings& settings, Timestamp now, const std::stop_token& stop);
 // Returns what maintenance would do; changes nothing.
 Result<MaintenanceResult> preview_maintenance(const Settings& settings, Timestamp now);
 
-// Runs maintenance on every node by maintenance.schedule. Also runs it when changes are refused because the disk is
-// full and the state file can shrink.
+// Runs maintenance on every node according to maintenance.schedule, and also when a full disk blocks writes and the
+// state file can shrink.
 class MaintenanceScheduler {
  public:
   // `compact_log` requests the log to delete the entries that the state contains. It must be thread-safe.
@@ -46,7 +46,7 @@ class MaintenanceScheduler {
 
   // Counts since the node's start. Thread-safe.
   struct Status {
-    std::optional<Timestamp> last_success_at;  // time of the last one
+    std::optional<Timestamp> last_success_at;
     std::uint64_t success_count = 0, failure_count = 0;
   };
   Status status() const;

@@ -130,7 +130,7 @@ struct Node::Impl {
     jobs.stop();
     workers.join();
     metrics_worker.join();
-    audit.reset();  // its last proposals are answered on the I/O threads
+    audit.reset();  // its last proposals complete on the I/O threads
     // These threads use the log, and the log posts commits to them. So they end before it, and are destroyed after it.
     for (const auto& thread : threads)
       thread->join();
@@ -198,7 +198,7 @@ struct Node::Impl {
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupCatalog> backup_list;
   std::unique_ptr<api::sso::SsoContext> sso;  // null without single sign-on
-  std::unique_ptr<ldap::Client> ldap;         // null without a directory
+  std::unique_ptr<ldap::Client> ldap;  // null without LDAP
   service::ResponseCache response_cache;
   service::WorkerPools workers;
   asio::thread_pool metrics_worker{1};
@@ -534,7 +534,7 @@ void Node::Impl::run_create_cluster_job(const std::stop_token& stop) {
     const auto created = create_cluster(options, stop);
     if (created || stop.stop_requested()) return;
     const Error& error = created.error();
-    // In a group of one there is no other node that could complete this.
+    // In a single-node cluster, no other node could complete this.
     const bool is_transient = error.code == Code::unavailable || error.code == Code::timeout;
     if (!is_transient || log->status().members.size() == 1) return callbacks.on_fatal_error(error);
     kLog.warn("cannot create the cluster yet; retrying", {{"reason", error}});

@@ -29,15 +29,17 @@ class Node {
     // The state is corrupt, or differs from that of the majority: the node must be stopped at once, and must not use
     // this state again. May be called repeatedly, also while the node starts or stops.
     std::function<void(const std::string& reason)> on_corrupt_state = [](const std::string&) {};
-    // With backup.restore_from, at most once: no node has data, and this one is to restore
-    // (backup/bootstrap_restore.h).
+    // Called at most once, if backup.restore_from is set, no node has data, and this node was chosen to restore. See
+    // backup/bootstrap_restore.h.
     std::function<void()> on_restore_allowed = [] {};
   };
 
-  // Opens the state and the log, and listens. The node is ready as soon as its state belongs to a cluster: after a
-  // restart immediately, even if it reaches no other node; at the first start after the leader of the group has
-  // created the cluster. `settings` must contain the secrets (generate_missing_secrets). Once `stop` is requested,
-  // copying of the state ends early, with `unavailable`. `fetch_state_from_peers`: see consensus::Options.
+  // Opens the state and the log, and starts listening. The node becomes ready once its state belongs to a cluster:
+  // immediately after a restart, even if no peer is reachable, and on the first start once the leader has created the
+  // cluster.
+  //
+  // `settings` must have passed through generate_missing_secrets(). A stop request aborts copying the state with
+  // unavailable. See consensus::Options for `fetch_state_from_peers`.
   static Result<std::unique_ptr<Node>> start(Settings settings, DataDirectory data_dir, const Clock& clock,
                                              Callbacks callbacks, const std::stop_token& stop = {},
                                              bool fetch_state_from_peers = false);
@@ -47,13 +49,13 @@ class Node {
   std::uint16_t port() const;
   std::uint16_t metrics_port() const;  // 0 if monitoring is disabled
 
-  // The cluster that the node serves or will serve in a moment; "" while there is none. Then not_ready_reason() gives
-  // the reason.
+  // Returns the ID of the cluster that the node serves or is about to serve. If it is empty, not_ready_reason()
+  // explains why.
   std::string cluster_id() const;
   std::string not_ready_reason() const;
-  // The id of the leader; empty without a leader.
+  // Returns an empty ID if there is no leader.
   NodeId leader() const;
-  // Why this node does not keep up with its work, in English; empty if it does.
+  // Returns why this node cannot keep up with its work, in English, or "" if it is healthy.
   std::string unhealthy_reason() const;
 
   Result<> reload_tls();
@@ -64,7 +66,8 @@ class Node {
   // From now on /readyz reports that the node is not ready, while all requests are still served. Returns how long to
   // wait before stop() so that load balancers notice: settings.server.drain; 0 if there are no other nodes.
   std::chrono::milliseconds start_drain();
-  // Stops accepting, answers watchers, lets requests finish until settings.server.stop_timeout, closes the log.
+  // Stops accepting connections, ends all watches, lets requests finish for up to server.stop_timeout, and closes the
+  // log.
   void stop();
 
  private:

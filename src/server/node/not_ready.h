@@ -11,7 +11,7 @@
 
 namespace cc::node {
 
-// Why the node has no cluster yet, as text. `is_joining`: it waits to be added by an operator.
+// Explains why the node has no cluster yet. `is_joining` means that it is waiting for an operator to add it.
 LocalizedMessage not_ready_reason(const consensus::Status& status, bool is_joining);
 
 Error not_ready_error(const LocalizedMessage& reason);

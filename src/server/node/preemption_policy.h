@@ -1,7 +1,8 @@
-// Chooses how soon an I/O thread gets a processor when it wakes (decision 0072).
+// Chooses how soon an I/O thread gets a CPU when it wakes (decision 0072).
 //
-// A node runs with SCHED_BATCH, which allows a tenth more reads and publishes. But beside expensive work, each read
-// would wait for the end of a time slice of that work. So for some seconds after a slow request, I/O threads preempt.
+// A node runs with SCHED_BATCH, which raises read and publish throughput by a tenth. But while expensive work is
+// running, each read would wait for the end of its time slice. So I/O threads preempt for a few seconds after a slow
+// request.
 #pragma once
 
 #include <atomic>
@@ -11,16 +12,16 @@
 
 namespace cc::node {
 
-// One for each thread, and only that thread uses it.
+// Not thread-safe. Each thread has its own.
 class PreemptionPolicy {
  public:
   using SharedDeadline = std::atomic<SteadyTime>;  // until when the threads of a node preempt
 
   explicit PreemptionPolicy(SharedDeadline& deadline) : deadline_(deadline) {}
 
-  // For each answered request that did not wait for a change.
+  // Call it for each completed request that did not wait for a change.
   void record_request(SteadyTime now, std::chrono::nanoseconds elapsed);
-  // Gives the calling thread the policy that is due.
+  // Switches the calling thread's scheduling policy if necessary.
   void apply(SteadyTime now);
 
  private:

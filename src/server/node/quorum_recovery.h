@@ -1,4 +1,4 @@
-// Recovery of a group whose majority of voters is permanently lost. The node must be stopped.
+// Recovers a cluster that has permanently lost a majority of its voters. The node must be stopped.
 #pragma once
 
 #include <string>
@@ -10,19 +10,19 @@
 
 namespace cc::node {
 
-// The last entry of the node's log. Recover the remaining node with the latest last entry.
-// conflict   a process uses the data directory, or it belongs to another node
-// not_found  the directory contains no log
+// Returns the ID of the node's last log entry. The survivor with the latest entry is the one to recover. Fails with
+// conflict if the data directory is in use or belongs to another node, and with not_found if it has no log.
 Result<consensus::Log::EntryId> read_last_log_entry(const Settings& settings);
 
-// The value of raft.recover that recovers this node in its present state. Same errors as read_last_log_entry().
+// Returns the value of raft.recover that recovers this node in its current state. Fails like read_last_log_entry().
 Result<std::string> read_recovery_code(const Settings& settings);
 
-// At the start, before the log is opened: recovers the node if raft.recover is its read_recovery_code(). Returns
-// whether it did. Recovering changes the code, in the same write.
+// Recovers the node if raft.recover equals its recovery code, and returns whether it did. Call it at startup, before
+// opening the log. The same write changes the code, so a leftover setting cannot trigger a second recovery.
 Result<bool> recover_if_requested(const Settings& settings, const DataDirectory& directory);
 
-// Makes the node the only member of a new group: see consensus::Log::recover. Same errors as read_last_log_entry().
+// Makes the node the only member of a new cluster; see consensus::Log::force_new_cluster(). Fails like
+// read_last_log_entry().
 Result<consensus::Log::EntryId> force_new_cluster(const Settings& settings);
 
 }  // namespace cc::node

@@ -195,7 +195,7 @@ class NodeRunner {
   std::jthread restore_thread_;  // uses the members above
 };
 
-// A node with a wrong state is stopped, which closes all its ports, and started again without that state.
+// A node with a corrupt state is stopped, which closes all its ports, and restarted without that state.
 Result<> NodeRunner::run(DataDirectory data_dir) {
   await_signal();
   Result<> started = start(std::move(data_dir), false);
@@ -257,7 +257,7 @@ void NodeRunner::serve() {
   node_.reset();
 }
 
-// The empty node runs meanwhile, so that probes and the other nodes get answers.
+// The empty node keeps running meanwhile, to respond to probes and peers.
 void NodeRunner::start_restore() {
   restore_thread_ = std::jthread([this, generation = generation_](const std::stop_token& stop) {
     boost::asio::post(io_, [this, generation, prepared = prepare_bootstrap_restore(settings_, clock_, stop)] {
@@ -299,8 +299,7 @@ Result<> NodeRunner::start_without_state() {
   return started;
 }
 
-// Returns the error with which the node ends after a failed start. `reason`: what is wrong with a state that was set
-// aside.
+// Returns the error to exit with after a failed start. `reason` is why the state was quarantined.
 Error NodeRunner::handle_start_failure(Error error, const ErrorValue& reason) {
   if (error.code != Code::corruption) return error;  // the next start can succeed
   const auto data_dir = DataDirectory::open(settings_.data_dir);
@@ -439,7 +438,7 @@ void NodeRunner::log_missing_nodes() {
   });
 }
 
-// Decrypts the secrets, and waits while Vault is away. Returns false if a signal requests the stop meanwhile.
+// Decrypts the secrets, waiting while Vault is unavailable. Returns false if a signal requests a stop meanwhile.
 Result<bool> await_vault(Settings& settings) {
   constexpr std::chrono::seconds kRetryDelay{1};
   constexpr unsigned kAttemptsPerRecord = 10;

@@ -10,10 +10,9 @@
 
 namespace cc::node {
 
-// Sleeps until the schedule is due again after its last run at `last_run_at`, or until `should_wake_early` returns true
-// or a stop is requested. If the clock is before `last_run_at`, it was ahead at the last run: then the next time is
-// calculated from now. Looks at the clock, and calls `should_wake_early`, each second. invalid_argument if the schedule
-// has no next time.
+// Sleeps until the first scheduled time after `last_run_at`, or until `should_wake_early` returns true or `stop` is
+// requested. Polls once a second. A `last_run_at` in the future means that the clock was ahead, so the next time is
+// computed from now instead. Fails with invalid_argument if the schedule never fires.
 Result<> sleep_until_due(
     const backup::CronSchedule& cron, Timestamp last_run_at, const Clock& clock, const std::stop_token& stop,
     const std::function<bool()>& should_wake_early = [] { return false; });

@@ -30,9 +30,9 @@ class StateSnapshot final : public consensus::StateMachine::Snapshot {
   std::unique_ptr<state::State::Snapshot> snapshot_;
 };
 
-// For a large state. More threads would wait for each other's allocations and for the disk.
+// More threads would only contend for the allocator and the disk.
 constexpr unsigned kMaxLoadThreads = 4;
-// So many are loaded in less than a tenth of a second. A node with more serves while it loads them.
+// This many configs load in under 100 ms. A node with more serves while it loads them.
 constexpr std::size_t kMaxEagerLoadConfigs = 10'000;
 
 Result<view::PackedReleasePtr> decrypt_and_pack(const encryption::Keyring* keyring, Release& release,

@@ -1,7 +1,8 @@
-// Applies the log on a node: first to the state, then to the I/O threads. Used on the log thread only.
+// Applies committed log entries to the state, and passes the changes on to the I/O threads. Except for keyring(), it is
+// used only on the log thread.
 //
-// deliver() posts the events of a batch to every I/O thread, and answers the proposers when the last thread has
-// applied the batch. So a client that reads after its own publish sees it on every thread of the node.
+// deliver() posts a batch's changes to every I/O thread, and proposers get their results only after the last thread has
+// applied them. So a client reads its own write on any thread of the node.
 #pragma once
 
 #include <functional>
@@ -26,38 +27,40 @@
 
 namespace cc::node {
 
-// A message to every I/O thread, in order. Contents are in plain text. Immutable, and shared between the threads.
+// A batch of changes, delivered in order to every I/O thread. Contents are decrypted. Immutable, and shared between the
+// threads.
 struct StateUpdate {
   std::vector<view::PackedReleasePtr> releases;  // the changed releases and tombstones, or all releases
   bool full_reload = false;                      // replaces the whole view by `releases`
   std::shared_ptr<view::ShardLoader>
-      shard_loader;  // with `full_reload`, in place of `releases`: only in the first message
-  std::vector<state::PurgedConfig> purged_configs;  // their tombstones go, after `releases`
+      shard_loader;  // replaces `releases` in a full reload; first update only
+  std::vector<state::PurgedConfig> purged_configs;  // their tombstones are removed after applying `releases`
   std::optional<Revision> purged_revision;          // PurgeWatermark::revision, if it has changed
   std::shared_ptr<const ChangedResourceSet>
-      changed_resources;                            // by the commits since the last message; null with `full_reload`
+      changed_resources;  // since the previous update; null in a full reload
   identity::UserDirectoryPtr user_directory;        // set if it has changed
   encryption::KeyringPtr keyring;                   // set if it has changed
   std::shared_ptr<const state::SchemaSet> schemas;  // set if they have changed
   std::shared_ptr<const NameMappings> mappings;     // set if they have changed
-  identity::RevokedTokens revoked_tokens;           // tokens revoked since the latest directory
+  identity::RevokedTokens revoked_tokens;  // revoked since the latest user directory
   std::vector<state::LoginRecord> logins;           // see state::ChangeSet, here and below
   std::vector<std::string> unlocked_users, deleted_environments;
   std::vector<std::string> probes;
   Revision revision = 0;
-  std::uint32_t command_version = 0;       // version of the commands that the group may use
+  std::uint32_t command_version = 0;  // the command version that the cluster may use
   std::string cluster_id;                  // set when the state belongs to this cluster and may be served
   std::optional<std::string> timeline_id;  // State::timeline_id()
 };
 using StateUpdatePtr = std::shared_ptr<const StateUpdate>;
 
-// Sends a message to all I/O threads. `on_done` (may be empty) runs once, after the last of them has handled it.
+// Sends an update to all I/O threads. `on_done`, if set, runs once after the last of them has applied it.
 using BroadcastFunction = std::function<void(StateUpdatePtr, std::move_only_function<void()> on_done)>;
 
 class StateMachine final : public consensus::StateMachine {
  public:
-  // `commit_notifier` is notified when the state file has new changes. The node gets no cluster id, and so does not
-  // serve, until one of the `encryption_keys` decrypts the keyring, or the first decrypts the part for an observer.
+  // The references must outlive this object, which notifies `commit_notifier` whenever the state file changes. It
+  // withholds the cluster ID, so that the node does not serve, until one of `encryption_keys` decrypts the keyring or
+  // the first decrypts an observer's part of it.
   StateMachine(state::State& state, NodeStats& node_stats, EventNotifier& commit_notifier, identity::AuthPolicy policy,
                std::vector<std::string> encryption_keys = {})
       : state_(state),
@@ -66,13 +69,12 @@ class StateMachine final : public consensus::StateMachine {
         auth_policy_(std::move(policy)),
         encryption_keys_(std::move(encryption_keys)) {}
 
-  // Broadcasts everything that exists now, and from then on every change (nothing while there is no cluster). Call it
-  // once, on the log thread, after the log has been opened. A large state is still being loaded afterwards: if that
-  // fails, `on_load_error` is called, on any thread.
   using LoadErrorCallback = std::function<void(const Error&)>;
+  // Broadcasts the current state, and from then on every change. Call it once, after the log has been opened. A large
+  // state continues to load in the background; if that fails, `on_load_error` is called on an arbitrary thread.
   Result<> start_serving(BroadcastFunction broadcast, LoadErrorCallback on_load_error = {});
 
-  // As of the last delivered command; null if there is none. Any thread.
+  // Returns the keyring as of the last delivered command, or null if there is none. Thread-safe.
   encryption::KeyringPtr keyring() const;
 
   AppliedPosition last_applied() const override;
@@ -120,13 +122,13 @@ class StateMachine final : public consensus::StateMachine {
   identity::AuthPolicy auth_policy_;
   std::vector<std::string> encryption_keys_;
   mutable Mutex keyring_mutex_;
-  encryption::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
+  encryption::KeyringPtr keyring_;  // may be null; only the log thread may read it without keyring_mutex_
   BroadcastFunction broadcast_;     // empty until start_serving()
   std::shared_ptr<const state::SchemaSet> schemas_;
   identity::UserDirectoryPtr user_directory_;
-  encryption::KeyringPtr user_directory_keyring_;  // that has opened its credentials
-  Revision delivered_revision_ = 0;                // the latest delivered revision
-  bool needs_full_reload_ = false;                 // the I/O threads lack changes: the next message contains everything
+  encryption::KeyringPtr user_directory_keyring_;  // the keyring that decrypted user_directory_
+  Revision delivered_revision_ = 0;
+  bool needs_full_reload_ = false;  // the I/O threads missed changes, so the next update must be complete
   bool cluster_id_sent_ = false;                   // the I/O threads have received the cluster id
 };
 

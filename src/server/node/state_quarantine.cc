@@ -12,7 +12,7 @@
 namespace cc::node {
 namespace {
 
-// The file first: after a crash, SQLite deletes a write-ahead log without it.
+// The database moves first. If we crash in between, SQLite deletes the orphaned write-ahead log.
 constexpr std::array<std::string_view, 3> kStateFiles{"state.db", "state.db-wal", "state.db-shm"};
 // Exists in the directory of the corrupt state until the node has started without that state.
 constexpr std::string_view kNotReplacedMarker = "not-replaced";

@@ -1,5 +1,5 @@
-// A state that is corrupt, or differs from that of the majority, is moved to a directory of its own. The node then
-// starts as one that has lost its state.
+// Quarantines a state that is corrupt or has diverged from the majority, by moving it to a separate directory. The node
+// then starts as if it had lost its state.
 #pragma once
 
 #include <optional>
@@ -15,19 +15,19 @@ namespace cc::node {
 
 inline constexpr std::string_view kQuarantineDirectory = "damaged-state";  // in the data directory
 
-// Replaces the previous content of that directory. corruption, without a change, if the node has no log: it would start
-// as a new node. requires: the state is closed
+// Moves the state, which must be closed, into quarantine, replacing any earlier one. If the node has no log, fails with
+// corruption and changes nothing, because it would then start as a new node.
 Result<> quarantine_state(const DataDirectory& directory, const std::string& reason);
 
-// Call it when the node has started. From then on, the old state is not put back.
+// Call it once the node has started. After that, restore_quarantined_state() does nothing.
 Result<> confirm_state_replaced(const Path& data_dir);
 
-// Reverts quarantine_state() for a node that cannot get another state: its undamaged pages may be the only copy
-// of recent changes, and the fault may have been a passing one. false, without a change, if no state waits for its
-// replacement. requires: the state is closed
+// Undoes quarantine_state() for a node that cannot obtain another state: the intact pages may be the only copy of
+// recent changes, and the fault may have been transient. Returns false if no state is awaiting replacement. The state
+// must be closed.
 Result<bool> restore_quarantined_state(const DataDirectory& directory);
 
-// When a state was last set aside; nullopt if the directory does not exist.
+// Returns nullopt if nothing is in quarantine.
 std::optional<Timestamp> last_quarantine_time(const Path& data_dir);
 
 }  // namespace cc::node

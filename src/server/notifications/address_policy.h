@@ -1,5 +1,5 @@
-// Permitted IP addresses of receivers. Users who can set an address must not get access to services that only the nodes
-// can reach.
+// Restricts the IP addresses of receivers, so that users who can set a receiver's URL cannot reach services that only
+// the nodes can (server-side request forgery).
 #pragma once
 
 #include <string_view>
@@ -16,8 +16,8 @@ enum class AddressPolicy {
 };
 Result<AddressPolicy> parse_address_policy(std::string_view text);  // "public", "private", "any"
 
-// Returns permission_denied, with a solution, if the address is not permitted. Link-local addresses, including the
-// metadata services of clouds, are permitted only with `unchecked`.
+// Fails with permission_denied unless `policy` allows the IP `address`. Link-local and multicast addresses and cloud
+// metadata services are allowed only with `unchecked`.
 Result<> check_address_allowed(AddressPolicy policy, std::string_view address);
 
 }  // namespace cc::notifications

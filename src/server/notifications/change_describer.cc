@@ -29,7 +29,7 @@ bool is_bare_line(const std::optional<std::string>& value) {
   return !value || value->empty() || *value == "=";
 }
 
-// The value of a row without the marks of its type; see shown_value().
+// Removes the type markers that format_display_value() adds.
 std::string_view strip_type_markers(std::string_view value) {
   if (value == "null" || value == "[]" || value == "{}") return {};
   return value.size() > 1 && value.starts_with('"') && value.ends_with('"') ? value.substr(1, value.size() - 2) : value;

@@ -1,4 +1,4 @@
-// The details of a change that its audit record does not contain: version, comment, and changed keys of the config.
+// Looks up the details of a change that its audit record lacks: the release number, the comment and the changed keys.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +23,7 @@ namespace cc::notifications {
 // How many configs or other targets a message names in one list.
 inline constexpr std::size_t kMaxListedTargets = 5;
 
-// None for secret configs. All that is not clearly harmless is kRedactedValue.
+// Empty for secret configs. Anything that is not clearly harmless is replaced by kRedactedValue.
 struct ChangedKeyList {
   std::vector<ChangedKey> items{};
   std::size_t omitted_count = 0;
@@ -38,10 +38,10 @@ struct ProposedChange {
 
 struct ChangeEvent {
   AuditRecord record{};
-  // In chats and mails it stands for all records of its commit with its action (message_batch.h):
+  // In chats and mails, one event represents all records with the same commit and action (see message_batch.h).
   std::size_t record_count = 1;
-  std::vector<std::string> other_targets{};              // the first ones after its own
-  std::size_t common_prefix_length = std::string::npos;  // number of bytes that all targets share with its own
+  std::vector<std::string> other_targets{};  // the first few besides record.target
+  std::size_t common_prefix_length = std::string::npos;  // in bytes, across all targets
 
   EmergencyInfo emergency{};
   std::string comment{};  // of the release, or the description of a new change request
@@ -58,17 +58,17 @@ struct ChangeEvent {
 // receivers do not multiply memory and processor time.
 class ChangeDescriber {
  public:
-  // `feed` must outlive the describer. `get_keyring`: for the contents of change requests, which are stored encrypted.
+  // `feed` must outlive this object. `get_keyring` is needed to decrypt the contents of change requests.
   ChangeDescriber(const state::NotificationFeed& feed, std::function<Result<encryption::KeyringPtr>()> get_keyring)
       : feed_(feed), get_keyring_(std::move(get_keyring)) {}
 
-  // Adds what the subscription may get, and removes what it may not. Comparing the keys takes some milliseconds for a
-  // large config. Errors are those of reading the state file.
+  // Adds the details that the subscription may see, and removes those that it may not. Blocks, for some milliseconds
+  // with a large config. Fails if the state file cannot be read.
   Result<> describe(ChangeEvent& change, const Subscription& subscription, const Deadline& deadline) const;
 
  private:
   Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
-  // `application`: only its configs; "": all.
+  // Describes only the configs of `application`, unless that is empty.
   Result<> describe_change_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const
       REQUIRES(mutex_);
   Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config,
@@ -79,7 +79,7 @@ class ChangeDescriber {
   const state::NotificationFeed& feed_;
   const std::function<Result<encryption::KeyringPtr>()> get_keyring_;
   mutable Mutex mutex_;
-  // The latest comparisons, by revision and key of the config.
+  // Recent comparisons, keyed by revision and config address.
   mutable std::map<std::pair<Revision, std::string>, ChangedKeyList> comparison_cache_ GUARDED_BY(mutex_);
 };
 

@@ -19,7 +19,7 @@ namespace {
 namespace json = boost::json;
 using Lines = std::vector<std::string>;
 
-// Members that are in the sentence or the comment, in the line of another member, or of use only for programs.
+// Members that appear in the headline, the comment or another member's line, or that only programs need.
 constexpr auto kMembersWithoutLine = std::to_array<std::string_view>(
     {"approvals_needed", "comment", "emergency", "format", "held", "held_because", "line", "reason", "revision",
      "rolled_back_from", "secret", "size", "status", "text", "thread", "title", "version", "weakened", "why"});
@@ -78,7 +78,7 @@ bool has_line(const ChangeEvent& change, std::string_view member) {
   return std::ranges::find(kMembersWithoutLine, member) == kMembersWithoutLine.end();
 }
 
-// Of an object that existed before, only what has changed. A gray release always has its name and percentage.
+// For an existing object, shows only what changed. A gray release always shows its name and percentage.
 Lines member_lines(const ChangeEvent& change, NotificationLanguage language) {
   const AuditRecord& record = change.record;
   const bool is_gray_change = record.action == AuditAction::gray_change;

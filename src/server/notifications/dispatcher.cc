@@ -34,13 +34,12 @@ constexpr milliseconds kActivePollInterval = 20ms, kIdlePollInterval = 1s;
 constexpr milliseconds kReadTimeout = 10s, kRecordTimeout = 10s, kFinalRecordTimeout = 1s;
 constexpr milliseconds kMaxBackoff = 5min;
 constexpr milliseconds kRejectedMessageTtl = 1h;  // so that an invalid message does not delay others for long
-// Each record uses space in the log, so they have this minimum interval.
+// Recording progress takes space in the log, so it is rate-limited.
 constexpr milliseconds kMinRecordInterval = 5s;
-// Positions without results only save the next leader some reading. They are recorded after so many records, or after
-// so much time.
+// A position without results only saves the next leader some reading, so it is recorded only at these limits.
 constexpr std::uint64_t kMaxUnrecordedRecords = 10'000;
 constexpr milliseconds kMaxUnrecordedAge = 1h;
-// The state keeps so many delivered, and so many failed messages of each subscription. Earlier ones are not recorded.
+// The state keeps this many delivered and this many failed messages per subscription. Earlier ones are not recorded.
 constexpr std::size_t kMaxRecorded = 300;
 // Deliveries in one entry of the log. The results of further subscriptions are in the next one.
 constexpr std::size_t kMaxDeliveriesPerEntry = 3000;
@@ -453,7 +452,7 @@ Result<> Dispatcher::describe_changes(Message& message, const Subscription& subs
   return {};
 }
 
-// Whether a refused message has exceeded the time limit for retries.
+// Whether an undelivered message has exceeded the time limit for retries.
 Result<bool> Dispatcher::should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id,
                                         const Deadline& deadline) const {
   const milliseconds max_age = attempt.outcome.verdict == DeliveryVerdict::message_rejected
@@ -463,7 +462,7 @@ Result<bool> Dispatcher::should_give_up(const DeliveryAttempt& attempt, std::uin
   return record_id <= old;
 }
 
-// Sends the messages of one batch of records. Sets run.all if there are no more records.
+// Sends the messages for one batch of records. Sets run.reached_end if there are no more records.
 Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscription, const Receiver& receiver,
                                RunResult& run, const std::stop_token& stop) {
   const MessageLimits limits = message_limits(subscription.receiver_type);

@@ -38,8 +38,8 @@ namespace cc::notifications {
 struct SubscriptionProgress {
   std::string subscription_name{};
   Revision created_revision = 0;
-  std::uint64_t position = 0;
-  std::vector<NotificationDelivery> deliveries{};  // since the previous report; the one that is failing now is waiting
+  std::uint64_t position = 0;  // the ID of the last processed audit record
+  std::vector<NotificationDelivery> deliveries{};  // since the last report; a currently failing one is `waiting`
   Subscription::FailureState failure{};
 };
 
@@ -57,14 +57,14 @@ class Dispatcher {
     std::function<Result<>(const std::vector<SubscriptionProgress>& progress, std::chrono::milliseconds timeout,
                            const std::stop_token& stop)>
         record_progress;
-    // Waits until a receiver can read all that the file contains at the other nodes of this site, too.
+    // Waits until the file's changes have propagated to the site's other nodes, so that a receiver can read them there.
     std::function<void(const std::stop_token& stop)> wait_for_propagation = [](const std::stop_token&) {};
   };
-  // `clock` must outlive the sender.
+  // `clock` and the commit notifier must outlive the dispatcher.
   Dispatcher(Options options, Dependencies dependencies, const Clock& clock);
   ~Dispatcher();
 
-  // Runs until a stop is requested, and returns about a second later.
+  // Blocks the calling thread until about a second after `stop` is requested. Errors are logged and retried.
   void run(const std::stop_token& stop);
 
   // Counted since the start of the node. Thread-safe.
@@ -94,20 +94,20 @@ class Dispatcher {
   struct Channel {
     Subscription subscription{};  // with the current position and failure
     Result<Receiver> receiver;
-    std::string receiver_server{};   // of the receiver
+    std::string receiver_server{};  // the origin of the receiver's URL
     bool has_pending = false;        // there can be records after its position
     bool retry_requested = false;    // a user has requested a retry
     SteadyTime next_run_at{};        // nothing is sent before this time
     std::stop_source stop_source{};  // ends its run
     std::future<RunResult> active_run;
     std::vector<NotificationDelivery> deliveries{};          // not recorded yet
-    std::optional<NotificationDelivery> failing_delivery{};  // as in Run
+    std::optional<NotificationDelivery> failing_delivery{};  // as in RunResult
     std::uint64_t recorded_position = 0;
     std::uint64_t recorded_attempts = 0;  // of the failing message
     SteadyTime recorded_at{};
   };
-  // Deliveries for which a user has requested a retry: those that are waiting, up to this audit record. A later one is
-  // the message that is failing now.
+  // Limits a manual retry to the waiting deliveries up to this audit record ID. A later waiting delivery is the message
+  // that is currently failing.
   using RetryBound = std::optional<std::uint64_t>;
 
   Result<> dispatch_loop(const std::stop_token& stop);

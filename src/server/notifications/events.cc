@@ -212,7 +212,7 @@ bool weakens_rules(const AuditRecord& record) {
 }
 
 bool creates_release(const AuditRecord& record) {
-  // A gray release that ends with the publish of its change request has no version: that is in another record.
+  // A gray release that ends with the publish of its change request has no release number: that is in another record.
   if (record.action == AuditAction::gray_promote) return parse_details(record.after_json).contains("version");
   return record.action.starts_with("config.") && record.action != AuditAction::config_delete;
 }

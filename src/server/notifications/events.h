@@ -21,10 +21,11 @@ std::vector<std::string> default_events();
 // Returns invalid_argument with the list of groups if one is unknown, or `events` is empty.
 Result<> validate_events(std::span<const std::string> events);
 
-// config.publish belongs to "publish"; "" for an action that belongs only to "all".
+// Returns the action's group, such as "publish" for config.publish, or "" if it belongs only to "all".
 std::string_view find_event_group(std::string_view action);
 
-// Whether the change has published a version for all instances. It then belongs to "publish" besides its own group.
+// Returns true if the change published a release to all instances. It then belongs to "publish" as well as its own
+// group.
 bool creates_release(const AuditRecord& record);
 
 // Whether a change bypassed the rules of its environment, and the reason.

@@ -1,4 +1,4 @@
-// Divides audit records into messages. A commit is never divided for a chat, and its size does not matter for memory.
+// Groups audit records into messages. For chats, a commit is never split, and memory use does not grow with its size.
 #pragma once
 
 #include <cstddef>
@@ -19,10 +19,10 @@ struct Message {
 // The messages that a receiver gets next: one for a chat, several for a webhook.
 class MessageBatch {
  public:
-  // `max_commits`: see MessageLimits.
+  // `max_commits` is MessageLimits::max_commits.
   explicit MessageBatch(std::size_t max_commits) : max_commits_(max_commits) {}
 
-  // Returns false, and adds nothing, if the record belongs to the next batch. requires: ascending ids
+  // Returns false, adding nothing, if the record belongs in the next batch. Records must be added in ID order.
   bool try_add(AuditRecord record);
   std::vector<Message>& messages() { return messages_; }
 

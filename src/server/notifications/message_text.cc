@@ -176,7 +176,7 @@ std::string describe_action(const ChangeEvent& change, NotificationLanguage lang
   return change.record_count == 1 ? text + format_release_suffix(change, language) : text;
 }
 
-// Which change of a commit gives the sentence: the one that has caused the others. 0 is the highest.
+// Ranks the changes of a commit, 0 first. The one that caused the others provides the headline.
 int headline_rank(const ChangeEvent& change) {
   const std::string& action = change.record.action;
   if (action == AuditAction::change_request_unschedule) return 3;

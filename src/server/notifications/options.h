@@ -16,7 +16,7 @@ struct Options {
   std::string console_url{};
   std::chrono::milliseconds give_up_after = std::chrono::hours(72);
   std::string
-      allowed_guard_hosts{};  // servers that guards of gray releases may ask, separated by commas; empty: no list
+      allowed_guard_hosts{};  // comma-separated hosts that gray release guards may query; optional
 };
 
 }  // namespace cc::notifications

@@ -99,7 +99,7 @@ Result<OutboundResponse> to_response(const SendResult& sent, const OutboundOptio
   return fail(errors::ReceiverUnreachable{.cause = cause});
 }
 
-// The addresses come first, because the end of a long answer is cut off.
+// The addresses come first, because a long response is truncated.
 std::string format_rejected_recipients(const std::vector<curl::RejectedRecipient>& rejected, std::size_t recipients) {
   std::string addresses;
   for (const curl::RejectedRecipient& entry : rejected)

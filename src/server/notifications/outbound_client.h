@@ -39,7 +39,7 @@ struct OutboundResponse {
 
 // Checks for http:// or https:// and a host. A host that is an IP address must be permitted.
 Result<> validate_url(const OutboundOptions& options, const std::string& url);
-// "https://hooks.example.com" for https://hooks.example.com/path.
+// Reduces "https://hooks.example.com/path" to "https://hooks.example.com".
 std::string url_origin(const std::string& url);
 
 // Reuses its connection for the next request. Not thread-safe.
@@ -55,8 +55,8 @@ class OutboundClient {
   // Sends the request to each IP address of the host, one after the other, and so to all instances behind it. Returns
   // the first error or unsuccessful response.
   Result<OutboundResponse> post_to_all_addresses(const PostRequest& request, const std::stop_token& stop);
-  // The operator configures the server, so its address is not checked. If it refuses only some recipients, the answer
-  // is good, and its body names them.
+  // The server's address is not checked, because the operator configures it. If it rejects only some recipients, the
+  // response counts as a success and its body lists them.
   Result<OutboundResponse> send_mail(const MailServer& server, const Mail& mail, const std::stop_token& stop);
 
  private:

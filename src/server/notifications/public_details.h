@@ -10,11 +10,11 @@
 
 namespace cc::notifications {
 
-// Of AuditRecord::before or after: numbers, switches, names, and texts that were written for other people. Other texts
-// are left out: an error can quote a value of a config, and with a checksum a password can be guessed offline.
+// Reduces AuditRecord::before_json or after_json to numbers, booleans, names, and text written for other people. All
+// other text is dropped, because an error can quote a config value, and a checksum allows offline password guessing.
 boost::json::object filter_public_details(std::string_view action, const std::string& details_json);
 
-// The name of a member for people.
+// Returns the field's human-readable name.
 std::string field_label(std::string_view field_name, NotificationLanguage language);
 
 }  // namespace cc::notifications

@@ -100,8 +100,8 @@ bool is_plain_host(std::string_view text) {
   return port.size() <= 5 && consists_of(port, kDecimalDigits) && has_only_plain_words(text.substr(0, colon), ".-");
 }
 
-// Whether the text between two dots of a key is made of words, as "maxIdle", "oauth2-client" and "log4j" are. Random
-// text has many changes between digits, small letters and capitals.
+// Whether a dot-separated part of a key consists of words, like "maxIdle", "oauth2-client" and "log4j". Random text
+// switches often between digits, lowercase and uppercase.
 bool is_plain_name(std::string_view name) {
   if (name.size() > 80) return false;
   std::size_t numbers = 0, letters = 0;
@@ -119,7 +119,7 @@ bool is_plain_name(std::string_view name) {
   return words.size() + numbers <= 3 || letters >= 3 * words.size() + numbers;
 }
 
-// " (document 2)", which changed_keys() appends; otherwise "".
+// Returns the suffix that diff_keys() may append, such as " (document 2)", or "".
 std::string_view find_document_suffix(std::string_view key) {
   constexpr std::string_view kBegin = "(document ";
   const std::size_t at = key.rfind(kBegin);

@@ -1,5 +1,5 @@
-// The parts of a config that a message may show. Chats and mailboxes have more readers than the config, so these are
-// allow lists: what they do not recognise is hidden.
+// Decides which parts of a config a message may show. Chats and mailboxes have more readers than the config, so
+// anything that is not on an allowlist is hidden.
 #pragma once
 
 #include <string>
@@ -9,12 +9,12 @@ namespace cc::notifications {
 
 inline constexpr std::string_view kRedactedValue = "***";
 
-// Whether the key and the value together show that the value is no secret: a switch, a small number, a log level, or a
-// quantity, a choice or a host under a key that names one. docs/users/notifications.md has the list.
+// Returns true if the value is evidently not a secret: a boolean, a small number, a log level, or a quantity, choice or
+// host under a key that indicates one. docs/users/notifications.md has the full list.
 bool is_safe_to_show(std::string_view key, std::string_view value);
 
-// A key of changed_keys(), with kRedactedValue for each part that is not clearly a name. Keys can contain secrets: in a
-// map of tokens, or in a file that is read as properties but has another format.
+// Replaces each part of a changed key that is not clearly a name with kRedactedValue. Keys can contain secrets, as in a
+// map of tokens, or a file of another format that is parsed as properties.
 std::string redact_key(std::string_view key);
 
 }  // namespace cc::notifications

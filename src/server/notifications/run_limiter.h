@@ -1,8 +1,8 @@
-// Decides which subscriptions may send now. A run sends the waiting messages of one subscription. It has its own
-// thread, which waits for the receiver most of the time, so there can be many.
+// Decides which subscriptions may send now. A run sends the pending messages of one subscription on its own thread.
+// That thread mostly waits for the receiver, so there can be many.
 //
-// Receivers that do not answer cannot use up the limit. Those whose latest attempt failed get half of it. For first
-// attempts, the last quarter is kept for other servers and other applications.
+// Unresponsive receivers cannot exhaust the limit. Those whose latest attempt failed get at most half of it, and the
+// last quarter is reserved for first attempts of servers and applications with few active runs.
 #pragma once
 
 #include <cstddef>
@@ -12,12 +12,13 @@
 
 namespace cc::notifications {
 
-// The number of concurrent runs in a process that may open so many files.
+// Returns the limit for a process with the given file descriptor limit.
 std::size_t max_concurrent_runs(std::uint64_t max_open_files);
 
+// Counts the runs for one scheduling pass. Not thread-safe.
 class RunLimiter {
  public:
-  // The texts must outlive the limit.
+  // The strings must outlive the limiter.
   struct Run {
     std::string_view server, application;
     bool is_failing;  // the latest attempt has failed

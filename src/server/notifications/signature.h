@@ -15,7 +15,7 @@ namespace cc::notifications {
 // "id.timestamp.body". requires: validate_webhook_secret()
 std::vector<std::pair<std::string, std::string>> sign_webhook(std::string_view secret, std::string_view message_id,
                                                               Timestamp now, std::string_view body);
-// "whsec_" and 24 to 64 bytes in Base64.
+// A secret is "whsec_" followed by 24 to 64 bytes in Base64.
 std::string generate_webhook_secret();
 Result<> validate_webhook_secret(std::string_view secret);
 

@@ -20,7 +20,7 @@
 
 namespace cc::redis {
 
-// host:port
+// Returns "host:port".
 std::string to_string(const HostAndPort& address);
 
 struct Reply {
@@ -57,8 +57,8 @@ class Connection {
   // Sends one command after the added ones, and returns its reply. An error from Redis is returned as an Error.
   Result<Reply> execute(std::initializer_list<std::string_view> command);
 
-  // A transaction: begin_transaction(), queue_command() its commands, try_commit(). try_commit() returns false, and
-  // changes nothing, if another client has changed a watched key. Returns an error if any command was refused.
+  // To run a transaction, call begin_transaction(), queue its commands, and call try_commit(). That returns false
+  // without changing anything if another client modified a watched key, and fails if Redis rejected any command.
   void begin_transaction();
   Result<bool> try_commit();
 

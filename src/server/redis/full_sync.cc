@@ -104,7 +104,7 @@ class FullSync {
  private:
   static std::unexpected<Error> concurrent_write_error() { return fail(errors::EdgeCopyWrittenByOther{}); }
 
-  // Begins a transaction that succeeds only if the mark has not changed.
+  // Starts a transaction that succeeds only if we still hold the lock.
   Result<> begin() {
     redis_.queue_command({"WATCH", keys_.sync_lock_key()});
     TRY(const Reply token, redis_.execute({"GET", keys_.sync_lock_key()}));

@@ -1,9 +1,9 @@
-// Creates a complete copy in Redis if there is none, or if the copy has another history: writes all published
-// configs, deletes all others, and then writes the position. Clients can read during this time; a missing position
-// means that the copy is not complete.
+// Rebuilds the copy in Redis if it is missing or has another history. Writes all published configs, deletes all others,
+// and stores the position last. Clients can keep reading; a missing position shows that the copy is incomplete.
 //
-// Two nodes may believe that they lead. So the writer stores a mark with its term under `filling`, and stops when the
-// mark has changed. A node with a smaller term does not replace the mark of a greater one.
+// Two nodes may both believe that they lead. So the writer takes a lock that holds its term
+// (KeyBuilder::sync_lock_key()), and aborts if the lock changes. A node never takes the lock from one with a higher
+// term.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@
 
 namespace cc::redis {
 
-// `expected_position`: the last known position, which must not have changed. Returns the new position. `conflict` if
-// another node writes to the copy: then check the position again. The state is read in batches, never as a whole.
+// Blocks until the sync is done, reading the state in batches, and returns the new position. Fails with conflict if the
+// stored position is not `expected_position` or another node is writing. The caller must then reread the position.
 Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed,
                                        const OptionalPosition& expected_position, std::uint64_t raft_term,
                                        const Clock& clock, const std::stop_token& stop);

@@ -13,12 +13,12 @@ struct KeyBuilder {
 
   std::string content_key(std::string_view address) const { return fmt::format("{}content:{}", prefix, address); }
   std::string meta_key(std::string_view address) const { return fmt::format("{}meta:{}", prefix, address); }
-  std::string changes_channel() const { return prefix + "changes"; }  // a channel
+  std::string changes_channel() const { return prefix + "changes"; }
   std::string position_key() const { return prefix + "position"; }    // absent while the copy is not complete
   std::string counter_key(std::string_view name) const { return fmt::format("{}count:{}", prefix, name); }
   std::string notices_key(std::string_view list_name) const { return fmt::format("{}{}", prefix, list_name); }
   std::string probe_key() const { return prefix + "probe"; }        // never exists
-  std::string sync_lock_key() const { return prefix + "filling"; }  // the mark of a full copy in progress
+  std::string sync_lock_key() const { return prefix + "filling"; }  // held during a full sync
 };
 
 }  // namespace cc::redis

@@ -17,13 +17,13 @@ namespace cc::redis {
 
 struct EdgeCopyPosition {
   std::string cluster_id;
-  std::uint64_t release_id = 0;   // number of the latest release in the copy
+  std::uint64_t release_id = 0;  // the latest release in the copy
   Revision release_revision = 0;  // its revision: differs in another history
   Revision revision = 0;          // the copy is complete up to this revision
   bool operator==(const EdgeCopyPosition&) const = default;
 };
 
-// Nothing if there is no copy or it is not complete.
+// nullopt if the copy is missing or incomplete.
 using OptionalPosition = std::optional<EdgeCopyPosition>;
 
 // Adds the command that reads the position; decode_position() decodes the reply.
@@ -35,14 +35,14 @@ void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeC
 
 // The position of the state: its latest release and its revision.
 Result<EdgeCopyPosition> read_local_position(const state::ChangeFeed& feed, const Deadline& deadline);
-// The position of a release that the state had. Without `revision`; without `release_revision` if the release was
+// Returns the position of a past release. `revision` is left unset, as is `release_revision` if the release was
 // deleted.
 Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id,
                                                const Deadline& deadline);
 // Where to continue with state::ChangeFeed. Audit records are not copied.
 state::FeedPosition to_feed_position(const EdgeCopyPosition& position);
 
-// permission_denied, with advice, if the copy belongs to another cluster.
+// Fails with permission_denied if the copy belongs to another cluster.
 Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& keys);
 
 }  // namespace cc::redis

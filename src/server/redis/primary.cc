@@ -51,7 +51,7 @@ Result<HostAndPort> query_sentinel(const HostAndPort& sentinel, const ConnectOpt
                                              .name = escape_unprintable(options.sentinel_primary_name)});
 }
 
-// Asks the Sentinels one after the other, until more than half of all have named the same server.
+// Queries the Sentinels in turn until a majority of all of them name the same server.
 Result<HostAndPort> query_sentinels(const ConnectOptions& options, const CancellableTimeout& timeout) {
   CancellableTimeout sentinel_timeout = timeout;
   sentinel_timeout.duration /= 3;  // leaves time for the next Sentinel

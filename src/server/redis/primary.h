@@ -26,10 +26,10 @@ struct PrimaryConnection {
   std::vector<std::string> replica_endpoints;  // host:port, as reported by the primary
 };
 
-// unavailable, with the errors of all servers that were tried.
+// Fails with unavailable, listing the error of each server that was tried.
 Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const CancellableTimeout& timeout);
 
-// Whether `redis` is still the primary; the error describes the change. Unreachable Sentinels are not an error.
+// Fails if `redis` is no longer the primary. Unreachable Sentinels are not an error.
 Result<> verify_primary(Connection& redis, const ConnectOptions& options, const CancellableTimeout& timeout);
 
 }  // namespace cc::redis

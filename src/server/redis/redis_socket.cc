@@ -61,7 +61,8 @@ Result<ClientContext> load_client_context(const TlsOptions& tls) {
   return context;
 }
 
-// Each connection reads the files. While they cannot be used, as in the middle of a renewal, the last good ones are.
+// Each connection rereads the files. While they are unusable, as in the middle of a renewal, the last good ones are
+// used.
 Result<ClientContext> current_or_last_context(const TlsOptions& tls) {
   struct CachedContext {
     ClientContext context;

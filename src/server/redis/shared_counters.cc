@@ -153,7 +153,7 @@ void SharedCounters::queue_commands(Connection& redis, const Notice& notice) con
   redis.queue_command({"PEXPIRE", key, std::to_string(list->max_ttl.count() + kOverlapMs)});
 }
 
-// `members`: pairs of "<about> <until>" and the time of the announcement; the latest is the last.
+// `members` holds pairs of "<subject> <expires_at>" and the time of the broadcast, oldest first.
 void SharedCounters::dispatch_notices(const NoticeListOptions& list, const Reply& members) {
   ListCursor& cursor = cursors_by_list_[list.name];
   std::set<std::string> now;

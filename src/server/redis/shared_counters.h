@@ -1,6 +1,8 @@
-// Counts and notices that all nodes share through Redis: how often something happened on all nodes, and notices for
-// all nodes. Calls do not block: their data is kept in memory, and a thread exchanges it five times a second. Without
-// Redis each node only knows its own counts. Counts from that time are not sent later; notices are.
+// Counters and notices that all nodes share through Redis. Thread-safe. Calls never block: they queue their data, and a
+// background thread syncs five times a second. Data is dropped while its queue is full.
+//
+// While Redis is unreachable, each node knows only its own counts. Counts from that time are never sent, but notices
+// are sent later.
 #pragma once
 
 #include <chrono>
@@ -29,27 +31,30 @@ struct Notice {
 
 class SharedCounters {
  public:
-  // `max_ttl`: the longest time for which a notice of the list can be valid.
+  // `max_ttl` is the maximum lifetime of a notice in the list.
   struct NoticeListOptions {
     std::string name;
     std::chrono::milliseconds max_ttl;
   };
-  // All functions are called on the thread of the exchange.
+  // All callbacks run on the sync thread.
   struct Callbacks {
-    std::function<void()> on_before_sync;          // each exchange: for callers that collect counts elsewhere
+    std::function<void()> on_before_sync;  // lets the caller add counts that it collects elsewhere
     std::function<void(const Notice&)> on_notice;  // from any node, including this one; usually once
   };
 
+  // Starts the sync thread. `clock` must outlive this object.
   SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists,
                  Callbacks callbacks, const Clock& clock);
   ~SharedCounters();  // stops soon, and joins the thread
 
-  // Adds `amount` to a counter. The counter restarts if nothing was added for `ttl`, or, with `fixed_window`, when it
-  // is that old. `on_total` is called with the new total of all nodes. Thread-safe; does not block.
+  // Adds `amount` to a counter; an amount of 0 resets it. The counter expires `ttl` after the last increment or, with
+  // `fixed_window`, after the first. If the sync succeeds, `on_total` receives the total across all nodes, on the sync
+  // thread.
   void increment(const std::string& name, std::uint64_t amount, std::chrono::milliseconds ttl, bool fixed_window,
                  std::function<void(std::uint64_t total)> on_total);
-  // Resets the counter at the next exchange. Counts of other nodes since this call may be lost.
+  // Resets the counter at the next sync. Increments by other nodes in the meantime may be lost.
   void reset(const std::string& name);
+  // Sends the notice to all nodes. Its list must be one of those passed to the constructor.
   void broadcast(Notice notice);
 
  private:

@@ -1,4 +1,4 @@
-// Helpers of the services for administration; only for this directory.
+// Helpers for administrative operations. Internal to the service layer.
 #pragma once
 
 #include <algorithm>
@@ -12,18 +12,20 @@
 
 namespace cc::service {
 
-// The node itself, which has all permissions.
+// Returns the caller that represents the node itself. It has all permissions.
 identity::CallerPtr system_caller();
-// A new call with all permissions, for what the leader does by itself. Errors: as confirm_freshness_with_leader().
+// Creates a context with all permissions, for a background job of the leader. Fails like
+// confirm_freshness_with_leader().
 Task<Result<RequestContext>> make_system_context(ServiceContext& services);
-// For the changes that the server makes during a request, such as storing the groups of a login. They do not have the
-// idempotency key of the request: by repeating that, a caller could suppress them.
+// Returns a context for changes that the server itself makes during a request, such as storing a user's groups at
+// login. Drops the idempotency key, because a caller could otherwise suppress these changes by reusing it.
 RequestContext with_system_caller(RequestContext ctx);
 
+// Calls propose() and converts the outcome.
 Task<Result<CommitResult>> commit_command(ServiceContext& services, const RequestContext& ctx, log::Command command);
 
-// One page of the `items` for which `is_visible` is true. requires: `items` are sorted by `get_name`, and these names
-// are unique.
+// Returns one page of the `items` for which `is_visible` is true. `items` must be sorted by `get_name`, and the names
+// must be unique.
 template <class Items, class GetName, class Predicate, class T = Items::value_type>
 Result<Page<T>> paginate_by_name(const Items& items, const PageRequest& request, const GetName& get_name,
                                  const Predicate& is_visible) {

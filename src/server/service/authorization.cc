@@ -17,7 +17,7 @@ bool can_be_proposed(AuditAction action) {
          action == gray_change || action == gray_promote;
 }
 
-// The first users and groups that run the team.
+// Returns the first few users and groups that administer the team.
 std::vector<ErrorValue> list_team_admins(const Team& team) {
   constexpr std::size_t kMaxListedAdmins = 3;
   std::vector<ErrorValue> names;
@@ -57,7 +57,7 @@ Error add_denial_advice(const ServiceContext& services, const identity::Caller& 
   return std::move(denial).with_advice(errors::AskTeamAdvice{.team = team->name, .names = names});
 }
 
-// `address`: a config, or with empty parts a larger place.
+// `address` names a config or, if some parts are empty, a larger scope.
 Result<> authorize_and_audit(ServiceContext& services, const RequestContext& ctx, Permission permission,
                              AuditAction action, std::string_view target, const ConfigAddressParts& address) {
   auto allowed = ctx.caller->require_permission(permission, address.environment, address.application);

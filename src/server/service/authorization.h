@@ -1,4 +1,4 @@
-// Checks whether the caller may do what a request asks for.
+// Permission checks. Call them before looking anything up, so that a denial does not reveal whether an object exists.
 #pragma once
 
 #include <string>
@@ -10,16 +10,18 @@
 
 namespace cc::service {
 
-// Checks a permission. Writes an audit record if it is refused, also for a dry run.
+// Fails unless the caller has `permission`. A denial is audited under `action` and `target`, even in a dry run. May
+// replace ctx.caller; see identity::narrow_to_authorized_keys().
 Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                    std::string_view target, std::string_view environment = {}, std::string_view application = {});
 Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                    const ConfigAddress& address);
-// For lists: refuses only callers who may see nothing at all.
+// Like authorize(), but succeeds if the caller has `permission` in any part of the scope. Used for lists, which must
+// then filter their items.
 Result<> authorize_anywhere(ServiceContext& services, const RequestContext& ctx, Permission permission,
                             AuditAction action, std::string_view environment = {}, std::string_view application = {});
-// For an object whose scope is known only after it was looked up: turns a refusal into the error for a missing object,
-// which has the message `not_found_error`. The refusal would show that the object exists, and name its application.
+// Replaces a denial with `not_found_error`. Use it when an object's scope is only known after looking it up: the denial
+// would reveal that the object exists, and name its application.
 Result<> mask_denial_as_not_found(const Result<>& authorization, Error not_found_error);
 
 }  // namespace cc::service

@@ -36,6 +36,7 @@ Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTim
             [&inbox = *services.log_responses, request = pending](Result<std::string> response) mutable {
               inbox.post({.request = std::move(request), .response = std::move(response)});
             });
+  // The response cannot slip in before the wait starts: the inbox delivers it on this thread.
   for (;;) {
     const auto [cancelled] = co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
     if (pending->response) co_return *std::move(pending->response);

@@ -1,4 +1,4 @@
-// Waiting for a response of the log in a coroutine.
+// Adapts the callbacks of consensus::Log to coroutines.
 #pragma once
 
 #include <functional>
@@ -18,8 +18,9 @@ namespace cc::service {
 
 struct ServiceContext;
 
-// A request to the log. Shared by those who wait for its timer and the callback of the log, since either may be
-// destroyed first. Only the I/O thread accesses it; the log's thread only passes the pointer on.
+// A request that the log has not responded to yet. The waiting coroutines and the log's callback share ownership, since
+// either may be destroyed first. It needs no lock: only the I/O thread accesses it, and the log thread just passes the
+// pointer back.
 struct PendingLogRequest {
   PendingLogRequest(asio::io_context& io, SteadyTime::duration timeout) : timer(io, timeout) {}
   asio::steady_timer timer;
@@ -30,19 +31,22 @@ struct LogResponse {
   std::shared_ptr<PendingLogRequest> request;
   Result<std::string> response;
 };
+// Stores the response and wakes the waiting coroutines. Must run on their I/O thread.
 void deliver_log_response(LogResponse response);
 
-// When a wait ends before its deadline, because the client is better served by another node. Checked every second.
+// Determines when a wait is aborted before its deadline, because another node would serve the client better. The
+// condition is checked every second.
 enum class AbortPolicy : unsigned char {
-  if_stalled,  // this node is left behind, and its work does not finish
-  if_lagging,  // also if it still works, slowly
+  if_stalled,  // this node has fallen behind and is making no progress
+  if_lagging,  // this node has fallen behind, even if it is still making progress
 };
 
-// Calls `operation` with a timeout and a callback, and waits for the response of the log. Resumes on this I/O thread.
-// Without a response in time: unavailable when there is no leader, otherwise timeout. It has its own timer, because a
-// log thread that hangs never responds.
 using LogOperation =
     std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response)>;
+// Starts `operation`, waits for its callback, and resumes on this I/O thread. If the deadline passes, fails with
+// unavailable if there is no leader, and with timeout otherwise. The operation may still take effect afterwards.
+//
+// Uses its own timer, because a hung log thread would never report the timeout.
 Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation,
                                              AbortPolicy abort_policy = AbortPolicy::if_stalled);
 

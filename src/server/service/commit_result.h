@@ -9,13 +9,13 @@
 namespace cc::service {
 
 struct CommitResult {
-  Revision revision = 0;  // of the commit; the latest revision if nothing has changed
+  Revision revision = 0;  // the revision of the commit, or the latest one if nothing changed
   bool created = false;
   bool replayed = false;  // the result of an earlier request with the same idempotency key
-  std::vector<contract::DependentResource> dependents{};  // if the change has ended a user, a grant or an access key
+  std::vector<contract::DependentResource> dependents{};  // affected by removing a user, grant or access key
 };
 
-// The item after a change that has created or changed it.
+// An item as it is after being created or updated.
 template <class T>
 struct PutResult {
   T item;

@@ -1,4 +1,4 @@
-// Everything that the services of one I/O thread need.
+// The two arguments of a service function: the state of an I/O thread, and the request that it is handling.
 #pragma once
 
 #include <any>
@@ -73,27 +73,29 @@ struct ApplicationConfigs;
 struct ConfigListing;
 struct SelectedSources;
 
-// One request: caller, address, id, deadline.
+// Describes one request. It must outlive the coroutines that take it by reference.
 struct RequestContext {
-  mutable identity::CallerPtr caller;  // authorize() chooses among the access keys of a workload
+  mutable identity::CallerPtr caller;  // mutable because authorize() selects among a workload's access keys
   std::string client_ip;
   std::string request_id;  // identifies the request in logs and audit records
   SteadyTime deadline{};
   SessionPtr session;             // the session of `caller`; set for requests that may wait
-  std::string idempotency_key;    // a change with the same key and actor is made only once; empty: no key
-  std::uint64_t fingerprint = 0;  // tells a retry from another request with that key: server/api/request_fingerprint.h
-  std::uint64_t previous_fingerprint = 0;  // the same with ServiceSettings::previous_jwt_secret; 0 without one
+  std::string idempotency_key;  // changes with the same key and actor are applied only once; may be empty
+  // Distinguishes a retry from a different request with the same key (see server/api/request_fingerprint.h).
+  std::uint64_t fingerprint = 0;
+  std::uint64_t previous_fingerprint = 0;  // computed with ServiceSettings::previous_jwt_secret, or 0 without one
+  // The reason for publishing despite missing approvals or a freeze. Empty unless this is an emergency.
   std::string
-      emergency_reason{};       // the reason to publish despite missing approvals or a freeze time; empty: no emergency
-  InstanceIdentity instance{};  // by which gray releases select the release for a read
-  bool dry_run = false;         // changes are only checked: see server/service/propose.h
-  std::string forwarded_by{};   // the observer that has forwarded the request; empty: none
-  std::optional<FreshnessProof> freshness{};  // without it, the call cannot make a change
-  std::optional<PipelineRun> pipeline{};      // the contents come from files: configs/pipeline_check.h
-  // Where the request notes the secrets that it opens (secrets/secret_access.h). Null for a job.
+      emergency_reason{};
+  InstanceIdentity instance{};  // determines which gray release a read returns
+  bool dry_run = false;  // changes are checked but not applied; see propose()
+  std::string forwarded_by{};  // the observer that forwarded the request, if any
+  std::optional<FreshnessProof> freshness{};  // required by propose()
+  std::optional<PipelineRun> pipeline{};  // set if the contents come from files; see configs/pipeline_check.h
+  // Records the secrets that the request reveals (see secrets/secret_access.h). Not owned. Null for background jobs.
   std::any* secret_accesses = nullptr;
 
-  // Whose quotas and shares the request uses.
+  // Returns the owner whose quotas the request counts against.
   identity::Owner owner() const { return caller ? caller->owner(client_ip) : identity::Owner::from_ip(client_ip); }
 };
 
@@ -101,20 +103,20 @@ struct RequestContext {
 struct ServiceSettings {
   SizeLimits limits{};
   std::string jwt_secret;                             // empty on a node that can only be an observer
-  std::string previous_jwt_secret{};                  // what it has signed is also accepted; empty: none
+  std::string previous_jwt_secret{};  // its signatures are still accepted; may be empty
   std::string encryption_key{};                       // the setting security.encryption_key, which decrypts the keyring
-  std::chrono::milliseconds request_timeout{30'000};  // for one request, except long polls
+  std::chrono::milliseconds request_timeout{30'000};  // does not apply to long polls
   std::chrono::milliseconds token_lifetime{std::chrono::hours(24)};
   std::string node_version{};
   std::vector<std::string> node_public_keys{};  // the public keys of raft.secret and of its previous value, for probes
   std::string sso_url{};                        // the setting sso.url
-  std::string sso_name{};                       // display name of the single sign-on provider; empty: none
+  std::string sso_name{};  // display name of the single sign-on provider, if any
   bool has_ldap = false;                        // ldap.servers is set; also on an observer, which forwards logins
   bool allow_local_passwords = true;            // the setting security.allow_local_passwords
   bool is_development = false;                  // the setting app_env
 };
 
-// The parts of the node that all I/O threads share. They are thread-safe, and outlive the threads.
+// The components that all I/O threads share. They are thread-safe, owned by the node, and outlive the threads.
 struct SharedDependencies {
   const Clock& clock;
   consensus::Log& log;
@@ -125,49 +127,52 @@ struct SharedDependencies {
   identity::PasswordChecker& password_checker;
   LoginQueue& login_queue;
   AuditWriter& audit;
-  archive::Archive* archive = nullptr;                           // null: this node has no archive
-  const redis::EdgeCopy* edge_copy = nullptr;                    // null: this node has no Redis
-  InstanceRegistry* instances = nullptr;                         // null: clients are not recorded
-  const RecentMetrics* recent_metrics = nullptr;                 // null: no metrics are kept
-  BackupCatalog* backups = nullptr;                              // null: this node has no backups
-  const notifications::Options* notification_options = nullptr;  // null: this node sends no notifications
-  // Whether the files of this node may still have keys that the keyring has retired. Not set: they have none.
+  archive::Archive* archive = nullptr;  // null if this node has no archive
+  const redis::EdgeCopy* edge_copy = nullptr;  // null if this node has no Redis
+  InstanceRegistry* instances = nullptr;  // null if instances are not tracked
+  const RecentMetrics* recent_metrics = nullptr;  // null if no metrics are kept
+  BackupCatalog* backups = nullptr;  // null if this node has no backups
+  const notifications::Options* notification_options = nullptr;  // null if this node sends no notifications
+  // Returns true if this node's files may still contain keys that the keyring has retired. If unset, they do not.
   std::function<bool()> has_retired_keys{};
-  ldap::Client* ldap = nullptr;            // null: this node asks no LDAP directory
-  LoginQueue* ldap_login_queue = nullptr;  // set with `ldap`; on the threads of Work::ldap
+  ldap::Client* ldap = nullptr;  // null if this node does not query an LDAP directory
+  LoginQueue* ldap_login_queue = nullptr;  // set together with `ldap`; runs on the WorkKind::ldap pool
 };
 
-// Its own members belong to one I/O thread, and need no locks.
+// The state of one I/O thread. The members declared here belong to that thread and need no locks. A worker must not
+// read those that change, so capture copies of the shared pointers that it needs.
 struct ServiceContext : ServiceSettings, SharedDependencies {
   asio::io_context& io;
 
-  // This thread's copy of the state. The pointers are replaced when the state changes.
+  // This thread's copy of the replicated state. The pointers are replaced when the state changes, which can happen at
+  // any co_await.
   view::ConfigView& view;
   identity::UserDirectoryPtr user_directory;
-  encryption::KeyringPtr keyring{};  // null: contents are not encrypted
+  encryption::KeyringPtr keyring{};  // null if contents are not encrypted
   std::shared_ptr<const state::SchemaSet> schemas = std::make_shared<const state::SchemaSet>();
   std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
   std::string cluster_id{};
   std::string timeline{};        // state::Timeline::id
-  Revision purged_revision = 0;  // the view may lack the tombstones up to this revision: store/state/purge_watermark.h
-  std::uint32_t command_version = state::kLatestCommandVersion;  // of the commands that may be proposed
+  Revision purged_revision = 0;  // tombstones up to this revision may be gone; see store/state/purge_watermark.h
+  std::uint32_t command_version = state::kLatestCommandVersion;  // the highest version that may be proposed
   PropagationQueue pending_propagations{};
 
-  // Its requests.
-  bool draining = false;  // the node will stop soon, but still serves requests: load balancers should use another node
+  // State of this thread's requests.
+  bool draining = false;  // still serving, but about to stop, so load balancers should use another node
   bool stopping = false;  // set by cancel_all_waits()
   SessionCache sessions{};
-  std::array<WorkerQueueUsage, kWorkKindCount> worker_queue_usage{};  // tasks on the worker threads, by type
+  std::array<WorkerQueueUsage, kWorkKindCount> worker_queue_usage{};  // indexed by WorkKind
   WorkerQueueUsage import_queue_usage{};                              // imports that are unpacked but not committed
   std::unique_ptr<Inbox<LogResponse>> log_responses = std::make_unique<Inbox<LogResponse>>(io, deliver_log_response);
   std::shared_ptr<const void> barrier_refcount = std::make_shared<char>();  // each read barrier in the log holds a copy
   std::unique_ptr<RaftCluster> cluster = make_raft_cluster(log);
   ResponseQueues response_queues{};
-  ResponseQueues selection_queues{};  // a slow search for sources keeps its turn while it uses response_queues
+  // Separate from response_queues, because a slow source selection holds its ticket while it waits in those.
+  ResponseQueues selection_queues{};
   CpuBudget cpu_budget{};
   WatchMemoryBudget watch_memory{};
 
-  // Its caches and counters.
+  // Caches and counters.
   FlatConfigCache flat_config_cache{};
   ResponseCache::ThreadCache& thread_response_cache = response_cache.add_thread_cache();
   SelectionCache<SelectedSources> sources_cache{};
@@ -180,14 +185,14 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   RecentCommits recent_commits{};
 };
 
-// Replaces the directory. Wakes waiting requests whose session has ended or whose permissions have changed.
+// Replaces the user directory, and wakes waiting requests whose session has ended or whose permissions have changed.
 void replace_user_directory(ServiceContext& services, identity::UserDirectoryPtr directory);
 // Replaces the mappings. If they differ, wakes all waiting requests, which may now be for other configs, and returns
 // true.
 bool replace_mappings(ServiceContext& services, std::shared_ptr<const NameMappings> mappings);
 // Ends the sessions of tokens that were revoked after the directory was created.
 void revoke_tokens(ServiceContext& services, const identity::RevokedTokens& tokens);
-// Ends all waiting requests, because the node stops. New ones do not wait.
+// Ends all waiting requests at shutdown. Later requests do not wait.
 void cancel_all_waits(ServiceContext& services);
 
 }  // namespace cc::service

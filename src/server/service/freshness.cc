@@ -60,7 +60,7 @@ Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, Client
 Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& services, SteadyTime deadline) {
   Result<> barrier = co_await await_read_barrier(services, deadline, AbortPolicy::if_lagging);
   if (barrier) co_return FreshnessProof(services, deadline, true);
-  // After `request_timeout` a client cannot know whether its change was made.
+  // Never fail with timeout, which would leave the client unsure whether its change was made.
   const bool is_unavailable = barrier.error().code == Code::unavailable;
   co_return fail(mark_not_applied(is_unavailable ? std::move(barrier).error() : Error(errors::NodeMayBeBehind{})));
 }

@@ -1,9 +1,9 @@
-// A node that is behind decides nothing. Each request for a change passes ensure_fresh_state() before it reads
-// anything, also its credential. propose() refuses a call that has not passed it.
+// Prevents a lagging node from making decisions on stale data. Every write request must pass ensure_fresh_state()
+// before it reads any state, even to authenticate. propose() rejects requests that have not.
 //
-//   CO_TRY(const Current current, co_await ensure_fresh_state(context, {authorization, address}));
-//   CO_TRY(Call call, call_of(context, request, authorization));
-//   current.attach_to(call);
+//   CO_TRY(const FreshnessProof proof, co_await ensure_fresh_state(services, {authorization, client_ip}));
+//   ... authenticate and create the RequestContext ...
+//   proof.attach_to(ctx);
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ namespace cc::service {
 struct RequestContext;
 struct ServiceContext;
 
-// The sender of a request, before the authentication.
+// The credentials of a request that has not been authenticated yet.
 struct ClientCredentials {
   std::string_view authorization{}, client_ip{};
 };
@@ -28,11 +28,11 @@ struct ClientCredentials {
 // falls behind later: what it misses then is concurrent with the request, and applying decides the order.
 class FreshnessProof {
  public:
-  // Lets the call propose. The time that it has waited counts for its deadline.
+  // Allows `ctx` to propose commands. Caps its deadline, so that the time spent waiting for the proof counts.
   void attach_to(RequestContext& ctx) const;
-  // Whether the leader was asked, as for a strong read.
+  // Returns true if the proof came from a read barrier, as for a strong read.
   bool is_leader_confirmed() const { return is_confirmed_; }
-  // The key that encrypted at that time: log::Command::encryption_key_id.
+  // Returns the ID of the latest encryption key at the time of the proof, for log::Command::encryption_key_id.
   const std::string& encryption_key_id() const { return encryption_key_id_; }
 
  private:
@@ -47,19 +47,21 @@ class FreshnessProof {
   std::string encryption_key_id_;
 };
 
-// Returns at once if this node knows that it is current. Otherwise it asks the leader, and waits for what it lacks,
-// also during an election: at most `custom_deadline`, by default for the time limit of a request. A node that is left
-// behind waits only for a second. Errors: unavailable, and nothing was changed. The reason can contain paths and a
-// value of raft.recover, so only a sender that this node knows gets it.
+// Returns immediately if this node knows that it is up to date. Otherwise contacts the leader and waits to catch up,
+// even through an election, until `custom_deadline` (by default, the request timeout). A node that has been left behind
+// waits only one second.
+//
+// Fails with unavailable, marked as not applied. The detailed cause can contain paths and a value for raft.recover, so
+// it is only returned if `credentials` are valid.
 Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials,
                                                 std::optional<SteadyTime> custom_deadline = std::nullopt);
 
-// The same, but it always asks the leader, and its error always has the reason. For jobs of the leader, which can begin
-// before it has applied the entries of the previous one.
+// Like ensure_fresh_state(), but always uses a read barrier and does not hide the cause of a failure. Used by leader
+// jobs, which can start before the previous leader's entries have been applied.
 Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& services, SteadyTime deadline);
 
-// For a change that is refused before it can wait, such as by its headers: a stale node may only lack the credential,
-// so its refusal is unavailable.
+// Converts unauthenticated to unavailable if this node is stale, since it may simply not have the credential yet. Used
+// for writes that are rejected before they can wait to catch up, for example based on their headers.
 Error mask_stale_auth_error(const ServiceContext& services, Error error);
 
 }  // namespace cc::service

@@ -50,8 +50,8 @@ Result<log::Outcome> parse_outcome(Result<std::string> response, std::string_vie
   return outcome;
 }
 
-// Its caller is not slowed by the budget of audit records: a stolen access key can use up that of its creator.
-// Each of these needs an earlier change that was counted, or an administrator of all users.
+// Revocations are exempt from the audit budget, because a stolen access key can exhaust its creator's budget. They
+// cannot flood the log: each needs an earlier change that was charged, or a global administrator.
 bool revokes_access(const RequestContext& ctx, const log::Command& command) {
   const bool resets_password = command.has_set_password() && command.set_password().name() != ctx.caller->name;
   return command.has_revoke_access_key() || command.has_delete_user() || command.put_user().disabled() ||
@@ -59,15 +59,15 @@ bool revokes_access(const RequestContext& ctx, const log::Command& command) {
          command.change_team_grant().revoke() || resets_password;
 }
 
-// The budget of audit records that pays for the command. Logouts and changes of one's password have their own. A thief
-// of a token cannot use it up: his first logout ends the token.
+// Returns the audit budget to charge. Logouts and password changes have a separate one. A stolen token cannot exhaust
+// it, because the first logout revokes the token.
 std::string command_audit_budget(const RequestContext& ctx, const log::Command& command) {
   if (command.has_revoke_token() || command.has_set_password()) return ctx.owner().id() + " (sessions)";
   return audit_budget_key(ctx, !command.emergency_reason().empty());
 }
 
-// The state compares a new content with the gray releases of its config, and the answer or the notifications tell
-// whether they were equal.
+// Counts as a reveal because the state compares new content with the config's gray releases, and the response or the
+// notifications show whether they were equal.
 void record_gray_secret_access(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
   if (ctx.caller->kind != identity::Caller::Kind::user) return;
   const auto record_access = [&](const log::ConfigAddress& key) {
@@ -113,7 +113,7 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
   return outcome;
 }
 
-// Refuses a command that some node could not apply yet. Each command that is new in this release has a gate here.
+// Rejects a command that some node could not apply yet. Each command that is new in this release has a gate here.
 Result<> check_command_version(const ServiceContext& services, const log::Command& command) {
   if (state::max_supported_command_version() == state::kTestCommandVersion &&
       command.put_environment().name() == state::kTestVersionEnvironment)
@@ -144,6 +144,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   record_gray_secret_access(services, ctx, command);
   for (std::string& config : list_unpublished_reveals(ctx))
     command.add_revealed_configs(std::move(config));
+  // A change can copy a secret, so the reveals must be on disk before it is proposed.
   if (ctx.secret_accesses != nullptr && ctx.secret_accesses->has_value() && !ctx.dry_run)
     CO_TRYV(co_await flush_secret_audit(services, ctx));
   command.set_request_id(ctx.request_id);

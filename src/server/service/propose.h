@@ -1,4 +1,4 @@
-// Proposing changes: commands for the log.
+// Submits commands to the Raft log.
 #pragma once
 
 #include <cstdint>
@@ -10,32 +10,35 @@
 
 namespace cc::service {
 
-// Adds time and actor to the command and proposes it. Resumes on this I/O thread when all I/O threads of the node have
-// the result. If the state machine refuses the command, returns its error. The messages of `unavailable` and `timeout`
-// contain whether the change may have been made. With RequestContext::dry_run it only checks the command by the same
-// rules, and returns the error that it would get, or an outcome without configs. unavailable without
-// RequestContext::current.
+// Stamps `command` with the time, actor and idempotency key, and proposes it. Resumes on this I/O thread once all I/O
+// threads of the node have the result. The caller must have checked permissions.
+//
+// Returns the state machine's error if it rejects the command. Fails with unavailable if ctx.freshness is not set,
+// except in a dry run. The messages of unavailable and timeout say whether the change may have been made.
+//
+// With ctx.dry_run, checks the command by the same rules without applying it, and returns the error that it would cause
+// or an outcome without configs.
 Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContext& ctx, log::Command command);
 
 // Some commands depend on data that may change before the commit, such as whether a config is secret. The state machine
-// then refuses the command with the detail "outdated", and it must be built again:
+// then rejects the command with errors::Outdated, and it must be rebuilt. Retrying is safe because a rejected command
+// is not applied.
 //
 //   Result<log::Outcome> outcome;
 //   ProposalRetryPolicy retry;
 //   do {
-//     outcome = co_await propose(context, call, make_command());
-//   } while (co_await retry.should_retry(context, call, outcome));
+//     outcome = co_await propose(services, ctx, make_command());
+//   } while (co_await retry.should_retry(services, ctx, outcome));
 class ProposalRetryPolicy {
  public:
-  // Waits until this node has the state that the outcome refers to.
+  // Returns true if the command was outdated, after waiting for this node to catch up. Allows five attempts in total.
   Task<bool> should_retry(ServiceContext& services, const RequestContext& ctx, const Result<log::Outcome>& outcome);
 
  private:
   int attempt_count_ = 0;
 };
 
-// unavailable while some nodes of the cluster do not support this version of the commands. `feature` names the feature
-// in the error.
+// Fails with unavailable until all nodes support command version `version`. `feature` appears in the error message.
 Result<> require_command_version(const ServiceContext& services, std::uint32_t version, std::string_view feature);
 
 }  // namespace cc::service

@@ -5,7 +5,7 @@
 
 namespace cc::service {
 
-// A number for a session or a connection. Unlike the address of its object, it is never used again. Thread-safe.
+// Returns a unique ID for a session or connection. Unlike an object's address, it is never reused. Thread-safe.
 inline std::uint64_t next_reader_id() {
   static std::atomic<std::uint64_t> last{0};
   return ++last;

@@ -24,7 +24,7 @@ std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revisio
     if (batch.to_revision <= revision) break;
     if (batch.changed_resources->is_all_changed()) return std::nullopt;
     for (const ChangedResource& item : batch.changed_resources->items()) {
-      // Such a kind can be that of an object which the caller may not see.
+      // A change outside any application may concern an object that the caller cannot see.
       if (item.application.empty() && !caller.has_permission(Permission::read)) return std::nullopt;
       const Permission needed = item.kind == "draft" ? Permission::read_draft : Permission::read;
       if (item.application.empty() || caller.has_permission(needed, item.environment, item.application))

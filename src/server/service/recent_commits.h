@@ -1,4 +1,5 @@
-// What the latest commits have touched, for clients that wait for any commit. One for each I/O thread.
+// Remembers which resources the latest commits changed, for clients that wait for any commit. Each I/O thread has its
+// own instance. Not thread-safe.
 #pragma once
 
 #include <deque>
@@ -14,11 +15,10 @@ namespace cc::service {
 
 class RecentCommits {
  public:
-  // The commits after the revision `from_revision`, up to `to_revision`. `changed_resources` is null if all data was
-  // replaced.
+  // Records the commits in (from_revision, to_revision]. `changed_resources` is null if all data was replaced.
   void add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> changed_resources);
-  // By the commits after this revision, and perhaps by some before; without the places that the caller may not read.
-  // Nothing if that is not known.
+  // Returns the resources changed after `revision`, and possibly some changed earlier. Omits scopes that the caller
+  // cannot read. Returns nullopt if the caller must assume that anything has changed.
   std::optional<std::vector<ChangedResource>> changes_since(Revision revision, const identity::Caller& caller) const;
 
  private:

@@ -22,7 +22,7 @@ namespace cc::service {
 // Immutable but for `used`.
 struct ResponseCache::Entry {
   using ByteCounter = std::shared_ptr<std::atomic<std::size_t>>;
-  // This object, its places in the containers, and the texts of an error.
+  // Covers this object, its container nodes, and the strings of an error.
   static constexpr std::size_t kOverhead = 768;
 
   Entry(ResponseCacheKey entry_key, Result<CachedResponse> result, ByteCounter counter)
@@ -42,20 +42,20 @@ struct ResponseCache::Entry {
   const ResponseCacheKey key;
   const Result<CachedResponse> response;
   const std::size_t bytes;
-  const ByteCounter total;         // of all entries that exist, also outside of the cache
-  std::atomic<bool> used = false;  // since eviction has last looked at it
+  const ByteCounter total;  // counts all live entries, including evicted ones
+  std::atomic<bool> used = false;  // the reference bit of CLOCK
 };
 
 namespace {
 
 using ResponseEntryPtr = std::shared_ptr<ResponseCache::Entry>;
 
-// The requests of one thread that wait for an answer. Only they own it.
+// Shared by the requests of one thread that wait for a response. Only they own it.
 struct ResponseWaiters {
   explicit ResponseWaiters(asio::io_context& io_context)
       : io(io_context), timer(io_context, asio::steady_timer::time_point::max()) {}
   asio::io_context& io;
-  asio::steady_timer timer;  // cancelled when the maker has ended
+  asio::steady_timer timer;  // cancelled when the build ends
   ResponseEntryPtr result;   // null if it has failed
 };
 
@@ -66,6 +66,7 @@ std::weak_ptr<ResponseCache::Entry>& thread_cache_slot(ResponseCache::ThreadCach
 
 void record_cache_hit(ResponseCache::ThreadCache& thread_cache, ResponseCache::Entry& entry) {
   entry.mark_used();
+  // Only one thread writes this counter, so it needs no atomic increment.
   thread_cache.hits.store(thread_cache.hits.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
 }
 
@@ -77,11 +78,11 @@ Result<CachedResponsePtr> to_cached_response(ResponseEntryPtr entry) {
 
 }  // namespace
 
-// The mutex is never held while an answer is made. The maps are ordered: clients cannot choose keys that make them
-// slow.
+// The mutex is never held while a response is built. The maps are ordered so that clients cannot cause hash collisions.
 class ResponseCache::Impl {
  public:
-  // The duty to make an answer. Its destructor wakes the requests that wait for it.
+  // The obligation to build a response. Its destructor wakes the waiters, so they do not hang if the build is
+  // abandoned.
   class Claim {
    public:
     Claim(Impl& cache, const ResponseCacheKey& key, std::string_view owner) : cache_(cache), key_(key), owner_(owner) {}
@@ -106,7 +107,7 @@ class ResponseCache::Impl {
   // At most one member is set.
   struct LookupResult {
     ResponseEntryPtr entry{};
-    std::shared_ptr<ResponseWaiters> waiters{};  // another request is making it
+    std::shared_ptr<ResponseWaiters> waiters{};  // another request is building it
     bool claimed = false;                        // the caller must create a Claim
   };
 
@@ -152,7 +153,7 @@ class ResponseCache::Impl {
     std::list<ResponseEntryPtr> entries;  // oldest first
     std::size_t bytes = 0;
   };
-  using Shares = std::map<std::string, Share, std::less<>>;  // by maker
+  using Shares = std::map<std::string, Share, std::less<>>;  // by owner
   struct Position {
     Shares::iterator share;
     std::list<ResponseEntryPtr>::iterator entry;
@@ -277,8 +278,8 @@ CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseC
   return *to_cached_response(std::move(entry));
 }
 
-// A request claims a large answer only when it has its turn on the workers. Otherwise a caller with a long queue would
-// delay all others who need the same answer.
+// A request claims a large response only once it is first in its owner's queue. Otherwise an owner with a long queue
+// would delay everyone else who needs the same response.
 Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner,
                                                       const ResponseCacheKey& key, std::uint64_t estimated_bytes,
                                                       const ResponseBuilder& builder) {

@@ -1,17 +1,14 @@
-// Answers that are merged, encoded or compressed: each is made once, and shared by all clients and I/O threads.
+// Caches merged, encoded and compressed responses. Each is built once and shared by all clients and I/O threads.
 //
-//   CO_TRY(const ReleasePtr release, reveal(context, call, found));  // opens it: for each request
-//   ResponseCacheKey key("my form");
-//   key.add(parameter).add_source(release.get());
-//   CO_TRY(const CachedResponsePtr answer, co_await get_or_build_response(context, call.owner(), key,
-//   release->content.size(),
-//                                                         [&]() -> Result<CachedResponse> { return
-//                                                         CachedResponse{encode(*release)};
-//                                                         }));
+//   CO_TRY(const ReleasePtr release, reveal_or_deny(services, ctx, found));  // on every request
+//   ResponseCacheKey key("my format");
+//   key.add_parameter(parameter).add_source(release.get());
+//   const auto build = [&]() -> Result<CachedResponse> { return CachedResponse{encode(*release)}; };
+//   CO_TRY(auto response, co_await get_or_build_response(services, ctx.owner(), key, release->content.size(), build));
 //
-// Nothing is ever invalidated. A request first finds the releases that its caller may get now, and these are the key.
-// So the only rule is: **the function that makes an answer uses nothing but what is in the key.** For responses of HTTP
-// use api::make_cached_response(). See docs/decisions/0042-answers-are-made-once.md.
+// Nothing is ever invalidated. Each request first finds the releases that its caller may read now, and these form the
+// key. This is safe as long as **the builder depends on nothing but what is in the key.** For HTTP responses, use
+// api::make_cached_response(). See docs/decisions/0042-answers-are-made-once.md.
 #pragma once
 
 #include <array>
@@ -36,30 +33,30 @@ struct CachedResponse {
   bool compressed = false;
 };
 using CachedResponsePtr = std::shared_ptr<const CachedResponse>;
-// May run on a worker: it may refer to variables of the caller, but not to the view. Its errors are kept like answers.
+// A builder may run on a worker, so it can refer to the caller's variables but not to the view. Its errors are cached
+// too.
 using ResponseBuilder = std::function<Result<CachedResponse>()>;
 
-// The answer with this key. If there is none, one request calls `builder`, and the others with this key wait for it, on
-// all threads. `estimated_bytes`: the estimated size of the answer; from kLargeResponseBytes on, a worker makes it.
-// `owner`: whose share of the workers and of the memory is used. timeout if the maker's other large answers take longer
-// than a request may.
+// Returns the response for `key`. On a miss, one request calls `builder` while all others with this key, on any thread,
+// wait for it. The builder runs on a worker if `estimated_bytes` is at least kLargeResponseBytes. Work and memory are
+// charged to `owner`. Fails with timeout if the owner's earlier jobs take longer than the request timeout.
 Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner,
                                                       const ResponseCacheKey& key, std::uint64_t estimated_bytes,
                                                       const ResponseBuilder& builder);
-// A smaller content is encoded in less time than its answer is found. In bytes.
+// Below this size, encoding the content is faster than a cache lookup.
 inline constexpr std::size_t kMaxUncachedResponseBytes = 512;
-// Null unless get_or_build_response() would return an answer at once.
+// Returns the cached response without waiting, or null if there is none or an error was cached.
 CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseCacheKey& key);
 
-// One for a node. Thread-safe.
+// The cache of one node. Thread-safe.
 //
-// When it is full, the maker with the most bytes loses an answer that was not used recently. So a caller who sends
-// endless different requests replaces only its own answers.
+// When it is full, it evicts from the owner that uses the most bytes, with the CLOCK (second chance) algorithm. So a
+// caller that floods it with distinct requests evicts only its own responses.
 class ResponseCache {
  public:
   struct Entry;
 
-  // What one I/O thread has used, so that it finds an answer again without a lock.
+  // The entries that one I/O thread has used recently, so that repeated lookups take no lock.
   struct ThreadCache {
     std::array<std::weak_ptr<Entry>, 4096> recent_entries;  // by the hash of the name
     std::atomic<std::uint64_t> hits = 0;
@@ -70,17 +67,17 @@ class ResponseCache {
     std::uint64_t used_bytes = 0, max_bytes = 0;
   };
 
-  // 1/16 of the memory, and at most 256 MiB.
+  // Returns 1/16 of the memory limit, but at most 256 MiB.
   static std::size_t default_max_bytes();
-  // `max_bytes`: for all answers with their keys.
+  // `max_bytes` limits the total size of the responses and their keys.
   explicit ResponseCache(std::size_t max_bytes = default_max_bytes());
   ~ResponseCache();
 
   ThreadCache& add_thread_cache();  // valid as long as the cache
-  // A larger answer is shared only by the requests that wait while it is made.
+  // Larger responses are not stored. They are shared only by the requests that wait while they are built.
   std::size_t max_entry_bytes() const;
-  // Whether clients are still receiving more than `max_bytes` of answers that the cache no longer has. Further
-  // responses must then be counted one by one.
+  // Returns true if clients are still receiving more than `max_bytes` of evicted responses. The memory of further
+  // responses must then be accounted for individually.
   bool is_overcommitted() const;
   Stats stats() const;
 

@@ -8,7 +8,7 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kKeyReserveBytes = 256;  // bytes
+constexpr std::size_t kKeyReserveBytes = 256;
 
 template <class Number>
 void append_key_number(std::string& out, Number number) {

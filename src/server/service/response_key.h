@@ -1,4 +1,4 @@
-// Identifies an answer by everything that it is made from: see response_cache.h.
+// Identifies a cached response by all of its inputs. See response_cache.h.
 #pragma once
 
 #include <cstdint>
@@ -9,26 +9,26 @@
 
 namespace cc::service {
 
-// The name tells apart answers that are needed at the same time; the version tells those that follow each other.
-// Different sequences of calls give different keys, whatever the texts contain.
+// A key has a name and a version. Responses with different names coexist in the cache, while a new version replaces the
+// previous one. Strings are length-prefixed, so their contents cannot make different keys collide.
 class ResponseCacheKey {
  public:
   ResponseCacheKey() = default;
-  // `kind`: names the function that makes the answer, such as "spring file".
+  // `kind` identifies the function that builds the response, such as "spring file".
   explicit ResponseCacheKey(std::string_view kind);
 
-  // A part of the request that the answer depends on.
+  // Adds a request parameter that the response depends on.
   ResponseCacheKey& add_parameter(std::string_view parameter);
-  // A source as this caller gets it: after gray releases were applied, and values were decrypted. May be null.
+  // Adds a release as this caller receives it, after gray release selection and decryption. It may be null.
   ResponseCacheKey& add_source(const Release* release);
-  // All parts of another key.
+  // Adds the name and version of another key.
   ResponseCacheKey& add_sources(const ResponseCacheKey& sources);
-  // Something that changes with the sources.
+  // Adds a value that changes when the sources change.
   ResponseCacheKey& add_version(std::string_view text);
   ResponseCacheKey& add_version(std::uint64_t number);
-  // For secret sources that were not given to add_source().
+  // Marks the response as containing secrets. Only needed for sources that were not passed to add_source().
   ResponseCacheKey& mark_secret();
-  // Tells the compressed forms of an answer apart. Replaces an earlier value; the first is 0.
+  // Distinguishes the compressed variants of a response. Replaces the previous value, which is initially 0.
   void set_encoding(unsigned char encoding) { name_.front() = static_cast<char>(encoding); }
 
   const std::string& name() const { return name_; }

@@ -1,6 +1,8 @@
-// Builds large responses for applications outside of the I/O thread, on Work::read. The jobs of one owner run one after
-// the other. There is no queue limit: all instances of an application may start at the same time, and a waiting job
-// needs little memory. Short work stays on the I/O thread, where owners take turns.
+// Schedules the building of responses fairly among owners. Large responses are built on the WorkKind::read pool, and
+// short jobs on the I/O thread. Each I/O thread runs an owner's jobs one at a time. The queues are unbounded, because
+// all instances of an application may start at once and a waiting job needs little memory.
+//
+// All objects here belong to one I/O thread.
 #pragma once
 
 #include <cstddef>
@@ -21,15 +23,15 @@ namespace cc::service {
 struct RequestContext;
 struct ServiceContext;
 
-// A smaller response is built in less time than a change of threads takes. In bytes.
+// Below this size, building a response is faster than handing it to another thread.
 inline constexpr std::uint64_t kLargeResponseBytes = 32u << 10;
-// The work for one config or key, apart from its content, as a number of bytes.
+// The fixed cost of one config or key, expressed in bytes of content.
 inline constexpr std::uint64_t kResponseBytesPerItem = 128;
 
 // The requests of one I/O thread, by owner. The first one runs; the others wait until their timer is cancelled.
 using ResponseQueues = std::map<identity::Owner, std::list<asio::steady_timer>>;
 
-// The place of a request in the queue of its owner. The destructor wakes the next request.
+// A request's position in its owner's queue. The destructor wakes the next request. Must not outlive `services`.
 class ResponseQueueTicket {
  public:
   ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner);
@@ -38,12 +40,12 @@ class ResponseQueueTicket {
   ResponseQueueTicket& operator=(const ResponseQueueTicket&) = delete;
   ~ResponseQueueTicket();
 
-  // Waits until it is the first. timeout at the deadline.
+  // Waits until this ticket is first in the queue. Fails with timeout at the deadline.
   Task<Result<>> wait(SteadyTime deadline);
-  // The same, and then lets the thread serve its other connections. For short work on this thread.
+  // Like wait(), but then yields so that the thread can serve other connections. Use it before short jobs on this
+  // thread.
   Task<Result<>> wait_and_yield(SteadyTime deadline);
-  // Runs `job` on a worker. It may refer to variables of the caller, but not to the view. requires: wait() has
-  // succeeded.
+  // Runs `job` on a worker. It may refer to the caller's variables, but not to the view. wait() must have succeeded.
   Task<Result<>> run(std::function<void()> job);
 
  private:
@@ -56,21 +58,23 @@ class ResponseQueueTicket {
   bool has_waited_ = false;
 };
 
-// The time that owners have used on one I/O thread for short work: parsing, selecting and encoding. One such job
-// delays nobody, but those of a hundred connections in a row do.
+// Tracks the time that each owner spends on short jobs (parsing, selecting, encoding) on one I/O thread. One such job
+// delays nobody, but a hundred in a row do.
 class CpuBudget {
  public:
-  // Runs `job`, and counts its time.
+  // Runs `job` and charges its duration to `owner`.
   void run(const Clock& clock, const identity::Owner& owner, const std::function<void()>& job);
-  // Whether the owner has recently used more than 0.5 % of the thread, and more than 5 ms. It must take turns then.
+  // Returns true if the owner has recently used more than 0.5% of the thread's time, and more than 5 ms. Its jobs must
+  // then queue.
   bool is_exhausted(const Clock& clock, const identity::Owner& owner) const;
 
  private:
-  std::map<identity::Owner, SteadyTime> refilled_at_;  // when the share will have covered the time that was used
+  std::map<identity::Owner, SteadyTime> refilled_at_;  // when each owner's budget will be full again
   std::size_t sweep_threshold_ = 0;
 };
 
-// Runs `job` on this thread; in the owner's turn if its time is used up. timeout if that is after the deadline.
+// Runs `job` on this thread, queueing first if the owner's CpuBudget is exhausted. Fails with timeout if the deadline
+// passes in the queue.
 Task<Result<>> run_with_cpu_budget(ServiceContext& services, const RequestContext& ctx, std::function<void()> job);
 
 }  // namespace cc::service

@@ -1,14 +1,13 @@
-// Runs blocking work of a request on a worker thread, with limits.
+// Runs the blocking work of a request on a worker thread.
 //
-//   CO_TRY(const Draft draft, co_await query_state(context, call, WorkKind::query,
-//                                          [&](const state::Queries& queries) { return queries.draft(key); }));
-//   CO_TRY(auto sums, co_await run_on_worker(context, call, WorkKind::parse,
-//                                        [&](const Deadline& until) { return check(files, until); }));
+//   CO_TRY(const Draft draft, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+//     return queries.get_draft(address);
+//   }));
 //
-// The queues are limited: when one is full, the request fails immediately with `exhausted`. A request whose work still
-// waits at its deadline ends then: `timeout`, and nothing was done. Running work gets the deadline, at which
-// SQL queries are interrupted. When the client disconnects or the node stops, the request is cancelled, which ends the
-// deadline early. One owner can take neither all threads nor all places of a queue.
+// The queues are bounded: if one is full, the request fails immediately with exhausted. A job that is still queued at
+// the request's deadline never runs, and the request fails with timeout. A running job receives the deadline, at which
+// SQL queries are interrupted. It expires early if the client disconnects or the node stops. No single owner can take
+// all threads or all queue slots.
 #pragma once
 
 #include <functional>
@@ -24,11 +23,11 @@
 
 namespace cc::service {
 
-// One task in the queues of an I/O thread. Its destructor releases the place.
+// Reserves a slot in a worker queue until it is destroyed. Belongs to one I/O thread.
 class WorkerSlot {
  public:
-  // exhausted when `max_slots` places are taken. A full queue still has room for owners with few places, up to twice
-  // `max_slots`.
+  // Fails with exhausted if `max_slots` slots are taken. Owners that hold few slots are still admitted, up to twice
+  // that number. `usage` must outlive the slot.
   static Result<WorkerSlot> acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::Owner& owner);
   WorkerSlot(WorkerSlot&& other) noexcept
       : usage_(std::exchange(other.usage_, nullptr)), owner_entry_(other.owner_entry_) {}
@@ -43,11 +42,12 @@ class WorkerSlot {
 
 Error out_of_memory_error();
 
-// run_on_worker() without a result: fails unless `job` has returned. It is no template, so that it is compiled once.
+// The non-template part of run_on_worker(), compiled only once. Succeeds only if `job` ran to completion.
 Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
                               std::function<void(const Deadline&)> job);
 
-// `job(deadline)` returns a Result. It may refer to variables of the caller, which waits until it is done.
+// Runs `job(deadline)` on a worker, and returns its Result on this I/O thread. The job can safely refer to the caller's
+// variables: once it has started, the caller waits for it, even after a timeout or cancellation.
 template <class Job>
 Task<std::invoke_result_t<Job&, const Deadline&>> run_on_worker(ServiceContext& services, const RequestContext& ctx,
                                                                 WorkKind kind, Job job) {
@@ -57,6 +57,7 @@ Task<std::invoke_result_t<Job&, const Deadline&>> run_on_worker(ServiceContext& 
   co_return std::move(*result);
 }
 
+// Runs `query` against the SQLite state on a worker, with the request's deadline.
 template <class Query>
 Task<std::invoke_result_t<Query&, const state::Queries&>> query_state(ServiceContext& services,
                                                                       const RequestContext& ctx, WorkKind kind,

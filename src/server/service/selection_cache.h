@@ -1,4 +1,5 @@
-// Remembers which releases a request is about, so that the next one need not search the view. One for each I/O thread.
+// Caches which releases a request selects, so that the next one need not search the view. Each I/O thread has its own
+// instances. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -13,9 +14,9 @@
 
 namespace cc::service {
 
-// `key`: everything but the view that the search depends on, also the rights of the caller.
-// `generation`: the sum of ConfigView::prefix_generation() for all places that the search looks at, from before it
-// began.
+// `key` must cover every input of the search except the view, including the caller's permissions. `generation` is the
+// sum of ConfigView::prefix_generation() over all searched prefixes. Read it before the search starts, so that a change
+// during the search invalidates the entry.
 template <class Selection>
 class SelectionCache {
  public:
@@ -27,7 +28,7 @@ class SelectionCache {
     return entry != nullptr && entry->generation == generation ? entry->selection : nullptr;
   }
 
-  // `bytes`: of all that the selection keeps alive.
+  // `bytes` is the size of everything that the selection keeps alive.
   void put(std::string_view key, std::uint64_t generation, Ptr selection, std::size_t bytes,
            const identity::Owner& owner) {
     constexpr std::size_t kEntryOverheadBytes = 512;

@@ -1,5 +1,6 @@
-// For tests: the Context of one I/O thread on a real state, a real log of one node, and a real directory. The test's
-// own thread is the I/O thread: it only runs inside run(), run_until() and run_until_idle().
+// A test fixture with the ServiceContext of one I/O thread, backed by a real state, a single-node log and a user
+// directory. The test's thread acts as the I/O thread, so handlers only run inside calls such as run(), run_until() and
+// run_until_idle().
 #pragma once
 
 #include <any>
@@ -27,7 +28,7 @@
 
 namespace cc::service {
 
-// Like node::StateMachine, for one I/O thread. It can also be held to simulate a slow disk.
+// Like node::StateMachine, but for one I/O thread. It can be paused to simulate a slow disk.
 class TestStateMachine final : public consensus::StateMachine {
  public:
   using ChangeCallback = std::function<void(state::ChangeSet, std::optional<state::IdentityData>,
@@ -39,12 +40,12 @@ class TestStateMachine final : public consensus::StateMachine {
     const MutexLock lock(mutex_);
     on_changes_ = std::move(on_changes);
   }
-  // While held, delivered commits are neither applied nor answered.
+  // Until resume(), commits neither reach the view nor are acknowledged.
   void pause() {
     const MutexLock lock(mutex_);
     paused_ = true;
   }
-  // Whether this many batches are held.
+  // Returns true if pause() is holding back at least `min_count` batches.
   bool has_pending_batches(std::size_t min_count = 1) {
     const MutexLock lock(mutex_);
     return pending_batches_.size() >= min_count;
@@ -71,7 +72,7 @@ class TestStateMachine final : public consensus::StateMachine {
   std::vector<std::move_only_function<void()>> pending_batches_ GUARDED_BY(mutex_);
 };
 
-// The Raft group of the node: a single node by default. Only for the I/O thread.
+// Simulates the Raft cluster, which is a single node by default. Use it only on the I/O thread.
 class FakeRaftCluster final : public RaftCluster {
  public:
   explicit FakeRaftCluster(consensus::Log& log) : delegate_(make_raft_cluster(log)) {}
@@ -86,7 +87,7 @@ class FakeRaftCluster final : public RaftCluster {
   std::function<Result<>(const consensus::MembershipChange&)> on_membership_change = [](const auto&) {
     return Result<>();
   };
-  // Answers for the other nodes; called on any thread.
+  // Responds on behalf of the other nodes. May be called on any thread.
   std::function<Result<std::string>(const consensus::PeerQuery&)> peer_handler = [](const auto&) {
     return fail(Code::unavailable, "no answer");
   };
@@ -168,26 +169,24 @@ class TestNode {
     return handle;
   }
 
-  // Proposes as the system and must succeed.
+  // Proposes `command` as the system. Throws if that fails.
   log::Outcome must_propose(log::Command command);
 
   RequestContext system_context();
 
-  // Creates the teams.
   void create_teams(const std::vector<std::string>& names);
-  // Creates the user.
   void create_user(const std::string& name, const std::vector<Grant>& grants);
   void change_grant(const std::string& name, const Grant& grant, bool revoke = false);
-  // The value of an Authorization header.
+  // Returns the value of an Authorization header for the user.
   std::string make_bearer_token(const std::string& name, std::chrono::milliseconds ttl = std::chrono::hours(1));
   const std::string& last_token_id() const { return last_token_id_; }
 
-  // A call by a user, with a session, under a new request ID.
+  // Returns a context with a session and a new request ID. Throws if authentication fails.
   RequestContext make_context(const std::string& authorization);
   RequestContext admin_context() { return make_context(make_bearer_token("admin")); }
   RequestContext anonymous_context() { return make_context(""); }
 
-  // The records of the audit log, latest first.
+  // Flushes the audit log and returns its records, latest first.
   std::vector<AuditRecord> audit_records(const AuditFilter& filter = {});
 
  private:
@@ -213,7 +212,7 @@ class TestNode {
   std::optional<ServiceContext> services_;
   FakeRaftCluster* cluster_ = nullptr;  // owned by the context
   std::string last_token_id_;
-  std::deque<std::any> secret_accesses_;  // of the calls
+  std::deque<std::any> secret_accesses_;  // one for each RequestContext
 };
 
 }  // namespace cc::service

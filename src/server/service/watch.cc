@@ -130,6 +130,7 @@ bool Watch::register_wait(SteadyTime deadline) {
     return false;
   }
   advance_to(found.revision);  // the caller may see none of the changes
+  // The search stopped early. Yield to other connections, and continue in the next call.
   if (found.revision < services_.view.revision()) {
     timer_.expires_after(SteadyTime::duration::zero());
     return true;

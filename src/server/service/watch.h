@@ -1,12 +1,12 @@
-// Waits for changes of configs.
+// Waits for configs to change.
 //
-//   Watch watch(context, call.session, call.instance, interests, std::move(instance_wait));
-//   const Mono until = watch.clamp_deadline(deadline);
+//   Watch watch(services, ctx.session, ctx.instance, watch_keys, std::move(instance_wait));
+//   const SteadyTime until = watch.clamp_deadline(deadline);
 //   while (watch.prepare_wait(until)) co_await watch.async_wait();
-//   // watch.error()? watch.stopping()? else watch.collect_changes()
+//   // Check error() and is_stopping(), then call collect_changes().
 //
-// prepare_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed.
-// A waiting client costs some hundred bytes here.
+// No change can be missed, because prepare_wait() checks the view and registers in one step, on the thread that also
+// updates the view. A waiting client costs a few hundred bytes here.
 #pragma once
 
 #include <chrono>
@@ -30,34 +30,36 @@ namespace cc::service {
 constexpr std::size_t kMaxWatchKeys = 10'000;
 constexpr std::chrono::minutes kMaxWatchTimeout{5};
 
-// Checks the permission to read all of them. A prefix within one application requires it; with a shorter prefix the
-// client gets the configs that it may read. Also refuses invalid keys, prefixes that no key can have, and more than
-// kMaxWatchKeys.
+// Checks that the caller may read all `watch_keys`. A prefix that spans applications only needs the permission
+// somewhere, since the results are filtered. Also rejects invalid addresses, prefixes that cannot match any, and more
+// than kMaxWatchKeys entries.
 Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx,
                          std::span<const view::WatchKey> watch_keys);
 
 using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>,
                                               asio::io_context::executor_type>;
 
+// Belongs to the I/O thread of its ServiceContext, which must outlive it.
 class Watch {
  public:
-  // requires: authorize_watch() succeeded.
-  // Reports changes of the releases that `instance` gets. If it is destroyed while it must wait, the client has broken
-  // `instance_wait` off.
+  // Watches the releases that `instance` receives. authorize_watch() must have succeeded. Destroying the watch during a
+  // wait records that the client aborted `instance_wait`.
   Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance, std::vector<view::WatchKey> watch_keys,
         InstanceWait instance_wait);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  // When a wait that begins now must end with "no change": at `requested`, or earlier for InstanceWait::longest().
+  // Returns when a wait that starts now must end with "no change": at `requested`, or earlier if
+  // InstanceWait::max_duration() requires it.
   SteadyTime clamp_deadline(SteadyTime requested) const;
-  // False if there is a response to send: a change, a timeout, the node stops, the caller may no longer watch, or there
-  // is no memory for a long list of keys.
-  // Otherwise the caller must await async_wait() and call this again.
+  // Returns true if the caller must await async_wait() and then call this again. Returns false when it is time to
+  // respond: there is a change, the deadline has passed, the node is stopping, or error() is set. Permissions are
+  // rechecked on each call.
   bool prepare_wait(SteadyTime deadline);
   auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
+  // Set if the caller has lost access, or there is not enough memory for the watch keys.
   const std::optional<Error>& error() const { return error_; }
   bool is_stopping() const { return services_.stopping; }
   const identity::CallerPtr& caller() const { return caller_; }
@@ -68,10 +70,10 @@ class Watch {
     std::vector<ReleasePtr> releases;  // oldest first; changes of one revision are never split
     Revision revision = 0;             // the revision from which the next call continues
   };
-  // The oldest `limit` (0: all) changes after the revisions of the interests. Contains only changes that the caller may
-  // see, as redact_for_listing(). The cost depends on the number of changes only.
+  // Returns the oldest `limit` changes (all if 0) after the revisions in the watch keys. Includes only those that the
+  // caller may see, passed through redact_for_listing(). The cost depends only on the number of changes.
   Changes collect_changes(std::size_t limit = 0);
-  // Whether collect_changes() would return one. Its cost does not depend on their number.
+  // Returns true if collect_changes() would find a change. The cost does not depend on their number.
   bool has_changes() const;
   // Ignores changes up to `revision` from now on.
   void advance_to(Revision revision);
@@ -79,7 +81,7 @@ class Watch {
  private:
   bool register_wait(SteadyTime deadline);
   bool reauthorize();
-  bool reserve_memory();  // false: refused
+  bool reserve_memory();  // on failure, sets error_ and returns false
   void release_memory();
   view::ConfigView::ReleaseFilter visibility_filter() const;
 
@@ -88,7 +90,7 @@ class Watch {
   identity::CallerPtr caller_;
   const InstanceIdentity instance_;
   std::vector<view::WatchKey> watch_keys_;
-  WatchMemoryBudget::Reservation memory_reservation_{services_.watch_memory};  // while it waits
+  WatchMemoryBudget::Reservation memory_reservation_{services_.watch_memory};  // held while waiting
   view::Waiter waiter_;
   WatchTimer timer_;
   std::function<void()> wake_;
@@ -104,12 +106,12 @@ class RevisionWatch {
   RevisionWatch(const RevisionWatch&) = delete;
   RevisionWatch& operator=(const RevisionWatch&) = delete;
 
-  // False if this I/O thread has a revision newer than `after_revision`, after a timeout, if the node stops, or if the
-  // session has ended.
+  // Like Watch::prepare_wait(). Returns false if this I/O thread has a revision newer than `after_revision`, the
+  // deadline has passed, the node is stopping, or the session has ended.
   bool prepare_wait(SteadyTime deadline);
   auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
-  // The latest revision, or `after_revision` if there is no newer one. An error if the session has ended.
+  // Returns the latest revision, but at least `after_revision`. Fails if the session has ended.
   Result<contract::WatchRevisionsResponse> make_response() const;
 
  private:

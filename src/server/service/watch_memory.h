@@ -1,5 +1,5 @@
-// The memory for the keys that clients wait for, on one I/O thread. A client can wait for 10,000 keys of almost 1 KB
-// for minutes, and the memory of its request no longer counts then.
+// Limits the memory that watch keys use on one I/O thread. A client can watch 10,000 addresses of almost 1 KB each for
+// minutes, and the memory limit for requests no longer covers it then. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -15,20 +15,20 @@
 namespace cc::service {
 
 struct WatchMemoryBudget {
-  static constexpr std::size_t kGuaranteedBytes = 16u << 10;  // clients that need less are never refused
+  static constexpr std::size_t kGuaranteedBytes = 16u << 10;  // clients that need less are never rejected
 
   std::size_t used_bytes = 0;
-  // For all I/O threads together, about an eighth of the memory. Owners that use little may exceed it by a half.
+  // Adds up to about an eighth of the memory over all I/O threads. Owners that use little may exceed it by 50%.
   std::size_t max_bytes = 4 * per_thread_cache_bytes(std::numeric_limits<std::size_t>::max());
   std::map<identity::Owner, std::size_t> bytes_by_owner{};  // only owners that use some
 
-  // Approximate memory for one key of a client. The view stores the text, too.
+  // Estimates the memory for one watch key, including the view's copy.
   static constexpr std::size_t estimate_bytes(std::string_view key) {
     constexpr std::size_t kOverheadBytes = 300;
     return kOverheadBytes + 2 * key.size();
   }
 
-  // The memory of one client. The destructor releases it.
+  // The memory charged to one client, released by the destructor. The budget must outlive it.
   class Reservation {
    public:
     explicit Reservation(WatchMemoryBudget& budget) : budget_(budget) {}
@@ -36,7 +36,7 @@ struct WatchMemoryBudget {
     Reservation& operator=(const Reservation&) = delete;
     ~Reservation() { shrink(bytes_); }
 
-    // unavailable if the client cannot have `extra_bytes` bytes.
+    // Fails with unavailable if the reservation may not grow by `extra_bytes`.
     Result<> check_capacity(const identity::Owner& owner, std::size_t extra_bytes) const {
       if (bytes_ + extra_bytes <= kGuaranteedBytes || budget_.used_bytes + extra_bytes <= budget_.max_bytes) return {};
       const auto it = budget_.bytes_by_owner.find(owner);
@@ -45,7 +45,7 @@ struct WatchMemoryBudget {
       if (is_light_user && budget_.used_bytes + extra_bytes <= budget_.max_bytes + budget_.max_bytes / 2) return {};
       return fail(errors::WatchMemoryExhausted{});
     }
-    // All bytes count for the owner of the first ones.
+    // Does not check the limit. `owner` is ignored unless the reservation is empty.
     void grow(const identity::Owner& owner, std::size_t extra_bytes) {
       if (extra_bytes == 0) return;
       if (bytes_ == 0) owner_entry_ = budget_.bytes_by_owner.try_emplace(owner).first;

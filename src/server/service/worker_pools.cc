@@ -56,8 +56,8 @@ bool is_cpu_bound(WorkKind kind) {
   return kind == WorkKind::parse || kind == WorkKind::validate || kind == WorkKind::read;
 }
 
-// A thread cannot get its priority back, so each worker has a second one. It lasts: Linux would give a new thread for
-// each job the processor before an I/O thread that has just used it.
+// A thread cannot raise its priority again, so each worker has a low-priority companion. It is long-lived, because
+// Linux would schedule a newly created thread ahead of an I/O thread that has just run.
 void run_at_low_priority(const std::function<void()>& work) {
   thread_local std::optional<asio::thread_pool> background;
   try {
@@ -133,7 +133,8 @@ void WorkerPools::start(JobPtr job) {
   });
 }
 
-// Returns what resumes the request; null for all but the first call.
+// Returns the function that resumes the request, or null after the first call. This settles the race between the worker
+// and cancellation: only the winner resumes, so `work` never runs after the request has moved on.
 std::move_only_function<void()> WorkerPools::take_continuation(Job& job) {
   const MutexLock lock(mutex_);
   if (const auto position = std::exchange(job.position, std::nullopt))

@@ -23,26 +23,27 @@
 namespace cc::service {
 
 enum class WorkKind : unsigned char {
-  query,          // SQL queries whose cost depends on their answer, or on one application
+  query,  // SQL queries whose cost is bounded by their result or by one application
   scan,           // work that grows with the installation, at a low priority: searches, comparisons, exports
   parse,          // parsing and comparing documents: up to 100 MiB of memory each
   password,       // hashing passwords: 19 MiB and some tens of milliseconds each
   archive_query,  // queries to PostgreSQL, which may be slow
   sso,            // requests to the single sign-on provider, which may be slow
   outbound,       // requests to servers whose addresses users have configured, which may be slow
-  fan_out,        // questions to the other nodes, which may be slow: up to 100 MiB of memory each
+  fan_out,  // queries to other nodes, which may be slow: up to 100 MiB of memory each
   validate,       // checking one small document: usually a few milliseconds
   read,           // parsing configs and building responses for applications: server/service/response_queue.h
   ldap,           // requests to the LDAP directory, which may be slow
 };
 inline constexpr std::size_t kWorkKindCount = 11;
 
-// The places that requests have in one queue of an I/O thread: see WorkerSlot.
+// The slots in use in one worker queue of an I/O thread. See WorkerSlot.
 struct WorkerQueueUsage {
   unsigned used_slots = 0;
-  std::map<identity::Owner, unsigned> slots_by_owner;  // only owners that have places
+  std::map<identity::Owner, unsigned> slots_by_owner;  // only owners that hold slots
 };
 
+// Shared by all I/O threads of a node. Thread-safe. Requests normally use it through run_on_worker().
 class WorkerPools {
  public:
   // Threads that run SQL queries: each needs a connection.
@@ -52,12 +53,14 @@ class WorkerPools {
   WorkerPools();
 
   boost::asio::thread_pool& pool(WorkKind kind) { return *pools_[static_cast<std::size_t>(kind)]; }
-  // Like offload(), on the share of `owner`. Its further tasks wait outside the pool, so owners take turns; then they
-  // run at a low priority, if they need the processor. `was_queued`: the task has waited for its owner's tasks before.
-  // If `stop` is requested before `work` has begun, returns at once without it. `work` must not throw.
+  // Runs `work`, which must not throw, and resumes on the calling executor. Jobs beyond the owner's share of the
+  // threads wait outside the pool, so owners take turns. CPU-bound jobs that had to wait run at low priority; set
+  // `was_queued` if the job has already waited for its owner's jobs elsewhere.
+  //
+  // If `stop` is requested before `work` starts, returns immediately without running it.
   Task<> run(WorkKind kind, identity::Owner owner, std::function<void()> work, std::stop_token stop = {},
              bool was_queued = false);
-  void join();  // waits until all tasks are done
+  void join();  // blocks until all jobs are done
 
  private:
   struct Job;
@@ -75,7 +78,7 @@ class WorkerPools {
 
   Mutex mutex_;
   std::map<QueueKey, OwnerQueue> queues_ GUARDED_BY(mutex_);  // only owners with tasks
-  // Last, because their threads use the other members.
+  // Declared last, so that the threads end before the members that they use are destroyed.
   std::array<std::unique_ptr<boost::asio::thread_pool>, kWorkKindCount> pools_;
 };
 

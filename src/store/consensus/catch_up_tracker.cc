@@ -17,8 +17,7 @@ void CatchUpTracker::update(const RaftNode& raft, Connectivity connectivity, Ste
   is_observer_ = raft.is_observer();
   connectivity_ = connectivity;
   const bool silent = raft.is_stale();
-  // While this thread applies much, or gets no processor, it reads no messages. That does not show that there is no
-  // leader.
+  // Cap the elapsed time: a busy or descheduled thread reads no messages, which is no evidence of a missing leader.
   if (updated_at_) leader_search_duration_ += std::min<SteadyTime::duration>(now - *updated_at_, election_timeout_);
   if (!silent) leader_search_duration_ = {};
   if (!raft.is_log_empty()) updated_at_ = now;
@@ -44,7 +43,7 @@ void CatchUpTracker::on_log_closed(SteadyTime now) {
 
 void CatchUpTracker::request_read_index(SteadyTime now) {
   requested_epoch_ = epoch_;
-  retry_at_ = now + election_timeout_;  // the question may be refused
+  retry_at_ = now + election_timeout_;  // The barrier may fail.
   router_.read_barrier(now + kCommitIndexTimeout,
                        [reached = caught_up_epoch_, epoch = epoch_](const Result<>& delivered) {
                          if (!delivered) return;

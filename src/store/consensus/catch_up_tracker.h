@@ -1,5 +1,5 @@
-// Whether this node has what the group had committed when the node found its leader. Until then, other nodes may have
-// answered clients with newer data. Log thread only.
+// Tracks whether this node has everything that was committed when it found its leader. Until then, other nodes may have
+// served newer data. Log thread only.
 #pragma once
 
 #include <atomic>
@@ -20,17 +20,17 @@ class CatchUpTracker {
       : router_(router), election_timeout_(election_timeout) {}
 
   struct Connectivity {
-    bool can_reach_voter = false, can_reach_quorum = false;  // of the voters, including this node
-    bool has_lease = false;                                  // ReadLease::has_lease()
+    bool can_reach_voter = false, can_reach_quorum = false;  // Counts voters; the quorum includes this node.
+    bool has_lease = false;  // ReadLease::is_up_to_date()
   };
-  // In each turn while the group is open. When the node finds a leader, also after an interruption of
-  // an election timeout, it asks what is committed.
+  // Call in every poll while the log is open. Starts a read barrier when the node finds a leader, or regains contact
+  // after an election timeout or more.
   void update(const RaftNode& raft, Connectivity connectivity, SteadyTime now);
-  void on_log_closed(SteadyTime now);  // the group is closed: there is no leader
+  void on_log_closed(SteadyTime now);  // Call instead of update() while the log is closed.
 
-  // False without a leader, too, unless the group is closed.
+  // Also returns false while there is no leader. The value is not reset while the log is closed.
   bool is_caught_up() const { return *caught_up_epoch_ == epoch_; }
-  // Clients should use other nodes: Status::catching_up. `is_behind_site_peers`: ReadLease::is_behind_site_peers().
+  // Returns true if clients should use other nodes (Status::catching_up). The first argument comes from ReadLease.
   bool should_divert_clients(bool is_behind_site_peers, SteadyTime now) const;
 
  private:
@@ -38,19 +38,19 @@ class CatchUpTracker {
 
   RequestRouter& router_;
   const std::chrono::milliseconds election_timeout_;
-  std::uint64_t epoch_ = 1;  // a new number after each interruption
-  // The latest contact after which the node has caught up. The log answers on any thread, also after this was
-  // destroyed.
+  std::uint64_t epoch_ = 1;  // Incremented whenever contact with the leader is interrupted.
+  // The latest epoch in which the node caught up. Shared because a read barrier can complete on any thread, even after
+  // this object is destroyed.
   std::shared_ptr<std::atomic<std::uint64_t>> caught_up_epoch_ = std::make_shared<std::atomic<std::uint64_t>>(0);
-  std::uint64_t requested_epoch_ = 0;  // the contact of the last question
+  std::uint64_t requested_epoch_ = 0;  // The epoch of the last read barrier.
   SteadyTime retry_at_{};
-  SteadyTime last_contact_{};             // the last message of a leader, or the last check of a node that leads
-  std::optional<SteadyTime> updated_at_;  // the last check with a log; a new node has nothing to serve
-  SteadyTime::duration leader_search_duration_{};  // for how long the node has looked for a leader
-  std::optional<SteadyTime> leader_found_at_;      // when the current contact began
+  SteadyTime last_contact_{};  // The leader's last message, or our last update() as leader.
+  std::optional<SteadyTime> updated_at_;  // Unset while the log is empty: a new node has nothing to serve.
+  SteadyTime::duration leader_search_duration_{};
+  std::optional<SteadyTime> leader_found_at_;
   bool had_clients_ = false;
-  bool is_observer_ = false;   // at the last check
-  Connectivity connectivity_;  // likewise
+  bool is_observer_ = false;
+  Connectivity connectivity_;
 };
 
 }  // namespace cc::consensus

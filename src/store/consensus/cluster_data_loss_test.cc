@@ -26,7 +26,7 @@ TEST_F(ClusterTest, NodeThatLostItsFolderJoinsAgain) {
   expect_replicas_converge();
 }
 
-// The other node has everything, but no majority: a group of two must recover from that without an operator.
+// The other node has everything, but no majority: a cluster of two must recover from that without an operator.
 TEST_F(ClusterTest, OneOfTwoNodesThatLostItsFolderJoinsAgain) {
   configure_cluster(2);
   start_all();
@@ -124,7 +124,7 @@ TEST_F(ClusterTest, NodeRestoredAloneHasNoVote) {
   EXPECT_TRUE(command_counts(behind).contains("command 9"));
 }
 
-// Another backup gives the node another member id than the first one, and a longer log than that of the group.
+// Another backup gives the node another member id than the first one, and a longer log than that of the cluster.
 TEST_F(ClusterTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
   configure_cluster(3);
   const auto restore = [&](NodeNumber id, Index index) {

@@ -18,7 +18,7 @@ namespace cc::consensus {
 
 using std::chrono::milliseconds;
 
-using NodeNumber = int;  // of a node, which is its id
+using NodeNumber = int;  // Also used as the node ID.
 
 class ClusterTest : public LogFixture {
  protected:
@@ -28,7 +28,7 @@ class ClusterTest : public LogFixture {
     std::unique_ptr<Log> log;
   };
 
-  // Prepares nodes that will form a group.
+  // Configures nodes 1 to `count` as the initial members of a cluster, without starting them.
   void configure_cluster(NodeNumber count) {
     std::vector<Peer> peers;
     for (NodeNumber id = 1; id <= count; ++id)
@@ -98,20 +98,20 @@ class ClusterTest : public LogFixture {
     return MemberType::observer;
   }
 
-  // All applied commands; a command that was proposed again may be there more than once.
+  // Returns how often the node applied each command. A retried proposal can be applied more than once.
   std::map<std::string, int> command_counts(NodeNumber id) {
     std::map<std::string, int> counts;
     for (const auto& [index, command] : nodes[id].state_machine->commands())
       ++counts[command];
     return counts;
   }
-  // All running nodes have applied the same.
+  // Expects all running nodes to have applied the same commands.
   void expect_replicas_converge() {
     const NodeNumber leader_id = wait_for_leader();
     ASSERT_TRUE(propose_async(log(leader_id), "the end " + std::to_string(++marker_count)).get());
     for (auto& [id, node] : nodes) {
       if (!node.log) continue;
-      // A node that has just started refuses at once, if it has heard of no leader for an election timeout.
+      // A node that has just started fails the barrier immediately if it has had no leader for an election timeout.
       Result<> reached;
       const auto is_reached = [&] { return (reached = read_barrier(id)).has_value(); };
       ASSERT_TRUE(eventually(is_reached)) << "node " << id << ": " << reached.error().message;

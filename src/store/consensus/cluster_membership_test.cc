@@ -1,4 +1,4 @@
-// Changes of the members and of the leader of a group.
+// Changes of the members and of the leader of a cluster.
 #include <algorithm>
 #include <limits>
 

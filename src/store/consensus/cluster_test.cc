@@ -1,4 +1,4 @@
-// Groups of several nodes: how they form, elect, replicate and answer.
+// Clusters of several nodes: how they form, elect, replicate and respond.
 #include <algorithm>
 #include <atomic>
 #include <functional>

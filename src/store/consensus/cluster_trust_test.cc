@@ -1,4 +1,4 @@
-// What an observer can do to a group whose nodes have certificates.
+// What an observer can do to a cluster whose nodes have certificates.
 #include "base/crypto/test_certificate.h"
 #include "base/error_matchers.h"
 #include "store/consensus/cluster_fixture.h"

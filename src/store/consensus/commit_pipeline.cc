@@ -19,10 +19,10 @@ namespace {
 constexpr std::size_t kMaxUncommitted = 8192;
 constexpr std::size_t kMaxBytesUncommitted = 16u << 20;
 constexpr auto kMaxTransactionAge = std::chrono::milliseconds(250);
-// A batch of this size is committed before the node reports it. The others excuse its silence only until that report,
-// and writing the pages can take much longer than applying.
+// A batch of this size is committed before the node reports it. Peers tolerate our silence only until that report, and
+// writing the pages can take much longer than applying.
 constexpr std::size_t kLargeBatchBytes = 512u << 10;
-// Longer than the pauses between the batches of a busy group, also when its nodes wait for a processor.
+// Longer than the gaps between batches in a busy cluster, even if its nodes are short of CPU.
 constexpr auto kIdleCommitDelay = std::chrono::milliseconds(50);
 
 }  // namespace
@@ -131,8 +131,8 @@ Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command
   if (index == failed_index_) TRYV(commit());
   CommittedEntry& entry = committed_entries_.emplace_back(index, std::string(command), std::nullopt);
   committed_bytes_ += command.size();
-  // The index identifies the proposal: they are taken back when this node stops leading, before another leader's entry
-  // at their place can be on its disk.
+  // Matching by index alone is safe: proposals are reclaimed when this node loses leadership, before another leader's
+  // entry at the same index can reach its disk.
   if (!in_flight_.empty() && in_flight_.front().first == index) {
     entry.proposal = std::move(in_flight_.front().second);
     in_flight_.pop_front();
@@ -266,7 +266,7 @@ Result<> CommitPipeline::apply_and_deliver() {
   auto delivery = std::make_shared<Delivery>();
   delivery->proposals = std::exchange(applied_proposals_, {});
   delivery->waiters = std::move(due);
-  // Must precede the answers: a caller that has its answer may propose again, or read its own change.
+  // Must precede the responses: a caller that has its response may propose again, or read its own change.
   proposals_.release_capacity(start_times.size(), bytes);
   delivered_index_.store(applied_index_, std::memory_order_release);
   auto delivered =

@@ -1,13 +1,14 @@
-// The stages of a command in the log thread:
+// Moves commands through these stages:
 //
 //   proposed ─► in flight ─► committed ─► applied ─► delivered ─► flushed
-//               the group    the group    to the     visible,     the machine's
-//               writes it    has it       machine    answered     transaction has ended
+//               being        on a         to state   visible to   state machine's
+//               replicated   majority     machine    readers      transaction committed
 //
-// Delivered commands are durable: the log has them. Ending a transaction of the machine costs more than a batch, so
-// under load one transaction spans many batches. Readers of the machine's file wait until it is flushed.
+// It is safe to acknowledge a command before it is flushed, because the log replays it after a crash. Committing a
+// transaction costs more than applying a batch, so under load one transaction spans many batches. Readers of the state
+// machine's file must wait for the flush.
 //
-// Log thread only, except for the members that say otherwise.
+// Log thread only, unless noted otherwise.
 #pragma once
 
 #include <atomic>
@@ -32,56 +33,59 @@ namespace cc::consensus {
 
 class CommitPipeline {
  public:
-  // `directory` is used in error messages.
+  // All references must outlive the pipeline. `directory` is used only in error messages.
   CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory, const SnapshotStore& snapshots,
                  StateMachine& state_machine, ProposalQueue& proposals, const LogCallbacks& callbacks);
 
   // --- in flight ---
+  // Takes ownership of proposals that were appended to the log at consecutive indexes, starting at `first_index`.
   void track_in_flight(std::vector<Proposal> batch,
-                       Index first_index);  // `first_index`: the index of the first command
-  // This node stopped leading, and it is unknown whether the proposals in flight will be committed. Returns this node's
-  // own, to be proposed again; other nodes get `error`.
+                       Index first_index);
+  // Gives up the proposals in flight, whose outcome is unknown, for example after losing leadership. Returns the local
+  // ones so that they can be proposed again, and fails those of other nodes with `error`.
   std::vector<Proposal> reclaim_in_flight(const Error& error);
   std::size_t in_flight_count() const { return in_flight_.size(); }
 
   // --- committed entries ---
-  // Must be called when a group is opened. All its committed entries follow, beginning with its snapshot.
+  // Call whenever the log is opened, before its snapshot and committed entries are replayed.
   void reset();
-  // The next committed entry. corruption when the machine's state belongs to another log.
+  // Queues the next committed command, unless the state already contains it. Fails with `corruption` if the state
+  // belongs to another log.
   Result<> enqueue_committed(Index index, std::string_view command);
-  // So many entries wait that commit() should not be put off until the end of the turn.
+  // Returns true if so many entries are queued that commit() should not wait for the end of the poll.
   bool is_full() const;
-  // The snapshot of the log: restored when it is newer than the machine's state. `verified`: its file was just
-  // verified.
+  // Restores the state machine from the snapshot if that is newer. Blocks. Verifies the file first, unless `verified`.
   Result<> restore(const SnapshotReference& reference, bool verified);
+  // Commits the open transaction and captures the resulting state.
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot();
-  // After a group was opened: corruption when the machine's state cannot belong to a log that ends at `last_index`.
-  // `fully_replayed`: all committed entries were passed to enqueue_committed(), as in a group of one.
+  // Fails with `corruption` if the state cannot belong to the newly opened log, which ends at `last_index`.
+  // `fully_replayed` means that every committed entry has been enqueued, as on a sole voter.
   Result<> check_state_matches_log(Index snapshot_index, Index last_index, bool fully_replayed) const;
 
   // --- the state machine ---
   // Applies the committed commands and delivers them.
   Result<> apply_and_deliver();
-  // The same, and ends the transaction. After an error it does nothing until roll_back().
+  // Like apply_and_deliver(), but also commits the transaction. After an error, both fail until roll_back().
   Result<> commit();
-  // When the machine's transaction should end: no command has come for a moment, or it is large or old.
-  // SteadyTime::max(): there is none.
+  // Returns when to call commit(): after a short idle period, or once the transaction is large or old. Returns
+  // SteadyTime::max() if no transaction is open.
   SteadyTime commit_deadline() const;
   Index applied_index() const { return applied_index_; }
-  Index visible_index() const;  // after apply_and_deliver(): the latest entry of any kind whose delivery has ended
-  // Runs `callback` once, on any thread, when everything up to `index` has been delivered; with unavailable after
+  // Returns the latest entry, command or not, whose delivery has finished. Valid after apply_and_deliver().
+  Index visible_index() const;
+  // Runs `callback` once, on any thread, when everything up to `index` has been delivered, or with `unavailable` after
   // `deadline`.
   void notify_when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback);
   void expire_waiters(SteadyTime now);
-  // All commands up to this index were passed to enqueue_committed(); the other entries are no commands.
+  // Records that every command up to `index` has been enqueued, so that nobody waits for entries that are not commands.
   void advance_processed_index(Index index) { processed_index_ = std::max(processed_index_, index); }
   bool has_failed() const { return failed_; }
-  StateHashChecker& hash_checker() { return hash_checker_; }  // has the running hashes of the applied commands
+  StateHashChecker& hash_checker() { return hash_checker_; }
 
   // Rolls the machine back and rejects all undelivered proposals. Returns their number.
   std::size_t roll_back(const Error& error);
 
-  // Any thread. The latest command that the machine has begun to deliver.
+  // Returns the latest command whose delivery has started. Thread-safe.
   Index delivered_index() const { return delivered_index_.load(std::memory_order_acquire); }
 
   // --- waiting for a flush; any thread ---
@@ -90,7 +94,7 @@ class CommitPipeline {
   }
   void notify_when_flushed(Log::DoneCallback callback);
   bool is_flush_requested() const;
-  void complete_flush_waiters(const Result<>& outcome);  // log thread
+  void complete_flush_waiters(const Result<>& outcome);  // Log thread only.
 
  private:
   struct AppliedProposal {
@@ -128,16 +132,16 @@ class CommitPipeline {
   std::vector<CommittedEntry> committed_entries_;
   std::size_t committed_bytes_ = 0;
   std::vector<AppliedProposal> applied_proposals_;  // applied, not delivered
-  std::vector<DeliveryWaiter> delivery_waiters_;    // waiting for a delivery
+  std::vector<DeliveryWaiter> delivery_waiters_;
   const std::shared_ptr<DeliveryTracker> delivery_tracker_;
-  Index last_delivery_index_ = 0;      // the latest command that the machine has begun to deliver
+  Index last_delivery_index_ = 0;  // The last command of the last successful deliver().
   std::size_t applied_in_batch_ = 0;   // number of commands
   std::size_t uncommitted_count_ = 0;  // commands in the machine's open transaction
   std::size_t uncommitted_bytes_ = 0, last_batch_bytes_ = 0;
   SteadyTime batch_started_at_, batch_finished_at_, transaction_started_at_;
   Index applied_index_ = 0;    // last index in the machine's state, including its open transaction
   Index processed_index_ = 0;  // like applied_index_, but includes entries that are not commands
-  StateMachine::AppliedPosition recovered_position_;  // state of the machine when the group was opened
+  StateMachine::AppliedPosition recovered_position_;  // The state machine's position at the last reset().
   bool failed_ = false;                               // the machine failed: only roll_back() is allowed
   bool delivery_pending_ = false;  // apply_and_deliver() is needed after a failure, even without new commands
   Index failed_index_ = 0;         // the entry that the machine could not apply

@@ -209,7 +209,7 @@ class TornWrite : public RecoveryTest {
     EXPECT_EQ(applied_commands(again), applied_commands(state_machine));
     EXPECT_EQ(applied_commands(again).back(), "next");
   }
-  // Expects that the log refuses the corrupt file, also at the second attempt, and does not change it.
+  // Expects that the log rejects the corrupt file, also at the second attempt, and does not change it.
   void expect_corrupt() {
     const std::string was = read_file(segment).value();
     for (int i = 0; i < 2; ++i) {

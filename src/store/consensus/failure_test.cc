@@ -1,4 +1,4 @@
-// After a failure, the log answers pending proposals with the reason, and recovers by itself.
+// After a failure, the log fails pending proposals with the reason, and recovers by itself.
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/resource.h>

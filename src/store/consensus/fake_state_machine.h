@@ -194,7 +194,7 @@ class FakeStateMachine final : public StateMachine {
   }
 
   const Path file_;
-  std::vector<Command> pending_;     // of the open transaction
+  std::vector<Command> pending_;  // The commands in the open transaction.
   std::size_t delivered_count_ = 0;  // number of delivered commands among them
   bool failed_ = false;
   mutable Mutex mutex_;

@@ -38,7 +38,7 @@ SteadyTime::duration LatencyMonitor::RecentSamples::max() const {
 LatencyMonitor::LatencyMonitor(const Clock& clock, const Options& options)
     : clock_(clock), timeout_(std::max(options.election_timeout, kMinTimeout)), last_active_at_(clock.now()) {}
 
-// --- the work ---
+// --- measurement ---
 
 void LatencyMonitor::on_write_started(WriteKind kind, std::size_t bytes, Index last_index) {
   if (kind == WriteKind::append) appending_index_ = last_index;
@@ -64,7 +64,7 @@ void LatencyMonitor::clear_pending_writes() {
   uncommitted_index_ = 0;
 }
 
-// While this thread applies, it does not see that a write has ended.
+// Excludes apply time, during which this thread cannot notice that the write has finished.
 SteadyTime::duration LatencyMonitor::write_latency(const PendingWrite& write, SteadyTime now) const {
   const SteadyTime started_at = write.started_at;
   if (started_at == SteadyTime::max()) return {};
@@ -137,7 +137,8 @@ void LatencyMonitor::compare_with_peers(const std::vector<VoterStats>& peers, st
     return is_much_longer(local.write, peer.max_latencies.write) ||
            (is_caught_up && is_much_longer(local.apply, peer.max_latencies.apply));
   });
-  // Only a node that the group can do without becomes slow. It stays so if another one fails, or it would be elected.
+  // A node becomes slow only if the faster voters form a quorum without it. It stays slow if one of them fails;
+  // otherwise it could be elected.
   slow_ = std::cmp_greater_equal(faster, slow_ ? 1 : quorum_size);
 }
 
@@ -162,11 +163,11 @@ std::optional<PendingWork> LatencyMonitor::oldest_pending_work(SteadyTime now) c
   };
   for (const PendingWrite& write : pending_writes_)
     consider(Kind::write, write.started_at);
-  // Beside applying, only the disk can hold the log thread: it syncs a vote, or looks at the directory.
+  // Apart from applying, only the disk can block the log thread: when it syncs a vote or reads the directory.
   const SteadyTime last_active_at = last_active_at_;
   const bool applying = applying_;
   if (applying || now - last_active_at >= timeout_) consider(applying ? Kind::apply : Kind::write, last_active_at);
-  // What this node is doing itself is the cause, and comes first.
+  // Overdue local work takes precedence, because it is the cause of an overdue commit.
   if (oldest == SteadyTime::max() || now - oldest < timeout_) consider(Kind::commit, uncommitted_since_);
   if (oldest == SteadyTime::max()) return std::nullopt;
   return PendingWork{.kind = kind,

@@ -1,7 +1,7 @@
-// How fast this node works, and whether that is much slower than the others: decision 0063.
+// Measures this node's write and apply latencies, and detects when it is much slower than its peers (decision 0063).
 //
-// A node is judged by its work, because one whose disk hangs still sends heartbeats. It is compared with the other
-// voters, because a slow node is only worth replacing by a faster one.
+// Heartbeats cannot show this, because a node with a hung disk still sends them. The baseline is the other voters,
+// because a slow node is only worth replacing with a faster one.
 #pragma once
 
 #include <array>
@@ -15,26 +15,27 @@
 
 namespace cc::consensus {
 
-// Of one write to the log, and of one transaction of the state machine. Large ones count as several, so that their
-// size does not make a node slow. Zero: there was none.
+// The durations of one log write and one state machine transaction, or zero if there was none. They are scaled by size,
+// so that large operations do not make a node look slow.
 struct Latencies {
   SteadyTime::duration write{}, apply{};
   friend bool operator==(const Latencies&, const Latencies&) = default;
 };
 
-// Log thread only, except where it says otherwise.
+// Log thread only, unless noted otherwise. The clock must outlive the monitor.
 class LatencyMonitor {
  public:
   LatencyMonitor(const Clock& clock, const Options& options);
 
-  // --- the work ---
+  // --- measurement ---
   void on_poll_started() { last_active_at_ = clock_.now(); }
   // A probe measures the disk while there is nothing to append. One write of each kind can be in progress.
   enum class WriteKind { append, probe };
-  void on_write_started(WriteKind kind, std::size_t bytes, Index last_index = 0);  // `last_index`: of the entries in it
+  // For an append, `last_index` is the last entry being written.
+  void on_write_started(WriteKind kind, std::size_t bytes, Index last_index = 0);
   void on_write_finished(WriteKind kind);
-  void clear_pending_writes();  // the log was closed
-  // Exists during each call of the state machine.
+  void clear_pending_writes();  // Call when the log is closed.
+  // Counts its own lifetime as apply time. Create one around each call to the state machine. Must not be nested.
   class ScopedApplyTimer {
    public:
     explicit ScopedApplyTimer(LatencyMonitor& monitor);
@@ -47,28 +48,30 @@ class LatencyMonitor {
   };
   void on_transaction_committed(Index last_index, std::size_t command_count, std::size_t bytes);
   void on_log_advanced(Index last_index, Index commit_index);
-  SteadyTime::duration total_apply_time() const { return total_apply_time_; }  // since the start
+  SteadyTime::duration total_apply_time() const { return total_apply_time_; }
 
-  // --- the comparison ---
-  Latencies max_latencies() const;  // of the recent ones, and of a write in progress
+  // --- comparison ---
+  // Returns the worst of the recent samples, including any write in progress.
+  Latencies max_latencies() const;
   struct VoterStats {
     Index delivered_index = 0;
     Latencies max_latencies;
   };
-  // Decides is_slow(). `peers`: the other voters that have reported recently.
+  // Updates is_slow(). `peers` are the other voters that have reported recently.
   void compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size);
   bool is_slow() const { return slow_; }
-  // A recent write was slow, and no other one shows whether that lasts. Or the process is new, and knows nothing.
+  // Returns true if the disk is idle and needs a new sample: a recent write was slow, or there are too few samples.
   bool should_probe_disk() const;
 
   // --- any thread ---
   std::optional<PendingWork> oldest_pending_work(SteadyTime now) const;
   bool is_stalled(const std::optional<PendingWork>& oldest) const;  // Status::stalled
-  // A write of a slow node has taken an election timeout, or the log thread has been in a call of the disk for so long.
+  // Returns true if this node is slow and a write has been pending for an election timeout, or if the log thread itself
+  // has been blocked on the disk for that long.
   bool is_disk_hung(SteadyTime now) const;
 
  private:
-  // The last three times, latest first. Each can be long by chance.
+  // The last three samples, latest first. A single one could be an outlier.
   struct RecentSamples {
     std::array<SteadyTime::duration, 3> samples{};
     void add(SteadyTime::duration time);
@@ -76,9 +79,9 @@ class LatencyMonitor {
     SteadyTime::duration max() const;
   };
   struct PendingWrite {
-    std::atomic<SteadyTime> started_at = SteadyTime::max();  // the greatest time: there is none
+    std::atomic<SteadyTime> started_at = SteadyTime::max();  // max() if no write is pending.
     std::int64_t size_units = 1;
-    SteadyTime::duration apply_time_at_start{};  // when it began
+    SteadyTime::duration apply_time_at_start{};
   };
 
   SteadyTime::duration write_latency(const PendingWrite& write, SteadyTime now) const;
@@ -88,11 +91,11 @@ class LatencyMonitor {
   const Clock& clock_;
   const SteadyTime::duration timeout_;  // the election timeout, and at least a second
   std::array<PendingWrite, 2> pending_writes_;
-  std::atomic<SteadyTime> last_active_at_;  // the last sign of the log thread
+  std::atomic<SteadyTime> last_active_at_;  // When the log thread last made progress.
   std::atomic<bool> applying_ = false;
   std::atomic<SteadyTime> uncommitted_since_ = SteadyTime::max();
-  Index commit_index_ = 0, appending_index_ = 0;  // the latter: by the append in progress
-  Index uncommitted_index_ = 0;                   // the entry that has waited since then
+  Index commit_index_ = 0, appending_index_ = 0;  // The latter is the last entry of the pending append.
+  Index uncommitted_index_ = 0;  // The entry that has waited since uncommitted_since_.
 
   RecentSamples write_latencies_, transaction_latencies_;
   SteadyTime last_write_at_{}, last_transaction_at_{};

@@ -1,5 +1,5 @@
-// Whether it is still worth waiting for a leader. A request waits during an ordinary election; after that, its client
-// is better off with a refusal, and can ask another node.
+// Decides how long requests wait for a leader. They wait through a normal election; after that it is better to fail, so
+// that the client can try another node. Log thread only.
 #pragma once
 
 #include <algorithm>
@@ -16,10 +16,10 @@ class LeaderlessTimer {
   explicit LeaderlessTimer(std::chrono::milliseconds election_timeout)
       : timeout_(std::max(election_timeout, kMinTimeout)) {}
 
-  // In each iteration of the loop. `last_contact`: RaftNode::last_contact(). `can_reach_quorum`: an election can
+  // Call in every poll. `last_contact` is RaftNode::last_contact(). `can_reach_quorum` means that an election could
   // succeed.
   void update(SteadyTime last_contact, bool can_reach_quorum, SteadyTime now) {
-    // While this thread does not run, it reads no messages. That does not show that there is no leader.
+    // Cap the elapsed time: a stalled thread reads no messages, which is no evidence of a missing leader.
     const SteadyTime::duration elapsed =
         std::min<SteadyTime::duration>(now - std::exchange(updated_at_, now).value_or(now), timeout_ / 4);
     const bool quorum_regained = can_reach_quorum && !can_reach_quorum_;  // an election begins
@@ -34,7 +34,7 @@ class LeaderlessTimer {
 
  private:
   static constexpr std::chrono::milliseconds kMinTimeout{1000};
-  // In election timeouts: an election begins within two, and so does the second one after a split vote.
+  // An election starts within two election timeouts, and a split vote costs two more.
   static constexpr int kMaxElectionTimeouts = 4;
 
   const std::chrono::milliseconds timeout_;

@@ -33,14 +33,14 @@ class LogFixture : public testing::Test {
   Path raft_dir() const { return temp_dir.path() / "raft"; }
   Path state_file() const { return temp_dir.path() / "state"; }
 
-  // A copy of the files as a crash at this moment would leave them. requires: the log is idle
+  // Copies the files as a crash at this moment would leave them, and returns the copy's path. The log must be idle.
   Path make_crash_image() const {
     const Path image = temp_dir.path() / ("image" + std::to_string(++image_count));
     std::filesystem::copy(raft_dir(), image, std::filesystem::copy_options::recursive);
     return image;
   }
 
-  // A file of the directory whose name starts with `prefix`.
+  // Returns a file in `directory` whose name starts with `prefix`.
   static Path find_file(const Path& directory, std::string_view prefix) {
     for (const auto& entry : std::filesystem::directory_iterator(directory)) {
       if (entry.path().filename().string().starts_with(prefix)) return entry.path();
@@ -64,7 +64,7 @@ class LogFixture : public testing::Test {
     return {};
   }
 
-  static constexpr std::chrono::seconds kRequestTimeout{60};  // only ends a test that has failed
+  static constexpr std::chrono::seconds kRequestTimeout{60};  // Only a failing test waits this long.
 
   static ResponseFuture propose_async(Log& log, std::string command) {
     auto promise = std::make_shared<std::promise<Result<std::string>>>();

@@ -1,4 +1,4 @@
-// Log::create_from_snapshot(): a node of a new group that continues from a backup.
+// Log::create_from_snapshot(): starts the log of a new cluster from a backup.
 
 #include "store/consensus/errors.h"
 #include "store/consensus/log.h"

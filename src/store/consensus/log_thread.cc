@@ -56,7 +56,7 @@ void LogThread::run(std::promise<Result<>> opened) {
   opened.set_value(std::move(outcome));
   for (SteadyTime next = replica_.poll(); !replica_.is_stopped(); next = replica_.poll()) {
     io_.run_one_until(next);
-    io_.poll();  // a write that has ended must not count as unfinished in this turn
+    io_.poll();  // A finished write must not count as pending in the next poll.
     wakeup_pending_ = false;
   }
   network_.reset();

@@ -1,4 +1,4 @@
-// The thread of the log: runs a Replica with the system's clock, real files and TCP. Inside this directory only.
+// The log thread, which runs a Replica with the system clock, real files and TCP. Internal to this directory.
 #pragma once
 
 #include <atomic>
@@ -19,11 +19,11 @@ class LogThread final : Replica::Disk {
   LogThread(Options options, StateMachine& state_machine, LogCallbacks callbacks, LogDirectory directory);
   ~LogThread() override;  // stops the replica, and waits for the thread
 
-  Result<> start();  // once. Returns when the log is open; fails as Log::open()
+  Result<> start();  // Call once. Blocks until the log is open, and fails like Log::open().
 
-  // Any thread, after start().
+  // These may be called on any thread after start().
   Replica& replica() { return replica_; }
-  Network* network() { return network_.get(); }  // null: this node has no secret, and stays alone
+  Network* network() { return network_.get(); }  // Null without Options::secret: the node runs alone.
 
  private:
   // Replica::Disk
@@ -43,7 +43,7 @@ class LogThread final : Replica::Disk {
   FileSnapshotStore snapshots_;
   const SystemClock clock_{};
   boost::asio::io_context io_{1};
-  std::atomic<bool> wakeup_pending_ = false;  // a turn is asked for, and has not begun
+  std::atomic<bool> wakeup_pending_ = false;  // A poll has been requested but has not started.
   Replica replica_;
   std::unique_ptr<Network> network_;
   std::thread thread_;

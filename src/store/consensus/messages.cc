@@ -17,8 +17,8 @@ using google::protobuf::io::CodedInputStream;
 using google::protobuf::io::CodedOutputStream;
 
 // The generated code would copy the payload once more in each direction, so this field is written and read here.
-constexpr std::uint8_t kPayloadTag = peer::Message::kPayloadFieldNumber << 3 | 2;  // 2: bytes behind their length
-constexpr std::size_t kMaxEnvelopeBytes = 4u << 20;  // parsed, a list takes many times the space of its bytes
+constexpr std::uint8_t kPayloadTag = peer::Message::kPayloadFieldNumber << 3 | 2;  // Wire type 2 is length-delimited.
+constexpr std::size_t kMaxEnvelopeBytes = 4u << 20;  // A parsed list takes many times its encoded size.
 constexpr int kMaxListedVoters = 65535;
 // Sums and multiples of a peer's times must not overflow.
 constexpr std::uint64_t kMaxReportedTimeNs = (1ull << 62) - 1, kMaxReportedWorkNs = 1ull << 52;
@@ -147,7 +147,7 @@ Result<MessageContent> decode_content(const peer::Message& in, std::string_view 
           .payload = in.call_response().handled() ? std::optional<std::string>(payload) : std::nullopt};
     case peer::Message::kProgress:
       return decode_progress_report(in.progress());
-    case peer::Message::KIND_NOT_SET:  // also a kind of a later release
+    case peer::Message::KIND_NOT_SET:  // or a kind from a later version
       break;
   }
   return unknown_message_error();
@@ -229,7 +229,7 @@ std::string encode(const QueryResponse& response) {
 }
 
 std::string encode(const ProgressReport& report) {
-  // A new member does not compile until it is sent.
+  // The structured binding stops compiling when a member is added, so that none is forgotten here.
   const auto& [delivered, sent, sent_after, follows, committed, current, waits, slow, stalled, left_behind, times] =
       report;
   peer::Message message;

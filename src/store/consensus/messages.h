@@ -1,5 +1,5 @@
-// Messages between nodes: those of raft-rs, requests to the leader on behalf of clients, their replies, running
-// hashes, and calls. Each is a Message of proto/peer.proto.
+// Encodes and decodes messages between nodes: Raft messages, requests to the leader, reports and peer queries. On the
+// wire, each is a Message of proto/peer.proto. All functions are thread-safe.
 #pragma once
 
 #include <chrono>
@@ -24,17 +24,17 @@ struct LeaderRequest {
   Kind kind = Kind::propose;
   std::uint64_t id = 0;  // chosen by the requesting node
   Log::Timeout timeout{};
-  std::string_view command;            // for Kind::propose; for Kind::forward the request of the client
+  std::string_view command;  // Not owned. The command to propose, or the client request to forward.
   MembershipChange membership_change;  // for Kind::change_membership
 };
 
 struct LeaderResponse {
   std::uint64_t id = 0;
-  Result<std::string> result;  // what apply() returned
-  Index index = 0;             // the requesting node answers its client after delivering this entry
+  Result<std::string> result;  // For a proposal, the result of StateMachine::apply().
+  Index index = 0;  // The requester delivers this entry before responding to its client.
 };
 
-// peer_rpc.h
+// See peer_rpc.h.
 struct QueryRequest {
   std::uint64_t id = 0;  // chosen by the sender
   Log::Timeout timeout{};
@@ -42,7 +42,7 @@ struct QueryRequest {
 };
 struct QueryResponse {
   std::uint64_t id = 0;
-  std::optional<std::string> payload{};  // nullopt: there is none
+  std::optional<std::string> payload{};  // nullopt if the query failed.
 };
 
 std::string encode(const cc_message& message);
@@ -65,10 +65,11 @@ struct DecodedMessage {
                ProgressReport>
       content;
 };
-// Any thread. Ignores unknown fields; corruption for an unknown kind. raft-rs checks the content of a Raft message.
+// Ignores unknown fields, but fails with `corruption` for an unknown kind. The body of a Raft message is left to
+// raft-rs to validate.
 Result<DecodedMessage> decode_message(std::string bytes);
 
-// corruption: another node has sent an unknown message.
+// Returns the `corruption` error for a message that cannot be decoded.
 std::unexpected<Error> unknown_message_error();
 
 }  // namespace cc::consensus

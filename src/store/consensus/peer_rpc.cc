@@ -134,7 +134,7 @@ void PeerRpc::handle_response(const NodeId& from, QueryResponse response) {
 }
 
 void PeerRpc::stop() {
-  handler_pool_.reset();  // waits for the running answer, and drops the others
+  handler_pool_.reset();  // Waits for the running handler, and drops the queued queries.
   drain_inbox();
   while (!calls_.empty())
     finish_call(calls_.begin(), std::nullopt);

@@ -1,8 +1,8 @@
-// Questions from one member to another, and their answers: Log::call(). The contents are opaque bytes.
+// Request-response calls between members, with opaque payloads. Implements Log::query_peer().
 //
-// A call goes directly to a node that was heard recently, otherwise through the leader, which reaches all members.
-// Without such a route it fails at once. Calls share the connections with Raft, so the bytes in flight to and from each
-// node are limited, and answers are computed on a thread of their own.
+// A call goes directly to a recently active node, and otherwise through the leader, which reaches all members. Without
+// a route it fails immediately. Calls share their connections with Raft, so the bytes in flight per node are limited,
+// and the handler runs on a dedicated thread.
 //
 // Log thread only, except call() and set_handler().
 #pragma once
@@ -30,29 +30,29 @@ namespace cc::consensus {
 
 class PeerRpc {
  public:
+  // The limit per connection, counting each query and its maximum response.
   static constexpr std::size_t kMaxInFlightBytes =
-      2u << 20;                                          // bytes of questions and possible answers, for each connection
-  static constexpr std::size_t kMaxPendingCalls = 1024;  // calls without an answer; the same for questions to this node
+      2u << 20;
+  static constexpr std::size_t kMaxPendingCalls = 1024;  // Applies separately to outgoing and incoming calls.
 
-  using SendFunction = std::function<void(const NodeId& to, std::string bytes)>;  // any thread
-  // `liveness_timeout`: a node that has sent nothing for this time is not waited for. `first_request_id`: as for
-  // RequestRouter.
+  using SendFunction = std::function<void(const NodeId& to, std::string bytes)>;  // Must be thread-safe.
+  // A node that is silent for `liveness_timeout` is considered down. For `first_request_id`, see RequestRouter.
   PeerRpc(NodeId self, SteadyTime::duration liveness_timeout, SendFunction send, std::uint64_t first_request_id);
   ~PeerRpc();
 
-  // Any thread. The caller then wakes the log thread.
+  // Queues a call. The caller must then wake the log thread, which runs `on_response`.
   void call(PeerQuery query, SteadyTime deadline, Log::ResponseCallback on_response);
   void set_handler(Log::QueryHandler handler);
 
-  void record_contact(const NodeId& node, SteadyTime now) { last_contact_[node] = now; }  // any message has arrived
+  void record_contact(const NodeId& node, SteadyTime now) { last_contact_[node] = now; }  // Call for every message.
   void on_disconnected(const NodeId& node) { last_contact_.erase(node); }
   // requires: `from` is a member
   void handle_request(const NodeId& from, QueryRequest request, SteadyTime now);
   void handle_response(const NodeId& from, QueryResponse response);
-  // Called in each iteration of the loop: sends waiting calls, and fails those that are late or have no route.
-  // `leader` may be empty.
+  // Sends queued calls, and fails those that have expired or have no route. Call in every poll. `leader` may be empty.
   void process_calls(const NodeId& leader, SteadyTime now);
-  // Fails all calls. Send and the responder are not called afterwards, unless there are new requests.
+  // Fails all calls, and blocks until a running handler returns. Afterwards, only a new request can invoke the send
+  // function or the handler.
   void stop();
 
  private:
@@ -60,8 +60,8 @@ class PeerRpc {
     PeerQuery query;
     SteadyTime deadline;
     Log::ResponseCallback on_response;
-    bool relayed = false;  // for another node: it is not passed on to a further one
-    NodeId sent_to{};      // empty: not sent yet
+    bool relayed = false;  // Made on behalf of another node, so it is not relayed again.
+    NodeId sent_to{};  // Empty until sent.
     std::size_t reserved_bytes() const { return query.payload.size() + query.max_response_bytes; }
   };
   using CallMap = std::map<std::uint64_t, Call>;  // by id, so the oldest comes first
@@ -69,7 +69,7 @@ class PeerRpc {
   void enqueue_call(Call call);
   void drain_inbox();
   bool is_alive(const NodeId& node, SteadyTime now) const;
-  NodeId find_next_hop(const Call& call, const NodeId& leader, SteadyTime now) const;  // empty: there is none
+  NodeId find_next_hop(const Call& call, const NodeId& leader, SteadyTime now) const;  // Empty if there is no route.
   CallMap::iterator finish_call(CallMap::iterator call, std::optional<std::string> response);
 
   const NodeId self_;
@@ -83,9 +83,9 @@ class PeerRpc {
   CallMap calls_;
   std::uint64_t next_request_id_;
   std::map<NodeId, SteadyTime> last_contact_;
-  std::map<NodeId, std::size_t> in_flight_bytes_;           // Call::bytes() by Call::sent_to
-  std::atomic<std::size_t> pending_query_count_ = 0;        // questions to this node
-  std::unique_ptr<boost::asio::thread_pool> handler_pool_;  // null until the first question
+  std::map<NodeId, std::size_t> in_flight_bytes_;  // The sum of Call::reserved_bytes() per next hop.
+  std::atomic<std::size_t> pending_query_count_ = 0;  // Incoming queries that are queued or running.
+  std::unique_ptr<boost::asio::thread_pool> handler_pool_;  // Created for the first incoming query.
 };
 
 }  // namespace cc::consensus

@@ -52,7 +52,7 @@ class PeerRpcTest : public testing::Test {
     run();
     return outcome;
   }
-  // Delivers messages until the call has ended. Returns the answer, or "failed".
+  // Delivers messages until the call has ended. Returns the response, or "failed".
   std::string wait_for(const Outcome& outcome) {
     while (!outcome) {
       MutexLock lock(mutex);
@@ -75,7 +75,7 @@ class PeerRpcTest : public testing::Test {
     NodeId from, to;
     std::string bytes;
   };
-  SteadyTime now = std::chrono::steady_clock::now() + 1h;  // the answering threads never find a question expired
+  SteadyTime now = std::chrono::steady_clock::now() + 1h;  // so that handler threads never see an expired query
   Mutex mutex;
   CondVar arrived;
   std::deque<Packet> wire GUARDED_BY(mutex);

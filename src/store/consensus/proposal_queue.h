@@ -19,26 +19,27 @@
 namespace cc::consensus {
 
 struct Proposal {
-  // Receives the outcome and the index of the command in the log. For another node it is called on the log thread.
+  // Receives the result and the command's log index. If `from_peer`, it runs on the log thread.
   using ResponseCallback = std::move_only_function<void(Result<std::string>, Index)>;
 
-  std::size_t size_bytes = 0;  // of the command
+  std::size_t size_bytes = 0;  // The size of the command without framing.
   Entry entry;
   ResponseCallback on_response;
   SteadyTime proposed_at{};
   SteadyTime deadline{};
-  bool from_peer = false;             // from another node, which proposes it again itself when this node stops leading
-  bool allowed_on_full_disk = false;  // StateMachine::allowed_on_full_disk(), if it was called
-  bool outcome_unknown = false;       // it was written to a log or sent to another node: it may be committed
+  bool from_peer = false;  // Sent by another node, which retries it if we lose leadership.
+  bool allowed_on_full_disk = false;  // StateMachine::is_allowed_on_full_disk(); set only in full-disk mode.
+  bool outcome_unknown = false;  // It was appended or sent to another node, so it may be committed.
 };
 
-// `error`, with details that say whether nothing was done: see is_definitely_not_applied().
+// Replaces the details of `error`, so that is_definitely_not_applied() returns `!outcome_unknown`.
 Error with_outcome_details(Error error, bool outcome_unknown);
 
-// The same sentence with the code `unavailable`, and without details.
+// Returns `error` with the code `unavailable` and without details.
 Error to_unavailable_error(const Error& error);
 
-// Thread-safe. Bytes count from enqueue() until release_capacity().
+// Thread-safe. A proposal counts against `max_bytes` from enqueue() until release_capacity() or its rejection. Response
+// callbacks run without the lock held.
 class ProposalQueue {
  public:
   using CommandPredicate = std::function<bool(std::string_view command)>;
@@ -46,29 +47,30 @@ class ProposalQueue {
       std::uint64_t max_bytes, CommandPredicate is_allowed_on_full_disk = [](auto) { return false; })
       : max_bytes_(max_bytes), is_allowed_on_full_disk_(std::move(is_allowed_on_full_disk)) {}
 
-  // Queues the command, or answers it at once when it is too large, the queue is full, or closed. True: wake the log
-  // thread.
+  // Queues a copy of the command, or fails it immediately if it is too large or the queue is full or closed. Returns
+  // true if the caller must wake the log thread.
   bool enqueue(std::string_view command, SteadyTime now, SteadyTime deadline, bool from_peer,
                Proposal::ResponseCallback on_response);
 
-  // The next batch, oldest first: at least one proposal, if there is any.
+  // Removes and returns the oldest proposals, up to the batch limits. Returns at least one unless the queue is empty.
   std::vector<Proposal> take_batch();
   // Returns taken proposals to the front of the queue.
   void requeue(std::vector<Proposal> batch);
   bool empty() const;
 
-  // From now on all proposals are answered with `error` at once, until open().
+  // Makes enqueue() fail with `error` until open(). Queued proposals are unaffected.
   void close(const Error& error);
-  // The same, except for essential commands. Queued commands that are not essential are answered, too.
+  // Like close(), but still accepts commands that are allowed on a full disk. Also rejects queued proposals that are
+  // not marked `allowed_on_full_disk`.
   void enter_full_disk_mode(const Error& error);
   void open();
 
-  void release_capacity(std::size_t count, std::uint64_t bytes);  // for taken proposals that were applied
-  void record_failures(std::uint64_t count);                      // counts failed proposals
-  // Answers taken proposals with `error` and drops them. Unless they are in doubt, the details say that nothing was
-  // done.
+  void release_capacity(std::size_t count, std::uint64_t bytes);  // Call when taken proposals have been applied.
+  void record_failures(std::uint64_t count);
+  // Fails taken proposals with `error` and releases their capacity. The error is_definitely_not_applied() unless the
+  // proposal's outcome is unknown.
   void reject(std::vector<Proposal> batch, const Error& error);
-  // The same for queued proposals that match. Returns their number.
+  // Like reject(), for the queued proposals that match `predicate`. Returns their number.
   std::size_t reject_waiting(
       const Error& error, const std::function<bool(const Proposal&)>& predicate = [](auto&) { return true; });
 
@@ -85,7 +87,7 @@ class ProposalQueue {
   std::uint64_t pending_bytes_ GUARDED_BY(mutex_) = 0;
   Stats stats_ GUARDED_BY(mutex_);
   std::optional<Error> close_error_ GUARDED_BY(mutex_);
-  std::atomic<bool> full_disk_mode_ = false;  // takes effect although close_error_ is set; written under mutex_
+  std::atomic<bool> full_disk_mode_ = false;  // Allows exceptions to close_error_. Written under mutex_.
 };
 
 }  // namespace cc::consensus

@@ -21,27 +21,29 @@ inline std::string_view to_string_view(cc_bytes bytes) {
   return {static_cast<const char*>(bytes.data), bytes.size};
 }
 
-// A command shares the bytes of `entry`.
+// For a command, the result points into `entry`'s data, which must outlive it.
 Entry to_disk_entry(const cc_entry& entry);
 
-// The members after this entry, if it changes them. corruption when it cannot be read.
+// Returns the member list in `entry`, or nullopt if it is not a membership change. Fails with `corruption` if it is
+// malformed.
 Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry);
 
-// Voters and learners, as cc_snapshot has them.
+// Encodes the voters and learners for cc_snapshot::members.
 std::string encode_conf_state(const MemberList& members);
-// The changes from one list of members to another, removals first.
+// Returns the raft-rs changes that turn `from` into `to`, removals first.
 std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to);
 
 // The state of a log on disk, for cc_raft_new().
 struct InitialRaftState {
   Index commit_index = 0;  // everything up to here is known to be committed
-  Term term = 0;           // of that entry
-  MemberList members;      // after entry `commit_index`
+  Term term = 0;  // The term of the entry at `commit_index`.
+  MemberList members;  // As of `commit_index`.
   Index members_index = 0;
-  std::vector<cc_entry> entries;  // also from before `commit_index`; they refer to the bytes in the log
+  std::vector<cc_entry> entries;  // Includes committed entries. Points into the PersistentState.
 };
-// `commit_index`: an index that is known to be committed from elsewhere, such as the state machine. If this node is the
-// only voter in the last list of members, its whole log is committed: no entry can have been committed without it.
+// Computes the state to start raft-rs with. `commit_index` is a lower bound from another source, such as the state
+// machine. If this node is the sole voter in the latest member list, its whole log counts as committed, because nothing
+// can have been committed without it.
 Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self,
                                                Index commit_index);
 

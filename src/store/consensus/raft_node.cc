@@ -112,7 +112,7 @@ Result<> RaftNode::load(Index applied_index) {
       .message_bytes = engine_options_.max_message_bytes,
       .messages_on_the_way = engine_options_.max_inflight_messages,
       .proposed_bytes =
-          engine_options_.max_message_bytes + 2 * options_.max_pending_bytes,  // Proposals has a lower limit
+          engine_options_.max_message_bytes + 2 * options_.max_pending_bytes,  // ProposalQueue's limit is lower.
       .seed = engine_options_.seed};
   const std::string members = encode_conf_state(members_);
   const cc_snapshot from{.index = start.commit_index, .term = start.term, .members = to_ffi_bytes(members), .data = {}};
@@ -167,7 +167,7 @@ std::chrono::milliseconds RaftNode::tick_interval(const Options& options) {
 
 void RaftNode::tick() {
   if (!is_running()) return;
-  // Without ticks it would also go on refusing its vote, as if it had just heard the leader.
+  // Skipping ticks is not enough: raft-rs would keep denying votes, as if it had just heard from the leader.
   fail_on_error(should_defer_campaign() ? cc_raft_forget_leader(raft_.get(), status_.leader)
                                         : cc_raft_tick(raft_.get()));
   process_ready();
@@ -260,7 +260,7 @@ void RaftNode::flush() {
   take_snapshot_if_due(false);
 }
 
-// Carries out the work that raft-rs returns, until there is none left.
+// Handles the work that raft-rs returns, until there is none left.
 void RaftNode::process_ready() {
   while (!failure_ && !closing_) {
     ReadyPtr ready(cc_raft_take(raft_.get()));
@@ -294,7 +294,7 @@ void RaftNode::handle_ready(ReadyPtr ready) {
   read_states_.insert(read_states_.end(), ready->reads, ready->reads + ready->reads_n);
   if (ready->entries_n > 0) last_term_ = ready->entries[ready->entries_n - 1].term;
   if (ready->snapshot.index > 0) last_term_ = ready->snapshot.term;
-  // Also one without entries waits for earlier writes: its responses may acknowledge them.
+  // Even a Ready without entries waits for earlier writes, because its responses may acknowledge them.
   unpersisted_readies_.push_back(std::move(ready));
   if (persisting_count_ == 0 && unpersisted_readies_.size() == 1 && unpersisted_readies_.front()->entries_n == 0 &&
       unpersisted_readies_.front()->snapshot.index == 0)
@@ -352,7 +352,7 @@ void RaftNode::append_to_disk(std::vector<Entry> entries) {
   storage_.append(std::move(entries));
 }
 
-// An error is left to the next append, which has someone to tell.
+// Errors are ignored here and left to the next append, which can report them.
 void RaftNode::probe_disk() {
   if (!is_running() || members_.items.size() < 2 || !latency_monitor_.should_probe_disk()) return;
   latency_monitor_.on_write_started(LatencyMonitor::WriteKind::probe, 0);
@@ -370,7 +370,7 @@ void RaftNode::on_appended(Result<> result, std::chrono::nanoseconds elapsed) {
   process_ready();
 }
 
-// Only now may the others learn of these entries: the leader commits by such responses.
+// Acknowledgments are sent only now that the entries are durable, because the leader counts them toward a commit.
 void RaftNode::advance_persisted(std::size_t ready_count) {
   CHECK(ready_count <= unpersisted_readies_.size(), ready_count, unpersisted_readies_.size());
   for (; ready_count > 0 && !failure_ && !closing_; --ready_count) {
@@ -415,7 +415,7 @@ void RaftNode::mark_applied(Index index, Term term, std::size_t bytes) {
   snapshotter_.on_entry_applied(bytes);
 }
 
-// After a restart, votes are counted by the last list that is known to be committed.
+// Persists the commit index, because after a restart votes are counted by the last list known to be committed.
 void RaftNode::apply_membership(MemberList members, Index index) {
   members_ = std::move(members);
   members_index_ = index;

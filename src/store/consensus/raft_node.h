@@ -1,16 +1,15 @@
-// This node as a member of the Raft group: connects raft-rs (engine/cc_raft.h) with the log on disk, the other nodes
-// and the state machine.
+// One node's Raft instance. Connects raft-rs (engine/cc_raft.h) to the disk, the peers and the state machine.
 //
-//   ticks, messages, proposals ─► raft-rs ─┬─► term and vote: on disk before anything is sent
+//   ticks, messages, proposals ─► raft-rs ─┬─► term and vote: synced before anything is sent
 //                                          ├─► messages
-//                                          ├─► entries, snapshots: one write at a time, then what waits for it is sent
+//                                          ├─► entries, snapshots: one write at a time, acknowledged afterwards
 //                                          └─► committed entries: applied
 //
-// Everything here runs on the log thread, except Snapshot::persist_ready. Clock, disk and network come from outside, so
-// the simulation runs this class, too. After any failure the owner closes this object and creates a new one.
+// Log thread only. The clock, disk and network are injected, so the simulation runs this class too. After any failure,
+// the owner closes this object and creates a new one.
 //
-// Besides raft_node.cc: membership_changes.cc (changes of the members and of the leader), raft_node_snapshots.cc
-// (taking and receiving snapshots), raft_node_lost_state.cc (a node that has its log, but not its state).
+// Parts of the class are in raft_node_snapshots.cc, raft_node_lost_state.cc, membership/membership_changes.cc and
+// membership/join_cluster.cc.
 #pragma once
 
 #include <cstddef>
@@ -46,7 +45,7 @@ struct RaftEngineOptions {
 
 class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
  public:
-  // Called on the log thread. After a returned error the RaftNode has failed, and must be closed.
+  // Called on the log thread. An error from apply() or restore() fails the RaftNode, which must then be closed.
   class Delegate {
    public:
     virtual ~Delegate() = default;
@@ -55,81 +54,88 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
     virtual Result<> restore(const SnapshotReference& reference, bool verified) = 0;
     virtual void on_failure(Error error) = 0;  // close() must follow soon
     virtual void on_snapshot_taken() = 0;
-    virtual void on_entries_written(std::chrono::nanoseconds elapsed) = 0;  // a batch of entries, on this node's disk
+    virtual void on_entries_written(std::chrono::nanoseconds elapsed) = 0;  // A batch has reached the local disk.
     virtual void send(MemberId to, const cc_message& message) = 0;
-    // From the last NodeInfo of that node; 0 or empty when there was none.
+    // Both use the peer's last NodeInfo, and return 0 or an empty ID if there is none.
     virtual MemberId find_member_id(const NodeId& node) const = 0;
     virtual NodeId find_node_id(MemberId member) const = 0;
-    virtual bool can_vote(const NodeId& node) const = 0;  // false: NodeInfo::observer_only
-    virtual bool is_slow(const NodeId& node) const = 0;   // another node has reported Status::slow
-    // If the member has reported that it lacks the state: the first entry of its log.
+    virtual bool can_vote(const NodeId& node) const = 0;  // False if the node is NodeInfo::observer_only.
+    virtual bool is_slow(const NodeId& node) const = 0;  // True if the peer has reported Status::slow.
+    // Returns the first index of the member's log if it has reported a missing state, and otherwise nullopt.
     virtual std::optional<Index> first_index_if_state_missing(MemberId member) const = 0;
-    // Fetches the snapshot's file from a node; answers by RaftNode::fetched().
+    // Starts downloading a snapshot file. The result must be passed to RaftNode::on_snapshot_fetched().
     virtual void fetch_snapshot(const Peer& from, const SnapshotReference& reference, const Path& destination) = 0;
-    virtual void on_closed() = 0;  // after close(): this may be destroyed when the present call has returned
+    virtual void on_closed() = 0;  // close() has finished. Destroy the RaftNode only after the current call returns.
   };
 
-  // `storage` is new, and is used by this object only. It is opened by open(), and closed by close().
+  // All references except `engine_options` must outlive this object. `storage` must be unused and not shared; open()
+  // opens it and close() closes it.
   RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options,
            LatencyMonitor& latency_monitor, Delegate& delegate, const RaftEngineOptions& engine_options);
   RaftNode(const RaftNode&) = delete;
 
-  // Reads the log from disk and applies the entries that are known to be committed: all of them in a group of one.
-  // `applied_index`: the last entry that the state machine has applied. After an error call close(). Without a log it
-  // is is_log_empty(), which is an error if the machine has applied anything.
+  // Reads the log and applies the entries known to be committed, which on a sole voter is all of them. Blocks.
+  // `applied_index` is the state machine's last applied entry. A missing log is an error only if that is nonzero. After
+  // an error, call close().
   Result<> open(Index applied_index);
-  // Creates the log of a new group. requires: is_log_empty()
+  // Creates the log of a new cluster.
+  // requires: is_log_empty()
   Result<> bootstrap(const MemberList& members);
-  void close();  // Delegate::on_closed() follows
+  void close();  // Asynchronous: keep calling poll() until Delegate::on_closed().
 
   // --- events ---
-  void tick();  // every tick_interval()
+  void tick();  // Call every tick_interval().
   static std::chrono::milliseconds tick_interval(const Options& options);
-  void step(MemberId from, std::string_view message);
-  // The member works, although its messages are held up. It is not taken for failed during the next election timeout.
+  void step(MemberId from, std::string_view message);  // Passes a peer's message to raft-rs.
+  // Treats the member as alive for another election timeout, although its Raft messages are delayed.
   void mark_alive(MemberId member);
   bool is_allowed_from_observer(std::string_view message) const;  // see cc_raft_allows_from_observer()
+  // Handles a message that offers a snapshot. If the file is needed, it is fetched and verified before raft-rs sees the
+  // message.
   void receive_snapshot(MemberId from, std::string message);
-  void on_hello(MemberId member);  // a new connection: messages sent before may be lost
+  void on_hello(MemberId member);  // Call on a new connection: earlier messages may have been lost.
   // The process of this member has probably ended. If it was the leader, the voters elect another one without waiting
   // for the election timeout, unless a majority still hears from it.
   void on_peer_exited(MemberId member);
   void on_snapshot_fetched(const Path& destination, Result<> result) {
     snapshot_receiver_.on_fetched(destination, std::move(result));
   }
-  // Called in each turn: continues postponed work, and finishes close().
+  // Continues deferred work, and completes close(). Call in every Replica::poll().
   void poll();
-  // Called last in each turn: tells the others what is committed, and writes to disk.
+  // Announces the commit index to the followers, and starts the next disk write. Call after the events and proposals of
+  // each poll, so that they share one write.
   void flush();
 
   // --- on the leader ---
-  // Writes commands to the log as one batch, and returns the index of the first; 0: not possible now. Delegate::apply
-  // follows for each, unless this node stops leading before. requires: can_accept_proposals()
+  // Appends the commands as one batch. Returns the index of the first, or 0 if raft-rs cannot accept them now.
+  // Delegate::apply() follows for each, unless this node loses leadership first.
+  // requires: can_accept_proposals()
   Index append(const std::vector<Proposal>& batch);
   bool is_persisting() const { return persisting_count_ > 0; }
   bool can_accept_proposals() const;
-  // Returns the index of the entry with the change. unavailable while another change is in progress, or while no
-  // voter with a state would be left.
+  // Returns the index of the proposed entry. Fails with `unavailable` while another change is in progress, or if no
+  // voter with a state would remain.
   Result<Index> propose_membership_change(const MembershipChange& change);
-  // A node came back with a new data directory. It becomes a voter again when it has caught up.
+  // Records that a node has returned with a new data directory. A voter loses its vote until it has caught up.
   Result<> replace_member_id(const NodeId& node, MemberId new_id);
-  // requires: `node` is a member
+  // Proposes a new site for `node`, which must be a member. Returns the index of the entry.
   Result<Index> set_site(const NodeId& node, const std::string& site);
-  // Reachable voters that have a state and are not slow, the one with the longest log first.
+  // Returns the other voters that are reachable, have a state and are not slow, longest log first.
   std::vector<NodeId> transfer_candidates() const;
-  // Empty `to`: to the first of transfer_candidates(). unavailable while that node lacks the state; conflict if it is
-  // slow.
+  // Starts a transfer to `to` or, if that is empty, to the first of transfer_candidates(). Fails with `unavailable`
+  // while the target has no state, and with `conflict` if it is slow.
   Result<> transfer_leadership(const NodeId& to);
   bool is_transferring_leadership() const { return status_.transferee != 0; }
 
   // --- linearizable reads, on any node ---
-  // Requests the index for a linearizable read; take_read_states() returns the answer. The read may be answered once
-  // everything up to that index is applied. `context` must be unique among all nodes. The answer may get lost: repeat
-  // with another context.
+  // Starts a ReadIndex request (section 6.4 of Ongaro's thesis). take_read_states() later returns the index that must
+  // be applied before the read is served. `context` must be unique across all nodes. The response can be lost silently;
+  // retry with a new context.
   void request_read_index(std::uint64_t context);
   std::vector<cc_read> take_read_states() { return std::exchange(read_states_, {}); }
 
-  // Takes a snapshot now, and truncates the log. False: not possible now, try again in the next turn.
+  // Starts a snapshot, after which the log is compacted. Returns false if another is being written or received; retry
+  // in the next poll.
   bool take_snapshot();
 
   // --- status ---
@@ -139,12 +145,13 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
     const Member* const self = members_.find(self_);
     return self != nullptr && self->type == MemberType::observer;
   }
-  // There is no log yet: this node waits for a leader to add it, or forms a group.
+  // Returns true until this node has formed a cluster or been added to one.
   bool is_log_empty() const { return status_.last == 0; }
-  bool is_bootstrapped() const { return status_.last > 1; }
-  bool is_stale() const;  // it has not heard of any leader for an election timeout
-  SteadyTime last_leader_contact() const { return last_leader_contact_; }  // the last sign of life of any leader
-  // The same; on the leader, the time since which it has heard from a majority. SteadyTime::max() on the only voter.
+  bool is_bootstrapped() const { return status_.last > 1; }  // True once an entry follows the initial member list.
+  bool is_stale() const;  // True if no leader has been in contact for an election timeout.
+  SteadyTime last_leader_contact() const { return last_leader_contact_; }
+  // On the leader, returns the latest time since which a majority has been in contact. Returns last_leader_contact() on
+  // other nodes, and SteadyTime::max() on a sole voter.
   SteadyTime last_contact() const;
   NodeId leader() const { return find_node_id(status_.leader); }
   Term term() const { return status_.term; }
@@ -152,20 +159,21 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   Index last_index() const { return status_.last; }
   Term last_term() const { return last_term_; }
   Index commit_index() const { return status_.commit; }
-  // This node leads, and has committed an entry of its term. Before that, its commit index may be behind.
+  // Returns true if this node is the leader and has committed an entry of its own term. Until then, its commit index
+  // may be outdated (section 8 of the Raft paper).
   bool has_committed_in_term() const { return role() == Role::leader && status_.reads; }
-  Index applied_index() const { return missing_state_ ? 0 : applied_.index; }  // passed to the owner
+  Index applied_index() const { return missing_state_ ? 0 : applied_.index; }  // Passed to the delegate so far.
   Index snapshot_index() const {
     return snapshotter_.has_snapshot() ? snapshotter_.latest().index : 0;
-  }  // the latest snapshot
+  }
   const MemberList& members() const { return members_; }
   Index members_index() const { return members_index_; }
   bool has_pending_membership_change() const;
-  bool is_reachable(const NodeId& node) const;  // as known to the leader
-  // The machine's state is older than the beginning of the log: its file was lost, or replaced by an old one. Nothing
-  // is applied until another node has sent the state.
+  bool is_reachable(const NodeId& node) const;  // Meaningful only on the leader.
+  // Returns true if the state predates the start of the log, because its file was lost or replaced with an old one.
+  // Nothing is applied until another node has sent a snapshot.
   bool is_state_missing() const { return missing_state_; }
-  // What an operator must do, if this node leads without a state and no other can take over. Otherwise empty.
+  // Returns advice for the operator if this node leads without a state and no other can take over; otherwise empty.
   std::string_view error() const;
   void fill_status(Status& status) const;
 
@@ -240,7 +248,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   std::size_t persisting_count_ = 0;
   Index last_stored_index_ = 0;             // the last entry that is on disk or being written
   Term last_term_ = 0;                      // term of the last entry
-  std::optional<Error> error_after_write_;  // closes the group after the current write; then this node continues alone
+  std::optional<Error> error_after_write_;  // Forces a reopen after the current write; see continue_as_sole_voter().
 
   struct AppliedEntry {
     Index index = 0;
@@ -255,7 +263,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   std::optional<EarlyElection> early_election_;  // while no leader is known
   std::vector<cc_read> read_states_;
 
-  std::uint64_t cached_entry_bytes_ = 0;  // of the entries that were applied since cc_raft_forget_applied()
+  std::uint64_t cached_entry_bytes_ = 0;  // Bytes applied since the last cc_raft_forget_applied().
   Snapshotter snapshotter_;
   SnapshotReceiver snapshot_receiver_;
   std::map<MemberId, SteadyTime> snapshot_offered_at_;  // when a snapshot was offered, by member

@@ -40,7 +40,7 @@ void RaftNode::request_missing_state() {
   process_ready();
 }
 
-// 0: there is none now.
+// Returns 0 if no voter qualifies yet.
 MemberId RaftNode::choose_successor() {
   std::vector<MemberId> with_state;
   MemberId earliest = 0;

@@ -121,8 +121,8 @@ void RaftNode::receive_snapshot(MemberId from, std::string message) {
                            *destination);
 }
 
-// The file is here and verified before raft-rs learns of the snapshot, because it then discards the log at once.
-// Passes the snapshot to raft-rs, which decides whether it is still needed, and then returns it as work to be written.
+// Passes the snapshot to raft-rs, which returns it in a Ready if it is still needed. The file must be fetched and
+// verified first, because raft-rs discards its log as soon as it accepts a snapshot.
 void RaftNode::step_fetched_snapshot() {
   if (!snapshot_receiver_.is_busy() || is_writing_snapshot()) return;
   const auto offer = snapshot_receiver_.take_verified_offer();

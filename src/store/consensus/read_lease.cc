@@ -9,7 +9,7 @@
 namespace cc::consensus {
 namespace {
 
-// With less, nodes on a busy machine would often not be current.
+// Shorter leases would often expire on a busy machine.
 constexpr std::chrono::milliseconds kMinLease{500};
 // A node that hangs delays changes by a lease, which must not exceed the timeout of clients.
 constexpr std::chrono::milliseconds kMaxLease{2000};
@@ -57,7 +57,7 @@ bool PropagationTracker::consume_had_waiters(bool wake_on_next_waiter) {
   return std::exchange(had_waiters_, false);
 }
 
-// --- Settling ---
+// --- ReadLease ---
 
 SteadyTime::duration ReadLease::lease_duration(const Options& options, bool site_has_voters) {
   const auto base = std::clamp(options.election_timeout / 2, kMinLease, kMaxLease);
@@ -68,7 +68,7 @@ SteadyTime::duration ReadLease::report_interval() const {
   return lease_duration_.load() / kReportsPerLease;
 }
 
-// Longer than a lease, by the age that a report may have, and by what the rates of two clocks may differ.
+// A lease, plus a margin for the age of a report and for clock drift.
 SteadyTime::duration ReadLease::peer_timeout() const {
   return lease_duration_.load() + 2 * report_interval();
 }
@@ -162,8 +162,8 @@ void ReadLease::renew_lease(const ReplicaState& state, SteadyTime now) {
   if (state.log_closed) expires_at = {};  // the others no longer wait for this node
   if (peer_states_.empty() && state.is_leader)
     expires_at = SteadyTime::max();  // nothing is committed without this node
-  // The others settle entries without a node whose lease has ended, or that is slow, until its next report reaches
-  // them. It needs those entries, too. So it is current again only with a lease that begins after that.
+  // Peers stop waiting for a node that is slow or whose lease has expired, until its next report reaches them. It needs
+  // the entries from that gap too, so only a lease that starts afterwards makes it up to date again.
   const auto is_better = [this](const PeerState& link) {
     return link.same_site && is_active(link.connection) && !link.connection.last_received->slow;
   };
@@ -179,11 +179,11 @@ void ReadLease::renew_lease(const ReplicaState& state, SteadyTime now) {
   if (now < current_until) last_up_to_date_at_.store(now, std::memory_order_relaxed);
 }
 
-// Each node that is not waited for knows that it is not current:
-//   * one that has been silent for longer than a lease cannot have got another, which needs its reports (unless only
-//     its link to this node is broken: the gap that decision 0046 names);
-//   * one that lacks an entry that was committed more than a lease ago has no lease;
-//   * a slow one that says so itself.
+// It is safe not to wait for the following peers, because each knows that it is not up to date:
+// * A peer that has been silent for longer than a lease cannot have renewed it, since renewal needs its reports. The
+//   exception is a broken link to this node alone, a known gap (decision 0046).
+// * A peer that lacks an entry committed more than a lease ago has no lease.
+// * A slow peer has itself reported that it gave up its lease.
 void ReadLease::advance_propagated_index(Index delivered_index, SteadyTime now) {
   if (std::ranges::none_of(peer_states_ | std::views::values, &PeerState::same_site)) {
     recent_deliveries_.clear();
@@ -201,7 +201,7 @@ void ReadLease::advance_propagated_index(Index delivered_index, SteadyTime now) 
     const auto& last_received = connection.last_received;
     const bool is_awaited = is_active(connection) && last_received->delivered_index >= overdue_index_ &&
                             (last_received->is_up_to_date || !last_received->slow);
-    // A node is left out only of what has been delivered so far. It may be back before the next delivery.
+    // Skip a peer only for entries delivered so far. It may be back before the next delivery.
     propagated = std::min(propagated, is_awaited                   ? last_received->delivered_index
                                       : recent_deliveries_.empty() ? overdue_index_
                                                                    : recent_deliveries_.back().index);
@@ -226,8 +226,8 @@ void ReadLease::send_reports(const ReplicaState& state, Index commit_index, Stea
                         .stalled = state.stalled,
                         .left_behind = left_behind,
                         .latencies = state.latencies};
-    // The receiver's clock has run for at least as long as this one since its report arrived. That is true enough only
-    // for a short time.
+    // The receiver's clock has advanced at least as much as ours since its report arrived. Clocks drift, so this bound
+    // is used only for a short time.
     if (last_received && now - received_at < peer_timeout())
       next.min_receiver_time = last_received->sent_at + (now - received_at);
     const bool is_awaited =

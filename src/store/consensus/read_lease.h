@@ -1,9 +1,9 @@
-// How a client reads a change at any node of its site, although reads ask no other node: decision 0046.
+// Read leases let a client read its own write on any node of its site, although reads are local (decision 0046).
 //
-// The nodes of a site report to each other up to which entry they have delivered. An entry is *settled* at a node when
-// the others have it, too, or the node has waited for longer than a lease. Clients are told only of settled entries.
-// A node is *current* while it has all that was committed one lease ago. So a node that lacks a settled entry is not
-// current, and knows it.
+// The nodes of a site report their delivered index to each other. An entry has *propagated* once the others have it
+// too, or this node has waited longer than a lease. Clients are notified only of propagated entries. A node is *up to
+// date* while it has everything that was committed one lease ago. So a node that lacks a propagated entry is not up to
+// date, and knows it.
 #pragma once
 
 #include <atomic>
@@ -27,33 +27,35 @@ namespace cc::consensus {
 struct ProgressReport {
   Index delivered_index = 0;
   SteadyTime sent_at{};  // by the sender's clock
-  // The receiver's clock showed at least this when the report was sent. Zero: unknown.
+  // A lower bound on the receiver's clock at the time of sending, or zero if unknown.
   SteadyTime min_receiver_time{};
-  Term follower_term = 0;  // the sender follows the receiver in this term; 0: it does not
-  Index commit_index = 0;  // from a leader that a majority has confirmed within a lease: its commit index. Otherwise 0
+  Term follower_term = 0;  // The term in which the sender follows the receiver, or 0.
+  Index commit_index = 0;  // Nonzero only from a leader that a majority has confirmed within a lease.
   bool is_up_to_date = false;
-  bool has_waiters = false;  // the sender has clients that wait: it wants a report after each delivery
+  bool has_waiters = false;  // Clients are waiting on the sender, so it wants a report after each delivery.
   bool slow = false, stalled = false, left_behind = false;  // as in Status
-  Latencies latencies{};                                    // LatencyMonitor::longest()
+  Latencies latencies{};  // LatencyMonitor::max_latencies()
   friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
 
   // False while the log of the sender is closed, or it has no state.
   bool has_open_log() const { return delivered_index != 0; }
 };
 
-// The latest settled entry, and those who wait for a later one. Thread-safe; it may outlive the log.
+// Holds the propagated index and the callbacks waiting for it to advance. Thread-safe, and may outlive the log.
 class PropagationTracker {
  public:
   static constexpr Index kUnbounded = std::numeric_limits<Index>::max();  // there is no node to wait for
 
-  // `wake` asks for ReadLease::update() soon. It is not called after set(kUnbounded).
+  // `wake` must schedule a ReadLease::update(). It is called with the lock held, and never while the index is
+  // kUnbounded.
   explicit PropagationTracker(std::function<void()> wake) : wake_(std::move(wake)) {}
 
   Index propagated_index() const noexcept { return index_.load(std::memory_order_acquire); }
-  // Runs `callback` once: at once if `index` is settled, otherwise in set_propagated_index().
+  // Runs `callback` once: immediately if `index` has propagated, and otherwise from set_propagated_index().
   void notify_when_reached(Index index, std::move_only_function<void()> callback);
   void set_propagated_index(Index index);
-  // Whether anyone had to wait since the last call. `wake_on_next_waiter`: the next one who waits wakes the log thread.
+  // Returns true if a callback has had to wait since the last call. If `wake_on_next_waiter`, the next one to wait
+  // wakes the log thread.
   bool consume_had_waiters(bool wake_on_next_waiter);
 
  private:
@@ -65,7 +67,8 @@ class PropagationTracker {
   bool should_wake_ GUARDED_BY(mutex_) = true;
 };
 
-// Log thread only, except where it says otherwise. Has no clock and no network of its own.
+// Maintains this node's lease and the propagated index. Log thread only, unless noted otherwise. The caller supplies
+// the time and the network.
 class ReadLease {
  public:
   using SendFunction = std::function<void(const NodeId& to, const ProgressReport& report)>;
@@ -84,41 +87,44 @@ class ReadLease {
   void on_report(const NodeId& from, const ProgressReport& report, SteadyTime now);
   void on_disconnected(const NodeId& node);
 
-  // The last report on the present connection, however old; null: there is none.
+  // Returns the last report on the current connection, however old, or null if there is none.
   const ProgressReport* last_report(const NodeId& node) const;
+  // Returns when last_report(node) arrived, which must not be null.
   SteadyTime last_contact(const NodeId& node) const {
     return peer_states_.at(node).connection.received_at;
-  }  // requires: there is one
-  // The last report, unless the node has been silent for longer than a lease.
+  }
+  // Like last_report(), but returns null once the node has been silent for somewhat longer than a lease.
   const ProgressReport* recent_report(const NodeId& node) const;
 
   struct ReplicaState {
-    Index delivered_index = 0;  // requests that arrive from now on see it
-    Index visible_index = 0;    // so do those that have arrived before. It includes the entries that are no commands
-    NodeId leader{};            // empty: there is none, or this node leads
+    Index delivered_index = 0;  // Visible to requests that arrive from now on.
+    Index visible_index = 0;  // Visible to earlier requests too. Includes entries that are not commands.
+    NodeId leader{};  // Empty if there is no leader, or this node is the leader.
     bool is_leader = false, is_voter = false;
     Term term = 0;
-    Index commit_index = 0;  // on a leader that has committed an entry of its own term; otherwise 0
+    Index commit_index = 0;  // Nonzero only on a leader that has committed an entry of its own term.
     bool slow = false, stalled = false;
     Latencies latencies{};
-    bool log_closed = false;  // its log is closed, and the others go on without it
+    bool log_closed = false;  // The log is closed, and the cluster continues without this node.
   };
-  // In each turn, and at least twelve times in a lease: renews the lease, settles entries, and sends reports.
+  // Renews the lease, advances the propagated index and sends reports. Call in every poll, and at least twelve times
+  // per lease.
   void update(const ReplicaState& state, SteadyTime now);
 
-  // --- any thread; also true while the log thread hangs, or the log is closed ---
+  // --- thread-safe, and accurate even while the log thread hangs or the log is closed ---
   bool is_up_to_date(const Clock& clock) const noexcept {
     const SteadyTime expires_at = up_to_date_until_.load(std::memory_order_acquire);
     return expires_at == SteadyTime::max() || clock.now() < expires_at;
   }
-  void record_report_arrival(const NodeId& from, const ProgressReport& report, SteadyTime now);  // before on_report()
-  // This node is not current, and another node of its site is.
+  // Call on the network thread, before the report is queued for on_report().
+  void record_report_arrival(const NodeId& from, const ProgressReport& report, SteadyTime now);
+  // Returns true if this node is not up to date but another node of its site is.
   bool is_behind_site_peers(SteadyTime now) const { return time_behind_site_peers(now).has_value(); }
-  bool is_left_behind(SteadyTime now) const;  // that has lasted for many leases
+  bool is_left_behind(SteadyTime now) const;  // True after ten leases of is_behind_site_peers().
 
  private:
   struct Lease {
-    Index commit_index = 0;  // nothing else was committed at `starts_at`
+    Index commit_index = 0;  // No later entry was committed as of `starts_at`.
     SteadyTime starts_at{};
   };
   struct Delivery {
@@ -126,9 +132,10 @@ class ReadLease {
     SteadyTime delivered_at{};
   };
   struct Connection {
-    std::optional<ProgressReport> last_received;  // the last one
+    std::optional<ProgressReport> last_received;
     SteadyTime received_at{};
-    SteadyTime::duration idle_duration{};  // without the time for which this thread has not run
+    // Time since the peer's last report. Excludes our own stalls, which would make healthy peers look dead.
+    SteadyTime::duration idle_duration{};
     ProgressReport last_sent;
   };
   struct PeerState {
@@ -154,19 +161,19 @@ class ReadLease {
   std::atomic<SteadyTime::duration> lease_duration_ = SteadyTime::duration{};
   SteadyTime updated_at_{};
 
-  std::deque<Lease> offered_leases_;  // leases whose entries this node lacks, oldest first
+  std::deque<Lease> offered_leases_;  // Leases whose entries are not visible here yet, oldest first.
   SteadyTime lease_expires_at_{};
-  SteadyTime resumes_at_{};     // leases that begin earlier do not make this node current
-  bool lease_yielded_ = false;  // it is slow, and has given up its lease
+  SteadyTime resumes_at_{};  // Leases that start earlier do not make this node up to date.
+  bool lease_yielded_ = false;  // This node gave up its lease because it is slow.
   std::atomic<SteadyTime> up_to_date_until_ = SteadyTime::max();
   std::atomic<SteadyTime> last_up_to_date_at_ = SteadyTime{};
 
   std::deque<Delivery> recent_deliveries_;  // this node's deliveries after `overdue_index_`, oldest first
-  Index overdue_index_ = 0;                 // delivered for so long that no node is waited for
+  Index overdue_index_ = 0;  // Delivered so long ago that we no longer wait for any peer.
   SteadyTime has_waiters_until_{};          // ProgressReport::has_waiters
 
   mutable Mutex site_mutex_;  // also serializes changes of peers_
-  // Reports of current nodes of this site have arrived from the first time until the second, without a long pause.
+  // The start and end of the latest unbroken run of reports from up-to-date peers in this site.
   SteadyTime site_up_to_date_since_ GUARDED_BY(site_mutex_){};
   SteadyTime site_up_to_date_at_ GUARDED_BY(site_mutex_){};
 };

@@ -19,7 +19,8 @@ Error shutdown_error() {
 
 }  // namespace
 
-// Members send each other a running hash at least once in an election timeout, so twice that is silence for calls.
+// Members exchange running hashes at least once per election timeout, so PeerRpc can treat twice that silence as a
+// failure.
 Replica::Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks)
     : clock_(dependencies.clock),
       disk_(dependencies.disk),
@@ -106,7 +107,7 @@ void Replica::stop() {
   wake_();
 }
 
-// --- each turn ---
+// --- the event loop ---
 
 SteadyTime Replica::poll() {
   CHECK(!is_stopped());
@@ -122,8 +123,7 @@ SteadyTime Replica::poll() {
   if (phase_ == Phase::open) {
     update_role();
     if (is_running()) handle_requests(now);
-    // After that: the disk writes the next batch while this one is applied, and the others have heard what is
-    // committed.
+    // Apply last, so that the disk writes the next batch meanwhile, and peers already know the commit index.
     if (!failure_) apply_committed();
     if (failure_ || stopping_) {
       // Committed entries are applied in spite of other failures.
@@ -134,7 +134,7 @@ SteadyTime Replica::poll() {
   record_long_apply();
   publish_status();
   peer_rpc_.process_calls(status_.leader_id, clock_.now());
-  // During a long turn, a node that was left out may have reported that it is back. That is read first.
+  // During a long poll, a peer that we stopped waiting for may have reported that it is back. Read its report first.
   lease_update_due_ = network_ != nullptr && clock_.now() - now >= kLongPollThreshold;
   if (network_ != nullptr && !lease_update_due_) update_read_lease();
   if (pipeline_.is_flushed()) {
@@ -148,7 +148,7 @@ SteadyTime Replica::poll() {
              : std::min({next_tick_at_, next_periodic_check_at_, reopen_at_, pipeline_.commit_deadline()});
 }
 
-// Ticks that were missed are not made up for: a thread that has not run has not listened either.
+// Missed ticks are skipped: a stalled thread has read no messages either, so they would cause a false timeout.
 void Replica::tick(SteadyTime now) {
   // A node that stays alone has no heartbeats: its ticks only check deadlines.
   const SteadyTime::duration interval =
@@ -184,10 +184,10 @@ void Replica::handle_requests(SteadyTime now) {
                     .can_reach_quorum = discovery_.can_reach_quorum(raft_->members()),
                     .has_lease = read_lease_.is_up_to_date(clock_)},
                    now);
-  // First: callers that router_ answers expect the current status.
+  // Publish first, because callers that get a response from router_ expect the current status.
   if (raft_->leader() != status_.leader_id || raft_->members_index() != published_members_index_) publish_status();
   fail_fast_if_unavailable(now);
-  // While changes are refused, only essential ones wait.
+  // On a full disk, the queue holds only the commands that are still allowed.
   router_.process_requests(*raft_, !disk_full_ || full_disk_mode_, now);
   raft_->flush();
 }
@@ -259,7 +259,7 @@ Result<> Replica::open() {
   Result<> opened = open_raft();
   if (opened) opened = check_members();
   if (opened) {
-    catch_up_.update(*raft_, {.has_lease = true}, clock_.now());  // only the only voter has caught up by now
+    catch_up_.update(*raft_, {.has_lease = true}, clock_.now());  // Only a sole voter has caught up by now.
     publish_status();
   } else {
     stopping_ = true;  // the caller reports the error

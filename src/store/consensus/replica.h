@@ -1,9 +1,9 @@
-// This node's copy of the log: turns proposals into batches of entries, and committed batches into transactions of the
-// state machine. It has no thread, socket or clock of its own: LogThread runs it in a node, and the simulation runs
-// many in one thread. Inside this directory only.
+// This node's replica of the log. Batches proposals into entries, and committed entries into state machine
+// transactions. It owns no log thread, socket or clock: LogThread drives it in production, and the simulation drives
+// many on one thread. Internal to this directory.
 //
-// Besides replica.cc: replica_peers.cc (messages of other nodes), replica_trust.cc (what they may do),
-// replica_health.cc (slow nodes, full disks, the status).
+// Parts of the class are in replica_peers.cc (peer messages), replica_trust.cc (what peers may do) and
+// replica_health.cc (slow nodes, full disks, status).
 #pragma once
 
 #include <atomic>
@@ -35,43 +35,45 @@ namespace cc::consensus {
 
 class Replica final : RaftNode::Delegate, public Network::Receiver {
  public:
-  // The directory of the log.
+  // Abstracts the log directory, so that the simulation can replace it.
   class Disk {
    public:
     virtual ~Disk() = default;
     virtual MemberId member_id() const = 0;
-    virtual std::unique_ptr<LogStorage> open_log() = 0;  // the one before has been destroyed
+    virtual std::unique_ptr<LogStorage> open_log() = 0;  // Called only after the previous storage is destroyed.
     virtual SnapshotStore& snapshots() = 0;
     virtual Result<std::uint64_t> free_bytes() const = 0;
     struct Usage {
-      std::uint64_t log_bytes = 0, snapshot_bytes = 0;  // bytes
+      std::uint64_t log_bytes = 0, snapshot_bytes = 0;
     };
     virtual Usage usage() const = 0;
   };
 
-  // What the replica runs on. The references must outlive it.
+  // The clock and the disk must outlive the replica, as must the state machine.
   struct Dependencies {
     const Clock& clock;
     Disk& disk;
-    std::function<void()> wake;          // any thread: asks for poll() soon
-    std::uint64_t first_request_id = 0;  // of requests to other nodes. It must differ widely between all processes
+    std::function<void()> wake;  // Schedules a poll(). Must be thread-safe.
+    std::uint64_t first_request_id = 0;  // See RequestRouter's constructor.
     RaftEngineOptions engine_options{};
   };
   Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks);
 
-  // --- the log thread ---
-  // Reads the log. Fails as Log::open(), and then stops as after stop().
+  // --- log thread only ---
+  // Reads the log, blocking. Fails like Log::open(), and then shuts down as if stop() had been called.
   Result<> open();
   NodeInfo node_info() { return discovery_.local_info(raft_.get()); }
-  // `network` reports to this object, and must exist until is_stopped(). Without one the node stays alone.
+  // `network` must have this object as its receiver, and live until is_stopped(). Without one, the node runs alone.
   void attach_network(Network& network);
-  // Does all that is due. Returns when to call it again, unless Dependencies::wake or a write of the disk comes first.
+  // Runs one iteration of the event loop, and returns when the next is due. Call it earlier after Dependencies::wake or
+  // a completed disk write.
   SteadyTime poll();
-  bool is_stopped() const { return phase_ == Phase::stopped; }  // all requests are answered; it may be destroyed
+  // Returns true once shutdown has completed all requests. The replica may then be destroyed.
+  bool is_stopped() const { return phase_ == Phase::stopped; }
   const RaftNode* raft() const { return is_open() ? raft_.get() : nullptr; }
   const std::optional<Error>& failure() const { return failure_; }  // why the log is not open
 
-  // --- any thread; log.h says what these promise ---
+  // --- thread-safe; see Log for the contracts ---
   void stop();
   void propose(std::string_view command, Log::Timeout timeout, Log::ResponseCallback on_response);
   void read_barrier(Log::Timeout timeout, Log::DoneCallback callback);
@@ -161,10 +163,10 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   // replica_trust.cc
   bool has_certificates() const { return !options_.tls_certificate_file.empty(); }
   bool has_conflicting_member_id(const NodeInfo& info) const;
-  bool is_trusted(const NodeId& node) const;  // it may act as a voter. Without certificates all nodes may
-  // Whether the message is to be handled. Removes from it what its sender may not say.
+  bool is_trusted(const NodeId& node) const;  // True if it may act as a voter, as all may without certificates.
+  // Returns true if the message should be handled. Strips any content that its sender is not trusted with.
   bool admit_message(const NodeId& from, DecodedMessage& decoded);
-  // `bytes` gets the command to which the request refers afterwards.
+  // Rejects or sanitizes an observer's request. If the command is replaced, `bytes` receives the buffer that owns it.
   Result<> restrict_observer_request(const NodeId& from, LeaderRequest& request,
                                      std::shared_ptr<const std::string>& bytes);
   void warn_about_untrusted_peer(const NodeId& from);
@@ -192,7 +194,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   const LogCallbacks callbacks_;
   Network* network_ = nullptr;
 
-  // Each of these says which of its members other threads may use.
+  // These classes document which of their methods are thread-safe.
   LatencyMonitor latency_monitor_{clock_, options_};
   ProposalQueue proposals_;
   CommitPipeline pipeline_{clock_,         latency_monitor_, options_.directory, disk_.snapshots(),
@@ -206,64 +208,65 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   std::atomic<bool> stopping_ = false, snapshot_requested_ = false;
   std::atomic<bool> stale_ = true, single_node_ = false, is_observer_ = false;
   mutable Mutex status_mutex_;
-  Status status_;  // changed under status_mutex_ by the log thread, which reads it without; status() adds what must not
-                   // wait for a turn
+  // Only the log thread writes this, under status_mutex_, so it can read it without the lock. status() adds the fields
+  // that cannot wait for a poll.
+  Status status_;
   Mutex events_mutex_;
   std::vector<std::move_only_function<void()>> events_ GUARDED_BY(events_mutex_);
 
-  SteadyTime unknown_message_warned_at_{};  // of the network's thread
+  SteadyTime unknown_message_warned_at_{};  // Network thread only.
 
   // Everything below belongs to the log thread.
   PeerDiscovery discovery_{clock_, options_, state_machine_, disk_.member_id()};
   PeerTrust trust_{options_, disk_.member_id()};
   CatchUpTracker catch_up_{router_, options_.election_timeout};
   LeaderlessTimer leaderless_timer_{options_.election_timeout};
-  std::unique_ptr<LogStorage> storage_;  // of raft_
+  std::unique_ptr<LogStorage> storage_;  // Used by raft_, so it must be declared first.
   std::unique_ptr<RaftNode> raft_;
 
   Phase phase_ = Phase::closed;
   bool raft_closed_ = false;      // RaftNode::close() has finished
-  std::optional<Error> failure_;  // why the group must be closed
+  std::optional<Error> failure_;  // Why the log must be closed.
   unsigned failure_count_ = 0;    // since the log was last open
   SteadyTime next_tick_at_{}, next_periodic_check_at_{}, reopen_at_ = SteadyTime::max();
-  Error error_;  // why changes are refused; its message is empty if they are not
+  Error error_;  // Why changes are rejected. The message is empty while they are accepted.
   Role role_ = Role::unavailable;
-  bool lease_update_due_ = false;  // the last turn has left that to this one
+  bool lease_update_due_ = false;  // The last poll deferred update_read_lease().
   struct Progress {
     Index commit_index = 0, visible_index = 0;
   } last_progress_;                    // while the log was last open
-  bool sole_voter_ = false;            // this node was the only voter when the group was last open
+  bool sole_voter_ = false;  // As of when the log was last open.
   Index published_members_index_ = 0;  // log index of the members in status_
-  bool restoring_ = false;             // LogCallbacks::may_restore was called
+  bool restoring_ = false;  // LogCallbacks::on_restore_allowed has been called.
   std::uint64_t election_count_ = 0, snapshots_taken_ = 0;
   Disk::Usage disk_usage_;
 
-  struct TransferAttempts {  // of a slow leader, in this term
+  struct TransferAttempts {  // Attempts in this term to give up leadership for being slow.
     std::size_t count = 0;
     SteadyTime next_attempt_at{};
   } transfer_attempts_;
-  struct LongApply {  // other nodes may still be busy with it
+  struct LongApply {  // A long-running batch that peers may still be applying.
     Index index = 0;
     SteadyTime finished_at{};
     SteadyTime::duration grace_period{};
   } long_apply_;
-  SteadyTime::duration previous_apply_time_{};  // LatencyMonitor::time_applying() at the end of the last turn
+  SteadyTime::duration previous_apply_time_{};  // LatencyMonitor::total_apply_time() after the last poll.
 
   bool disk_full_ = false;
-  bool rejecting_proposals_ = false;    // proposals are refused because the disk is full
-  bool full_disk_mode_ = false;         // except essential ones
+  bool rejecting_proposals_ = false;  // Proposals are rejected because the disk is full,
+  bool full_disk_mode_ = false;  // except those allowed on a full disk.
   SteadyTime last_transfer_at_{};       // the last attempt to transfer leadership because of the full disk
   std::set<NodeId> tried_transferees_;  // nodes to which a transfer was tried in this minute
 
-  bool clock_skewed_ = false;         // that of this node
-  StateHashReport last_hash_report_;  // to the other members
+  bool clock_skewed_ = false;  // This node's clock is skewed.
+  StateHashReport last_hash_report_;  // The last report sent to peers.
   SteadyTime hash_reported_at_{};
   Index reported_voters_index_ = 0;  // the index of the last VoterList that was sent
   SteadyTime voters_reported_at_{};
   unsigned dropped_message_count_ = 0;  // messages of untrusted nodes since dropping_since_
   SteadyTime dropping_since_{};
-  std::map<NodeId, SteadyTime> last_seen_as_voter_at_;        // of the nodes that vote, or did a moment ago
-  std::map<NodeId, SteadyTime> proposal_budget_refilled_at_;  // of the observers that have proposed commands
+  std::map<NodeId, SteadyTime> last_seen_as_voter_at_;  // Current and recently demoted voters.
+  std::map<NodeId, SteadyTime> proposal_budget_refilled_at_;  // When each observer's rate limit is fully refilled.
 };
 
 }  // namespace cc::consensus

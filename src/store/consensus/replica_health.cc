@@ -89,15 +89,15 @@ void Replica::mark_busy_peers_alive(SteadyTime now) {
   }
 }
 
-// A request is answered when this node has delivered its entry, which needs the disk. If all disks hang, no other node
-// is better, and requests wait.
+// A request completes only when this node has delivered its entry, which needs the disk. If all disks hang, no other
+// node is better, so requests wait.
 std::optional<Error> Replica::hung_disk_error(SteadyTime now) const {
   if (!latency_monitor_.is_disk_hung(now) || !read_lease_.is_behind_site_peers(now)) return std::nullopt;
   return Error(errors::NodeDiskHangs{.directory = options_.directory.string()});
 }
 
 void Replica::fail_fast_if_unavailable(SteadyTime now) {
-  if (raft_->is_log_empty()) return;  // the group is being formed
+  if (raft_->is_log_empty()) return;  // The cluster is still forming.
   const bool has_no_leader = raft_->is_stale();
   leaderless_timer_.update(raft_->last_contact(), !has_no_leader || discovery_.can_reach_quorum(raft_->members()), now);
   if (has_no_leader && leaderless_timer_.has_expired()) router_.expire_all(discovery_.quorum_loss());
@@ -111,8 +111,8 @@ void Replica::fail_fast_if_unavailable(SteadyTime now) {
 
 // --- full disks ---
 
-// A leader without disk space transfers leadership to the other nodes, one after the other: one of them may have space.
-// If none has, the leader refuses changes.
+// A leader without disk space tries to transfer leadership to each other voter in turn. If none has space, the leader
+// rejects changes.
 void Replica::check_disk_space() {
   if (!is_open()) return;
   auto free_bytes = disk_.free_bytes();

@@ -17,7 +17,7 @@ void Replica::send(const NodeId& to, std::string bytes) {
 
 void Replica::on_message(NodeId from, std::string message) {
   auto decoded = decode_message(std::move(message));
-  if (!decoded) {  // a later release may send such messages all the time
+  if (!decoded) {  // a later version may send such messages all the time
     if (unknown_message_warned_at_ != SteadyTime{} &&
         clock_.now() - unknown_message_warned_at_ < std::chrono::minutes(1))
       return;
@@ -25,18 +25,18 @@ void Replica::on_message(NodeId from, std::string message) {
     kLog.warn("dropped an unknown message", {{"node", from.text()}, {"reason", decoded.error()}});
     return;
   }
-  // Here, because a node whose log thread hangs must learn that its clients have a better one.
+  // Record this on the network thread, so that a node whose log thread hangs still learns that it is behind.
   if (const auto* report = std::get_if<ProgressReport>(&decoded->content))
     read_lease_.record_report_arrival(from, *report, clock_.now());
   {
-    constexpr std::size_t kMaxEvents = 65536;  // the log thread hangs. Messages may be lost at any time
+    constexpr std::size_t kMaxEvents = 65536;  // Reached if the log thread hangs. Message loss is always safe.
     const MutexLock lock(events_mutex_);
     if (events_.size() >= kMaxEvents) return;
   }
   post([this, from, decoded = *std::move(decoded)]() mutable { handle_message(from, std::move(decoded)); });
 }
 
-// Heartbeats and their responses wait behind a long message, so its bytes take their place.
+// Heartbeats and their responses queue behind a long message, so its bytes count as a sign of life instead.
 void Replica::on_partial_message(NodeId from) {
   post([this, from] {
     if (is_running()) raft_->mark_alive(find_member_id(from));
@@ -118,7 +118,7 @@ void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
   } else if (auto* call = std::get_if<QueryRequest>(&decoded.content)) {
     const Member* const sender = raft_->members().find(find_member_id(from));
     if (sender == nullptr) return;
-    if (sender->type != MemberType::voter) call->query.origin_node = from;  // only a leader asks for others
+    if (sender->type != MemberType::voter) call->query.origin_node = from;  // Only a leader relays queries.
     peer_rpc_.handle_request(from, std::move(*call), now);
   } else if (auto* response = std::get_if<QueryResponse>(&decoded.content)) {
     peer_rpc_.handle_response(from, std::move(*response));
@@ -142,7 +142,7 @@ void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
 }
 
 void Replica::handle_hello(const NodeInfo& info) {
-  trust_.record_certificate(info.node_id, info.observer_only);  // first: a node can provoke the refusal of its hello
+  trust_.record_certificate(info.node_id, info.observer_only);  // First, since a peer can get its hello rejected.
   if (has_conflicting_member_id(info)) {
     network_->reject_peer(info.node_id, errors::MemberIdOfAnotherNode{.node = info.node_id.text()});
     return;

@@ -45,8 +45,9 @@ Result<> Replica::restrict_observer_request(const NodeId& from, LeaderRequest& r
   if (last_seen_as_voter_at_.contains(from)) return {};  // it has begun this command before it was demoted
   const Timestamp now = options_.clock != nullptr ? options_.clock->wall_time() : clock_.wall_time();
   TRY(std::string command, state_machine_.sanitize_observer_command(request.command, from, now));
-  // Its audit records last, and could fill the disks of all nodes. It keeps refused ones, and proposes them again.
-  constexpr std::chrono::microseconds kRefillTimePerByte{125};  // 8 kB in a second
+  // Rate-limit the observer: its audit records are retained, and could fill every node's disk. It keeps rejected
+  // records and proposes them again.
+  constexpr std::chrono::microseconds kRefillTimePerByte{125};
   constexpr auto kBudget = kRefillTimePerByte * 16'000'000;
   const SteadyTime steady_time = clock_.now();
   SteadyTime& full_at = proposal_budget_refilled_at_.try_emplace(from, steady_time).first->second;
@@ -81,7 +82,7 @@ bool Replica::admit_message(const NodeId& from, DecodedMessage& decoded) {
            encode(LeaderResponse{.id = request->id, .result = fail(with_outcome_details(allowed.error(), false))}));
     return allowed.has_value();
   }
-  // What a majority has confirmed makes a node discard its state.
+  // A confirmed hash can make this node discard its state, so only voters may report one.
   if (auto* report = std::get_if<StateHashReport>(&decoded.content)) report->confirmed = {};
   return !std::holds_alternative<LeaderResponse>(decoded.content);
 }

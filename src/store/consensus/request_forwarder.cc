@@ -59,7 +59,7 @@ bool RequestForwarder::try_handle_response(LeaderResponse& response, SteadyTime 
   PendingRequest& request = found.mapped();
   in_flight_bytes_ -= request.payload.size();
   if (response.result) {
-    // Answered after this node has delivered the entry, so that later reads on this node see it.
+    // Respond only after this node has delivered the entry, so that later local reads see it.
     pipeline_.notify_when_delivered(response.index, request.deadline,
                                     [on_response = std::move(request.on_response), outcome = std::move(response.result),
                                      index = response.index](Result<> delivered) mutable {

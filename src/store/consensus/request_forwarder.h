@@ -1,7 +1,7 @@
-// Requests of clients that an observer passes to the leader: Log::forward(). Requests and answers are opaque bytes.
+// Forwards client requests from an observer to the leader, as opaque bytes. Implements Log::forward_request().
 //
-// Unlike a command, such a request may take effect twice. So it is sent again only if the voter says that it has not
-// begun it. A voter that loses the leadership still answers, because its proposals go to the next leader.
+// Unlike a command, a repeated request could take effect twice, so it is resent only if the voter confirms that it has
+// not started it. A voter that loses leadership still responds, because its proposals go to the next leader.
 //
 // Log thread only, except enqueue() and set_handler().
 #pragma once
@@ -24,25 +24,25 @@ namespace cc::consensus {
 
 class RequestForwarder {
  public:
-  using SendFunction = std::function<void(NodeId to, std::string bytes)>;  // any thread
+  using SendFunction = std::function<void(NodeId to, std::string bytes)>;  // Must be thread-safe.
   using ResponseCallback = std::move_only_function<void(Result<std::string>, Index)>;
-  // `first_request_id`: as for RequestRouter.
+  // `pipeline` must outlive this object. For `first_request_id`, see RequestRouter.
   RequestForwarder(CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id);
 
-  // --- at an observer ---
-  // Any thread. The caller then wakes the log thread.
+  // --- on an observer ---
+  // Queues a request. The caller must then wake the log thread.
   void enqueue(std::string payload, SteadyTime deadline, ResponseCallback on_response);
-  // Called in each turn: sends the waiting requests. `leader` may be empty.
+  // Sends queued requests, unless `leader` is empty. Call in every poll.
   void send_pending(const NodeId& leader, SteadyTime now);
-  // False if the reply is not for one of these requests. Otherwise it is moved from.
+  // If `response` belongs to a forwarded request, moves from it and returns true.
   bool try_handle_response(LeaderResponse& response, SteadyTime now);
-  // Replies of this node may be lost: they are awaited only for a moment.
+  // Shortens the deadlines of the requests sent to `voter`, because its responses may have been lost.
   void mark_suspect(const NodeId& voter) { suspects_.push_back(voter); }
-  // Answers requests whose deadline has passed with `error`.
+  // Fails requests whose deadline has passed with `error`.
   void expire_requests(SteadyTime now, const Error& error);
 
-  // --- at a voter ---
-  void set_handler(Log::ForwardHandler handler);  // any thread
+  // --- on a voter ---
+  void set_handler(Log::ForwardHandler handler);
   void handle_request(const NodeId& from, const LeaderRequest& request);
 
  private:
@@ -62,11 +62,11 @@ class RequestForwarder {
   Log::ForwardHandler handler_ GUARDED_BY(mutex_);  // runs with the mutex held
 
   std::deque<PendingRequest> waiting_;
-  std::map<std::uint64_t, PendingRequest> in_flight_by_id_;  // by id
-  std::size_t in_flight_bytes_ = 0;                          // of these
-  std::vector<NodeId> suspects_;                             // since the last turn
+  std::map<std::uint64_t, PendingRequest> in_flight_by_id_;
+  std::size_t in_flight_bytes_ = 0;
+  std::vector<NodeId> suspects_;  // Marked since the last send_pending().
   std::uint64_t next_request_id_;
-  SteadyTime retry_at_{};  // after a refusal
+  SteadyTime retry_at_{};  // Nothing is sent until then, after a rejection.
 };
 
 }  // namespace cc::consensus

@@ -11,13 +11,13 @@
 namespace cc::consensus {
 namespace {
 
-// After the leader has refused requests. They contain whole commands, so each pause is longer than the one before.
+// The backoff after a rejection by the leader. It grows because each retry carries whole commands.
 constexpr auto kMinLeaderBackoff = std::chrono::milliseconds(20), kMaxLeaderBackoff = std::chrono::milliseconds(500);
 constexpr auto kReadIndexRetryDelay = std::chrono::milliseconds(100);  // raft-rs does not report lost reads
 constexpr int kMaxTransferAttempts = 3;                                // attempts to transfer leadership
 constexpr std::size_t kMaxOutstanding = 8192;                          // commands sent to the leader without a reply
 constexpr std::size_t kMaxInFlight = 4096;                             // commands in the log, not committed
-// The network drops messages for a node when many bytes wait, also the answers to heartbeats.
+// The network drops messages to a node whose send queue is full, including heartbeat responses.
 constexpr std::size_t kMaxOutstandingBytes = 8u << 20;
 
 Error no_leader_error() {
@@ -40,7 +40,7 @@ RequestRouter::RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline,
     : proposals_(proposals),
       pipeline_(pipeline),
       send_(std::move(send)),
-      forwarder_(pipeline, send_, first_request_id ^ (1ull << 63)),  // both get the same replies
+      forwarder_(pipeline, send_, first_request_id ^ (1ull << 63)),  // Disjoint IDs, since both see every response.
       next_read_context_(first_request_id),
       next_request_id_(first_request_id) {}
 
@@ -56,7 +56,7 @@ void RequestRouter::change_membership(MembershipChange change, SteadyTime deadli
                           .on_done = defer_until_delivered(deadline, std::move(callback))});
 }
 
-// Answers after this node has delivered the entry, so that later reads on this node see it.
+// Responds only after this node has delivered the entry, so that later local reads see it.
 std::move_only_function<void(Result<Index>)> RequestRouter::defer_until_delivered(SteadyTime deadline,
                                                                                   Log::DoneCallback callback) {
   return [this, deadline, callback = std::move(callback)](Result<Index> index) mutable {
@@ -65,7 +65,7 @@ std::move_only_function<void(Result<Index>)> RequestRouter::defer_until_delivere
   };
 }
 
-// --- each turn ---
+// --- polling ---
 
 void RequestRouter::drain_inbox() {
   const MutexLock lock(mutex_);
@@ -90,8 +90,8 @@ void RequestRouter::process_requests(RaftNode& raft, bool can_append, SteadyTime
   if (!raft.leader().empty() && now >= retry_at_) forward_to_leader(raft.leader(), now);
 }
 
-// Barriers that arrive together share one read request. An answer also serves the barriers of earlier requests: they
-// began before it was sent.
+// Barriers that arrive together share one ReadIndex request. Its response can safely complete earlier barriers too,
+// because they started before the request was sent.
 void RequestRouter::process_reads(RaftNode& raft, SteadyTime now) {
   const bool should_retry = !pending_reads_.empty() && now - read_requested_at_ >= kReadIndexRetryDelay;
   if ((should_retry || !barriers_.empty()) && !raft.leader().empty()) {
@@ -101,7 +101,7 @@ void RequestRouter::process_reads(RaftNode& raft, SteadyTime now) {
     raft.request_read_index(context);
   }
   for (const cc_read& read_state : raft.take_read_states()) {
-    // An answer for the process before a restart may have any context, and its index is too old.
+    // A response meant for the process before a restart can have any context, and its index is too old.
     if (read_state.context >= next_read_context_) continue;
     const auto later = pending_reads_.upper_bound(read_state.context);
     for (auto read = pending_reads_.begin(); read != later; read = pending_reads_.erase(read)) {
@@ -152,8 +152,8 @@ void RequestRouter::complete_changes(RaftNode& raft) {
   }
 }
 
-// A membership change is done when it is applied. A leadership transfer is done when the requested node leads, or, if
-// none was requested, any other node than before. None: not done yet.
+// Returns nullopt until the change is done. A membership change is done when it is applied. A transfer is done when the
+// requested node leads or, if none was requested, when the leader has changed.
 std::optional<Result<Index>> RequestRouter::poll_change(const RaftNode& raft, PendingMembershipChange& pending) {
   const bool is_leader = raft.role() == Role::leader;
   if (!is_leadership_transfer(pending.change)) {
@@ -247,7 +247,7 @@ void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
   in_flight_by_id_.erase(found);
   const bool should_retry = !response.result && response.result.error().code == Code::unavailable;
   if (should_retry) {
-    if (now >= retry_at_) {  // the first refusal of this round
+    if (now >= retry_at_) {  // The first rejection of this round.
       backoff_ = std::clamp(2 * backoff_, kMinLeaderBackoff, kMaxLeaderBackoff);
       retry_at_ = now + backoff_;
     }
@@ -259,7 +259,8 @@ void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
     CHECK(in_flight_bytes_ >= proposal->size_bytes, in_flight_bytes_, proposal->size_bytes);
     in_flight_bytes_ -= proposal->size_bytes;
     if (should_retry) {
-      // The leader may have written the command before it gave up. Proposing it again is safe: StateMachine::apply().
+      // The leader may already have appended the command. Retrying is safe because StateMachine::apply() ignores
+      // duplicates.
       proposal->outcome_unknown = proposal->outcome_unknown || !is_definitely_not_applied(response.result.error());
       std::vector<Proposal> batch;
       batch.push_back(std::move(*proposal));
@@ -272,7 +273,7 @@ void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
       return proposal->on_response(std::unexpected(with_outcome_details(std::move(response.result).error(), in_doubt)),
                                    0);
     }
-    // Answered after this node has delivered the entry, so that later reads on this node see it.
+    // Respond only after this node has delivered the entry, so that later local reads see it.
     pipeline_.notify_when_delivered(
         response.index, proposal->deadline,
         [on_response = std::move(proposal->on_response), outcome = std::move(response.result),
@@ -301,7 +302,7 @@ void RequestRouter::resend_in_flight(NodeId node) {
   if (node == current_leader_) requeue_in_flight();
 }
 
-// The former leader may not answer any more. Requests that can safely be repeated are sent again.
+// The former leader may never respond, so requests that are safe to repeat are requeued.
 void RequestRouter::requeue_in_flight() {
   std::vector<Proposal> proposals;
   in_flight_bytes_ = 0;

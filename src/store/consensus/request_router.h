@@ -1,11 +1,11 @@
-// Requests that only the leader can handle: commit a command, change the group. They are handled here when this node
-// leads, and otherwise sent to the leader. If the leader changes before it answers, they are sent again. For reads,
-// raft-rs asks the leader itself.
+// Routes requests that need the leader: proposals, membership changes and read barriers. They are handled locally on
+// the leader, and otherwise sent to it; raft-rs does the sending for reads. If the leader changes before responding,
+// those that are safe to repeat are resent.
 //
-//   propose ──► Proposals ─┬─ leads: one batch for the group ──► Pipeline answers
-//                          └─ else: a request each to the leader; its reply waits here until this node has delivered it
+//   propose ──► ProposalQueue ─┬─ leader: appended as one batch ──► CommitPipeline responds
+//                              └─ follower: sent one by one; the response waits for local delivery
 //
-// Log thread only, except read_barrier() and change().
+// Log thread only, except read_barrier() and change_membership().
 #pragma once
 
 #include <cstdint>
@@ -31,31 +31,35 @@ namespace cc::consensus {
 class RequestRouter {
  public:
   using SendFunction = std::function<void(NodeId to, std::string bytes)>;
-  // `first_request_id`: where the numbers of requests and reads begin. It must differ widely between all processes.
+  // The references must outlive the router. Request IDs and read contexts count up from `first_request_id`. It must
+  // differ widely between processes, so that a response meant for another process matches nothing here.
   RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id);
 
-  // Any thread. The caller then wakes the log thread.
+  // Both queue a request. The caller must then wake the log thread.
   void read_barrier(SteadyTime deadline, Log::DoneCallback callback);
   void change_membership(MembershipChange change, SteadyTime deadline, Log::DoneCallback callback);
   RequestForwarder& forwarder() { return forwarder_; }
 
-  // Called in each turn while the group is open: handles or forwards pending requests. `can_append`:
-  // there is enough disk space for new entries.
+  // Handles or forwards pending requests. Call in every poll while the log is open. `can_append` means that there is
+  // enough disk space for new entries.
   void process_requests(RaftNode& raft, bool can_append, SteadyTime now);
-  // Answers requests whose deadline has passed.
+  // Fails requests whose deadline has passed.
   void expire_requests(SteadyTime now) { expire_requests(now, last_rejection_); }
-  // Answers all requests as if their deadlines had passed. `error`: the reason, if it is not that there is no leader.
+  // Fails all requests as if their deadlines had passed. `error` defaults to the leader's last rejection, or else to
+  // "no leader".
   void expire_all(const std::optional<Error>& error) {
     expire_requests(SteadyTime::max(), error ? error : last_rejection_);
   }
-  // This node no longer leads, or the group is closed. `commit_index`: the commit index at that time.
+  // Requeues local proposals, and fails those of peers with `error`. A proposed membership change succeeds if
+  // `commit_index` covers it; otherwise its outcome is unknown.
   void on_leadership_lost(const Error& error, Index commit_index);
-  // The group is closed: answers all pending requests with `error`.
+  // Fails pending requests with `error` when the log closes. Local proposals return to the ProposalQueue, where the
+  // caller must reject them.
   void reject_all(const Error& error);
 
   void handle_request(RaftNode& raft, NodeId from, const LeaderRequest& request, SteadyTime now);
   void handle_response(LeaderResponse response, SteadyTime now);
-  void resend_in_flight(NodeId node);  // repeats the requests to this node, because its replies may have been lost
+  void resend_in_flight(NodeId node);  // Call when responses from `node` may have been lost.
 
  private:
   struct ReadBarrier {
@@ -67,7 +71,7 @@ class RequestRouter {
     SteadyTime deadline;
     std::move_only_function<void(Result<Index>)> on_done;
     bool from_peer = false;
-    Index index = 0;                  // of its log entry, once proposed; 1 for a leadership transfer
+    Index index = 0;  // Its log index once proposed; 1 for a started leadership transfer.
     NodeId original_leader;           // leadership transfer: the leader at the time of the request
     int attempt_count = 0;            // leadership transfer: number of failed attempts
     std::optional<Error> last_error;  // the reason why it could not be proposed
@@ -100,15 +104,15 @@ class RequestRouter {
   std::vector<ReadBarrier> barriers_;                                // not sent yet
   std::map<std::uint64_t, std::vector<ReadBarrier>> pending_reads_;  // by the context of their first read request
   SteadyTime read_requested_at_{};                                   // the time of the last read request
-  std::uint64_t next_read_context_;  // random start: unique among nodes; its answer also answers earlier reads
+  std::uint64_t next_read_context_;  // Unique across nodes. A response also completes earlier reads.
   std::vector<PendingMembershipChange> changes_;               // index == 0: not proposed yet
   std::map<std::uint64_t, ForwardedRequest> in_flight_by_id_;  // requests to the leader, by id
   std::size_t in_flight_bytes_ = 0;                            // size of the commands among them
   NodeId current_leader_;
-  std::uint64_t next_request_id_;        // random start: a reply may be for the process before a restart
-  SteadyTime retry_at_{};                // earliest time of the next request after the leader has refused one
-  Log::Timeout backoff_{};               // before that request
-  std::optional<Error> last_rejection_;  // the leader's last refusal
+  std::uint64_t next_request_id_;
+  SteadyTime retry_at_{};  // Nothing is sent until then, after a rejection by the leader.
+  Log::Timeout backoff_{};
+  std::optional<Error> last_rejection_;
 };
 
 }  // namespace cc::consensus

@@ -305,7 +305,7 @@ TEST_F(LargeState, KeepsTheLogIfTheStateCannotBeSynced) {
   EXPECT_LE(log->status().first_index, 2u);
 }
 
-// --- in a group ---
+// --- in a cluster ---
 
 TEST_F(ClusterTest, LaggingNodeInstallsASnapshot) {
   configure_cluster(3);

@@ -1,10 +1,10 @@
-// Compares the running hash of this node's state machine with those of the other members.
+// Detects diverged state machines by comparing running hashes with the other members.
 //
-// Each node reports its latest hash, and the latest one that a majority of the voters is known to have. The hash is a
-// chain: equal hashes at one entry mean equal results of all earlier entries. A node is outvoted only by such a
-// confirmed hash. So if all nodes differ from each other, none of them discards its state.
+// Each node reports its latest hash, and the latest one confirmed by a majority of the voters. The hashes are chained,
+// so a match at one entry implies matching results for all earlier entries. Only a confirmed hash can outvote a node.
+// If all nodes disagree, none of them discards its state.
 //
-// No I/O, no clock; one thread.
+// Log thread only. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@
 namespace cc::consensus {
 
 struct IndexedHash {
-  Index index = 0;  // 0: none
+  Index index = 0;  // 0 means that there is no hash.
   std::uint64_t hash = 0;
   friend bool operator==(const IndexedHash&, const IndexedHash&) = default;
 };
@@ -32,29 +32,30 @@ struct StateHashReport {
 
 class StateHashChecker {
  public:
-  // Number of own hashes that are kept. A member that is further behind compares the hashes itself.
+  // The number of local hashes retained. A member that is further behind does the comparison on its side.
   static constexpr std::size_t kMaxRetainedHashes = 32'768;
 
-  void reset(IndexedHash state);  // after the machine was opened, rolled back or restored
+  void reset(IndexedHash state);  // Call after the state machine is opened, rolled back or restored.
   void record_applied(IndexedHash result);
   void on_report(MemberId from, const StateHashReport& report);
 
   struct CheckResult {
-    StateHashReport report;                // for the other members
-    std::vector<NodeId> diverged_members;  // members whose last compared hash was another one
-    Index diverged_index = 0;              // the majority has another hash at this entry; 0: not known
+    StateHashReport report;  // To be sent to the other members.
+    std::vector<NodeId> diverged_members;  // Members whose last compared hash differed from ours.
+    Index diverged_index = 0;  // If nonzero, our hash at this entry differs from the majority's.
   };
   CheckResult compare_with_peers(const MemberList& members, MemberId self);
 
  private:
   struct PeerState {
-    StateHashReport pending;  // until this node has applied these entries
+    StateHashReport pending;  // Held until this node has applied the reported entries.
     IndexedHash last_match;
     bool diverged = false;
   };
 
   void check_peer(PeerState& peer);
-  // Empties `remote` unless it is ahead of this node. nullopt: it cannot be compared.
+  // Returns whether `remote` matches the local hash, or nullopt if there is none at that index. Clears `remote` unless
+  // it is ahead of this node.
   std::optional<bool> take_and_compare(IndexedHash& remote) const;
 
   std::deque<IndexedHash> local_hashes_{IndexedHash{}};  // oldest first; never empty

@@ -117,8 +117,8 @@ void SynchronizedClock::on_pong(const NodeId& from, std::string_view response) {
   const MutexLock lock(mutex_);
   const auto node = peer_offsets_.find(from);
   if (node == peer_offsets_.end()) return;
-  // The other node has read its clock at some time between `sent_at` and `now`. A ping that has waited behind a long
-  // message is not answered in the middle, so a known offset changes only as far as this response proves.
+  // The peer read its clock between `sent_at` and `now`. The first estimate assumes the midpoint, which is wrong for a
+  // ping queued behind a long message. So a known offset moves only as far as this response proves it must.
   node->second = std::clamp(node->second.value_or(wall - (sent_at + now) / 2), wall - now, wall - sent_at);
   update_offset_bounds();
 }

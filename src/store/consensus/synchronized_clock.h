@@ -1,5 +1,5 @@
-// The time of the group. It decides about freeze times, schedules and expiry, so it must not depend on the node that a
-// client asks.
+// The cluster's wall clock. Freezes, schedules and expiry depend on it, so it must not vary with the node that a client
+// uses.
 #pragma once
 
 #include <atomic>
@@ -20,13 +20,15 @@ namespace cc::consensus {
 
 struct ClockSkew {
   NodeId node;
-  std::chrono::milliseconds offset;  // of the clocks of the other nodes; negative: behind them
+  std::chrono::milliseconds offset;  // How far ahead of the other nodes it is; negative if behind.
   friend bool operator==(const ClockSkew&, const ClockSkew&) = default;
 };
 
-// The clock of this node. If a majority of the nodes has another time, the difference is corrected, except for
-// kSkewTolerance. A group of two nodes has no such majority, so each keeps its time there. The other clocks are
-// compared with the monotonic clock of this node, so a jump of its own wall clock has no effect. Thread-safe.
+// The local clock, corrected to within kSkewTolerance of the majority. In a two-node cluster neither can be outvoted,
+// so each keeps its own time. Peer clocks are tracked relative to the local monotonic clock, so a jump of the local
+// wall clock does not disturb them.
+//
+// Thread-safe. The local clock must outlive this object.
 class SynchronizedClock final : public Clock {
  public:
   static constexpr std::chrono::milliseconds kSkewTolerance{1000};
@@ -34,29 +36,30 @@ class SynchronizedClock final : public Clock {
   explicit SynchronizedClock(const Clock& local_clock) : local_clock_(local_clock) {}
   SteadyTime now() const override { return local_clock_.now(); }
   Timestamp wall_time() const override;
-  // The uncorrected clock, for times of files on this machine.
+  // Returns the uncorrected clock, for comparison with local file times.
   const Clock& local_clock() const { return local_clock_; }
 
-  // `self` may be in `members`. Clocks of other nodes are ignored. Only `voters` correct the time; empty: all members.
+  // Sets the nodes whose clocks are tracked; `members` may include `self`. Only `voters` can correct the time, or all
+  // members if it is empty.
   void set_members(const NodeId& self, const std::vector<NodeId>& members, std::vector<NodeId> voters = {});
-  // The members whose clocks differ from those of the others by kSkewTolerance or more.
+  // Returns the members whose clocks differ from the median of the others by kSkewTolerance or more.
   std::vector<ClockSkew> skews() const;
 
-  // How the clock of another node is read: it answers the content of make_ping() with that of make_pong().
+  // To sample a peer's clock, send it make_ping(). It responds with make_pong(), which goes to on_pong().
   std::string make_ping() const;
   std::string make_pong(std::string_view request) const;
-  // Ignores an empty pong, which is that of a node without a SynchronizedClock, and one that took too long to be exact.
+  // Ignores empty pongs, which nodes without a SynchronizedClock send, and those that took too long to be accurate.
   void on_pong(const NodeId& from, std::string_view response);
 
  private:
-  using Offset = std::chrono::milliseconds;  // of a wall clock from the monotonic clock of this node
+  using Offset = std::chrono::milliseconds;  // A wall clock minus the local monotonic clock.
   static constexpr std::int64_t kNoLimit = std::numeric_limits<std::int64_t>::max();
 
   Offset local_offset() const;
   void update_offset_bounds() REQUIRES(mutex_);
 
   const Clock& local_clock_;
-  std::atomic<std::int64_t> min_offset_ms_ = -kNoLimit, max_offset_ms_ = kNoLimit;  // of the offset, in milliseconds
+  std::atomic<std::int64_t> min_offset_ms_ = -kNoLimit, max_offset_ms_ = kNoLimit;
   mutable Mutex mutex_;
   NodeId self_ GUARDED_BY(mutex_);
   std::vector<NodeId> voters_ GUARDED_BY(mutex_);

@@ -9,7 +9,8 @@
 
 namespace cc::consensus {
 
-// nullopt if the bytes are not such a message. The caller limits their size: the result can be many times as large.
+// Returns nullopt if `bytes` is not a valid Message. The caller must limit the input's size, because the parsed result
+// can be many times larger.
 template <class Message>
 std::optional<Message> parse_proto(std::string_view bytes) {
   std::optional<Message> message(std::in_place);
@@ -17,7 +18,7 @@ std::optional<Message> parse_proto(std::string_view bytes) {
   return message;
 }
 
-// Both leave out Error::details.
+// Both omit Error::details_json.
 peer::Error to_proto(const Error& error);
 Error from_proto(const peer::Error& error);
 

@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::string_view kValuePrefix = kEncryptedValuePrefix;
 constexpr std::string_view kCharacters = kEncryptedValueAlphabet;
-constexpr std::size_t kMinMatchLength = 6;  // a value of this length is recognized within a text
+constexpr std::size_t kMinMatchLength = 6;  // Shorter values are not matched as substrings.
 
 // Finds an incomplete or wrapped value: an application would get the remaining characters.
 std::string_view find_truncated_value(std::string_view text) {
@@ -49,7 +49,7 @@ std::string value_scope(const ConfigAddress& address) {
   return address.environment + "/" + address.application;
 }
 
-// Empty if the text is no Base64.
+// Returns "" if the payload is not valid base64url.
 std::string decode_token(std::string_view text) {
   return from_base64url(text.substr(kValuePrefix.size(), text.size() - kValuePrefix.size() - 1)).value_or("");
 }
@@ -62,7 +62,7 @@ std::optional<std::string> decrypt_value(const Keyring& keyring, const ConfigAdd
   return keyring.decrypt_value(value_scope(address), decode_token(text));
 }
 
-// Replaces sealed values by the result of `replacer`. Returns nothing if no value was replaced.
+// Replaces each token with the result of `replacer`. Returns nullopt if nothing was replaced.
 template <class Replacer>
 std::optional<std::string> replace_values(std::string_view text, const Replacer& replacer) {
   std::string out;
@@ -100,7 +100,7 @@ std::string escape_for_format(Format format, std::string_view value) {
   return format == Format::properties ? notation : notation.substr(1, notation.size() - 2);
 }
 
-// Whether a position of an XML document is between these two.
+// Returns true if offset `at` of an XML document lies between the delimiters `begin` and `end`.
 bool is_within(std::string_view content, std::size_t at, std::string_view begin, std::string_view end) {
   const std::size_t start = content.rfind(begin, at);
   return start != std::string_view::npos && content.find(end, start) > at;
@@ -156,7 +156,7 @@ struct KnownValue {
   std::string_view encrypted;
 };
 
-// The sealed values of a document that do not also appear in it in plain text, the longest first.
+// Returns the encrypted values that do not also appear in the document as plaintext, longest first.
 std::vector<KnownValue> known_values(const Keyring& keyring, const ConfigAddress& address, std::string_view previous) {
   std::vector<KnownValue> known;
   const std::string others =
@@ -171,11 +171,11 @@ std::vector<KnownValue> known_values(const Keyring& keyring, const ConfigAddress
 
 using DisplayedLines = std::multimap<std::string, std::string_view, std::less<>>;  // equal lines stay in their order
 
-// The lines with sealed values, by what a user with permission sees instead.
+// Returns the lines that contain tokens, keyed by their decrypted form.
 DisplayedLines displayed_lines(const Keyring& keyring, const ConfigAddress& address, Document document) {
   DisplayedLines lines;
   const auto encrypted = split(document.content, '\n');
-  if (document.format == Format::text) {  // each line alone, since a value with several lines moves those after it
+  if (document.format == Format::text) {  // Go line by line: a multiline value would shift later lines.
     for (const std::string_view line : encrypted) {
       std::string seen = decrypt_values(keyring, address, document.format, line);
       if (seen != line) lines.emplace(std::move(seen), line);
@@ -184,7 +184,7 @@ DisplayedLines displayed_lines(const Keyring& keyring, const ConfigAddress& addr
   }
   const std::string displayed = decrypt_values(keyring, address, document.format, document.content);
   const auto seen = split(displayed, '\n');
-  if (seen.size() != encrypted.size()) return lines;  // a text on several lines is displayed on one
+  if (seen.size() != encrypted.size()) return lines;  // A multiline string was collapsed, so lines do not pair up.
   for (std::size_t i = 0; i < encrypted.size(); ++i)
     if (encrypted[i] != seen[i]) lines.emplace(seen[i], encrypted[i]);
   return lines;
@@ -215,7 +215,7 @@ std::optional<std::string> replace_known_values(std::string_view text, const std
   return out == text ? std::nullopt : std::optional(std::move(out));
 }
 
-// Between the passes over a document.
+// Called between passes over a document.
 Result<> check_encryption_deadline(const Deadline& deadline) {
   if (deadline.is_expired()) return fail(errors::EncryptionTimeout{});
   return {};

@@ -1,11 +1,11 @@
-// Single values that are encrypted inside a readable document: `password: SEALED(…)`. A value can only be opened in
-// configs of the application and environment for which it was sealed.
+// Encrypted values inside an otherwise readable document, as in `password: SEALED(…)`. A value decrypts only within its
+// scope: the "environment/application" for which it was encrypted.
 //
-//   SEALED( base64url( key number, 4 bytes  nonce, 24 bytes  XChaCha20-Poly1305( length, 4 bytes  value  zeros up to a
-//   multiple of 32 bytes )))
+//   token     = "SEALED(" base64url(key_id[4] nonce[24] XChaCha20-Poly1305(plaintext)) ")"
+//   plaintext = length[4] value, zero-padded to a multiple of 32 bytes
 //
-// Users with permission get the value as a text of the document's format: `password: "a: b"` in YAML. Errors and their
-// messages never depend on the value: otherwise a user without permission could find it out.
+// Authorized callers see each value as a string in the document's format, such as `password: "a: b"` in YAML. Errors
+// never depend on a decrypted value, since they could leak it to unauthorized users. All functions are thread-safe.
 #pragma once
 
 #include <optional>
@@ -20,39 +20,36 @@
 
 namespace cc::encryption {
 
-inline constexpr std::size_t kMaxEncryptedValuesPerConfig = 100;  // per config
-// The estimate_parse_cost() of a document with such values. The log of each node parses it, and all changes wait
-// meanwhile.
+inline constexpr std::size_t kMaxEncryptedValuesPerConfig = 100;
+// The maximum estimate_parse_cost() of a document with encrypted values. Every node parses such a document on its log
+// thread, which delays all other changes.
 inline constexpr std::size_t kMaxDocumentParseCost = 64u << 10;
 
-// Also true for an incomplete value.
+// Returns true if `content` contains a token, even a truncated one.
 bool has_encrypted_values(std::string_view content);
 
-// Returns the text that represents the value in configs of this application and environment. It is different each
-// time.
+// Returns a token for `value` in the scope of `address`. The nonce is random, so every call yields a different token.
 std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view value);
 
-// Returns the content with decrypted values. Values that cannot be decrypted, and those in comments, are not
-// replaced.
+// Returns `content` with its tokens decrypted. Tokens in comments, and those that fail to decrypt, are left unchanged.
 std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, Format format,
                            std::string_view content);
 
-// invalid_argument if a value was sealed for another application or environment, or is at a position where
-// decrypt_values() cannot write it, or if there are too many values, or the document is too large. requires: `content`
-// passes validate_syntax()
+// Fails with invalid_argument if a token is truncated, belongs to another scope, or is somewhere decrypt_values()
+// cannot substitute it, or if the document exceeds one of the limits above.
+// REQUIRES: `content` passes validate_syntax().
 Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format,
                                    std::string_view content);
 
-// Converts the content of a config of `source` for a config of `target`: its sealed values are encrypted again for that
-// place. `target_content`: the current content there, or "". Sealed values that have not changed since `target_content`
-// keep their text. Values that cannot be decrypted are not replaced.
+// Re-encrypts the tokens in `content` so that it can be copied from `source` to `target`. `target_content` is the
+// target's current content, or empty. Its tokens are reused for equal values, so those do not appear to change. Tokens
+// that fail to decrypt are left unchanged.
 std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view content,
                                         const ConfigAddress& target, std::string_view target_content);
 
-// The content with Keyring::reencrypt_value() for each value. Nothing if none has changed. `scope`:
-// "environment/application".
+// Applies Keyring::reencrypt_value() to every token. Returns nullopt if none changed.
 std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view scope, std::string_view content);
-// The id of the key of each value that can be decrypted.
+// Returns the key ID of each token that decrypts in `scope`.
 std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view scope, std::string_view content);
 
 // A document that passes validate_syntax().
@@ -61,17 +58,17 @@ struct Document {
   std::string_view content;
 };
 
-// Refuses a plain-text value under a key whose sealed value in `previous` has disappeared. The result does not depend
-// on the sealed value, so that a user who may not see it cannot verify a guess.
+// Fails with invalid_argument if `updated` replaces a key's token with plaintext, or with timeout after `deadline`. It
+// decrypts nothing, so an unauthorized user cannot use it to confirm a guess.
 Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document previous, Document updated,
                                       const Deadline& deadline = {});
 
-// What to do with a plain-text value that was sealed before and cannot be sealed again.
+// What to do when a previously encrypted value is now plaintext and its token cannot be restored.
 enum class PlaintextPolicy { reject, allow };
 
-// For a document from a user who may see the values of `previous`: seals values again that it contains in plain text,
-// whatever else has changed. Returns the new content. Unless `policy` is `allow`, also calls
-// check_no_plaintext_downgrade().
+// Returns `updated` with the plaintext of any value from `previous` replaced by its original token, keeping all other
+// edits. With PlaintextPolicy::reject, it then applies check_no_plaintext_downgrade().
+// REQUIRES: The author of `updated` may see the values in `previous`, because the result would confirm a guess.
 Result<std::string> restore_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
                                              Document updated, PlaintextPolicy policy, const Deadline& deadline = {});
 

@@ -69,22 +69,22 @@ std::string derive_wrapping_key(std::string_view encryption_key) {
   return hmac_sha256(encryption_key, "config-center keyring");
 }
 
-// The part of a place that selects the data key.
+// Returns the part of the context that selects the data key.
 std::string_view context_environment(std::string_view encryption_context) {
   return encryption_context.substr(0, encryption_context.find('/'));
 }
 
-// "environment/application" of the key of a config.
+// Returns the "environment/application" prefix of a config address.
 std::string_view context_scope(std::string_view encryption_context) {
   return encryption_context.substr(0, encryption_context.find('/', context_environment(encryption_context).size() + 1));
 }
 
-// Differs from the keys of all configs.
+// The result cannot collide with a config address.
 std::string value_context(std::string_view scope) {
   return fmt::format("value {}", scope);
 }
 
-// Each text after its size.
+// Concatenates length-prefixed strings.
 std::string encode_list(const std::vector<std::string>& texts) {
   std::string bytes;
   for (const std::string& text : texts)
@@ -142,7 +142,7 @@ BoxKeyPair derive_box_key_pair(std::string_view encryption_key) {
   return pair;
 }
 
-// Empty if that is no valid public key: an observer can claim any.
+// Returns "" if the public key is invalid, which is possible because the observer supplies it.
 std::string box_encrypt(std::string_view public_key_in_hex, std::string_view plain) {
   std::string key(crypto_box_PUBLICKEYBYTES, '\0');
   std::string box(plain.size() + crypto_box_SEALBYTES, '\0');
@@ -450,7 +450,7 @@ ReleasePtr with_content(const Release& release, DecryptedContent decrypted) {
   return copy;
 }
 
-// Without a copy for them, callers who may see the values would get SEALED(…) as their text.
+// Attaches an undecryptable `revealed_copy`. Without it, authorized callers would silently get "SEALED(…)" as a value.
 ReleasePtr withhold_values(const ReleasePtr& release) {
   const std::string& stored = release->content.unchecked_bytes();
   if (is_encrypted(stored) || !has_encrypted_values(stored)) return release;

@@ -1,19 +1,17 @@
-// Versions of the commands: the latest that a node knows, and the one that the group may use. Nodes that would apply a
-// command differently must not share a log.
+// Command versions keep nodes that would apply a command differently from sharing a log.
 //
-// While nodes are upgraded one after the other, the group uses the version of the oldest node. When all nodes know a
-// newer one, the leader raises the group's version by a command (log::RaiseVersion). From then on, nodes that do not
-// know it are rejected.
+// During a rolling upgrade the cluster uses the version of its oldest node. Once all nodes support a newer one, the
+// leader raises the cluster's version with log::RaiseVersion. From then on, nodes that do not support it are rejected.
 //
-// There is one version for each tagged release, and none for a commit. The first change of commands after a tag raises
-// kLatestCommandVersion; all further changes until the next tag share that number. Builds between two tags need not
-// work together.
+// Versions belong to tagged releases, not to commits. The first change to commands after a tag raises
+// kLatestCommandVersion, and later changes share that number until the next tag. Builds between two tags need not be
+// compatible.
 //
-// There are two gates. service::require_command_version() refuses a new command before it is proposed. A rolling
-// upgrade works from the previous release, so the change that raises kLatestCommandVersion deletes these gates of the
-// version before. ApplyContext::supports_command_version() keeps the old behaviour where a command is applied. These
-// gates stay until the next major version, because a log can have commands from any earlier release of the same major
-// version.
+// There are two kinds of gates:
+// * service::require_command_version() rejects a new command before it is proposed. Rolling upgrades start from the
+//   previous release, so the change that raises kLatestCommandVersion deletes the previous version's gates.
+// * ApplyContext::supports_command_version() preserves the old behavior when a command is applied. These gates stay
+//   until the next major version, because a log can hold commands from any earlier release of the same major version.
 #pragma once
 
 #include <cstdint>
@@ -21,11 +19,11 @@
 
 namespace cc::state {
 
-// Release 2.0.0. A state restored from a 1.x backup has a lower version until the leader raises it.
+// The version of release 2.0.0. A state restored from a 1.x backup has a lower one until the leader raises it.
 inline constexpr std::uint32_t kLatestCommandVersion = 3;
 
-// Stands for the next release in tests of upgrades. No release will have this number, so each of them refuses the data
-// of such a test. Its only new command is to put the environment kTestVersionEnvironment.
+// Simulates the next release in upgrade tests. No real release will reach this number, so all of them reject the data
+// of such a test. Its only new command is a put of the environment kTestVersionEnvironment.
 inline constexpr std::uint32_t kTestCommandVersion = 1'000'000;
 inline constexpr std::string_view kTestVersionEnvironment = "next-release";
 

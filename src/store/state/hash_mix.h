@@ -1,4 +1,4 @@
-// The step of the page checksums and of the running hash. Both are stored, so it must not change.
+// The mixing function of the page checksums and the running hash. Both are persisted, so it must never change.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// An error in the outcome of a command. README.md says which parts of it are replicated.
+// Converts between an Error and the outcome of a rejected command. README.md says which parts are replicated.
 #pragma once
 
 #include "base/error.h"
@@ -9,15 +9,15 @@ class Outcome;
 
 namespace cc::state {
 
-// Has code, details, reason and values, and no sentence.
+// Returns an outcome with the error's code, details, reason and values, but without its message.
 log::Outcome error_to_outcome(const Error& error);
-// The reverse, in the words of this release. The outcome must have a code.
+// Rebuilds the error, with this binary's message text. The outcome must be a rejection.
 Error outcome_to_error(const log::Outcome& outcome);
 
-// Leaves what is the same on all nodes.
+// Clears the reason and values, which may differ between nodes.
 void strip_unreplicated_fields(log::Outcome& outcome);
 
-// Whether a change was refused because its environment needs approvals.
+// Returns true if a change was rejected because it lacks required approvals.
 bool is_missing_approvals_error(const Error& error);
 
 }  // namespace cc::state

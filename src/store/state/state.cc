@@ -60,7 +60,7 @@ struct State::Impl {
 
 namespace {
 
-// Held by each call that uses the transaction: there is only one, and it has no lock.
+// Asserts that calls using the transaction never overlap. No lock protects it.
 class ExclusiveUseGuard {
  public:
   explicit ExclusiveUseGuard(std::atomic<bool>& in_use) : in_use_(in_use) {
@@ -75,7 +75,7 @@ class ExclusiveUseGuard {
   std::atomic<bool>& in_use_;
 };
 
-// The check takes a quarter of a second for 200 MB. In larger files, damage is found when it is read.
+// The check takes a quarter of a second for 200 MB. In larger files, corruption is detected when a page is read.
 constexpr std::uint64_t kMaxQuickCheckBytes = 256u << 20;
 
 void check_structure(Database& database, const Path& file) {
@@ -86,9 +86,10 @@ void check_structure(Database& database, const Path& file) {
     throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.get_string(0)), SQLITE_CORRUPT);
 }
 
-// Reason and values of a refusal are not replicated (README.md).
+// Excludes the reason and values of a rejection, which are not replicated (README.md).
 std::uint32_t compute_replicated_crc(const std::string& encoded) {
-  // Fields are encoded in order, each behind its number: only refusals need to be parsed.
+  // Fields are encoded in order of their numbers, so the first tag shows whether this is a rejection that must be
+  // parsed.
   if (encoded.empty() || static_cast<unsigned char>(encoded[0]) >> 3 > log::Outcome::kReasonFieldNumber)
     return crc32(encoded);
   log::Outcome outcome;
@@ -97,7 +98,7 @@ std::uint32_t compute_replicated_crc(const std::string& encoded) {
   return crc32(outcome.SerializeAsString());
 }
 
-// The outcome has the revision, and the versions and hashes of published contents.
+// The outcome covers the revision, and the release numbers and hashes of published contents.
 void extend_running_hash(ApplyState& apply_state, const std::string& outcome) {
   for (const std::uint64_t word : {apply_state.position.applied_index, std::uint64_t{compute_replicated_crc(outcome)},
                                    apply_state.last_release_id, apply_state.last_audit_id})
@@ -111,7 +112,7 @@ std::unexpected<Error> rollback_required_error() {
 }  // namespace
 
 Result<> State::Impl::open() {
-  // Also after a failed restore: the old file must not be opened without its -wal.
+  // Needed after a failed restore as well as at startup: the old file must not be opened without its -wal.
   TRYV(recover_file_replacement(file));
   return catch_sqlite_errors(file, [&]() -> Result<> {
     std::unique_ptr<Database> opened;
@@ -173,7 +174,7 @@ Result<std::string> State::apply(LogIndex index, std::string_view encoded_comman
     if (impl_->failed) return rollback_required_error();
     TRYV(impl_->begin());
     ApplyState& apply_state = *impl_->apply_state;
-    // An error, because the disk can cause it: a commit that has failed may be in the file.
+    // This is an error, not a CHECK, because the disk can cause it: a failed commit may still have reached the file.
     if (index <= apply_state.position.applied_index) {
       return fail(Code::internal, fmt::format("entry {} of the log was to be applied again; the state is at {}", index,
                                               apply_state.position.applied_index));

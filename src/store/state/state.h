@@ -1,12 +1,9 @@
-// The state: one SQLite file for each node. Only committed commands change it, in order.
-//
-// One thread, the log thread, applies commands, and only it may call the members under "apply". Any thread may run the
-// queries of queries.h, on separate connections. Applying is deterministic: two nodes that have applied the same log
-// have the same compute_checksum().
+// The replicated state: one SQLite file per node, changed only by applying committed log entries in order. Applying is
+// deterministic, so two nodes that have applied the same entries return the same compute_checksum().
 //
 // Commands are applied inside one open transaction until commit(). The applied index is stored in the same transaction,
-// so the file always has the correct position. The log makes commands durable, so a transaction may span many batches,
-// each of which is delivered (take_changes) before the transaction ends.
+// so no command is applied twice after a crash. The Raft log has already made the commands durable, so a transaction
+// may span many batches, and each batch may be delivered (take_changes()) before the transaction commits.
 #pragma once
 
 #include <cstdint>
@@ -48,32 +45,33 @@ struct RevokedToken {
   Timestamp expires_at;
 };
 
-// The changes of a batch of commands.
+// What a batch of commands changed. The node uses it to update its in-memory data.
 struct ChangeSet {
   std::vector<ConfigEvent> events;  // in order of revision
   std::vector<PurgedConfig> purged_configs;
   ChangedResourceSet changed_resources;
-  bool keyring_changed = false;              // the keyring has changed: State::keyring()
-  bool schemas_changed = false;              // schemas have changed: State::schemas()
-  bool mappings_changed = false;             // mappings of names have changed: State::mappings()
-  bool identity_changed = false;             // something in Identity has changed: State::take_identity_update()
-  std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
+  bool keyring_changed = false;  // reload with State::read_wrapped_keyring()
+  bool schemas_changed = false;  // reload with State::read_schemas()
+  bool mappings_changed = false;  // reload with State::read_mappings()
+  bool identity_changed = false;  // reload with State::take_identity_update()
+  std::vector<RevokedToken> revoked_tokens;  // newly revoked; IdentityData includes them too
   std::vector<LoginRecord> logins;           // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
   std::vector<std::string> deleted_environments;
   std::vector<std::string> write_probe_ids;  // ids of log::WriteProbe
   Revision revision = 0;                     // latest revision after the batch
-  std::uint32_t command_version = 0;         // command version that the group may use from now on
+  std::uint32_t command_version = 0;  // the version that the cluster may use from now on
 };
 
+// Describes how much of the log a state has applied.
 struct AppliedPosition {
   LogIndex applied_index = 0;          // Raft index of the latest command in the file
-  std::uint32_t last_command_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
+  std::uint32_t last_command_crc = 0;  // CRC-32 of that command; detects a state built from another log
   Revision revision = 0;
   std::string cluster_id;             // empty before InitializeCluster
-  std::uint32_t command_version = 0;  // command version that the group may use
-  std::uint64_t running_hash = 0;     // State::running_hash()
+  std::uint32_t command_version = 0;  // the version that the cluster may use
+  std::uint64_t running_hash = 0;  // see State::running_hash()
 };
 
 // Everything that is needed to check permissions.
@@ -81,101 +79,111 @@ struct IdentityData {
   std::vector<User> users;
   std::vector<AccessKey> access_keys;
   std::vector<RevokedToken> revoked_tokens;
-  std::vector<Application> applications;  // needed for grants by team; include their parsers
-  std::vector<Environment> environments;  // needed for the warnings that they refuse
+  std::vector<Application> applications;  // needed for their teams and parsers
+  std::vector<Environment> environments;  // needed for their refuse_warnings policy
   std::vector<std::string> token_keys{};  // public keys, sorted
-  std::vector<Team> teams{};              // by name
+  std::vector<Team> teams{};  // sorted by name
 };
 
-// The difference between two Identities.
+// An incremental or full update of IdentityData.
 struct IdentityUpdate {
-  bool is_full = false;  // `data` has everything; the other members do not count
-  // The users and keys with these names and ids, unless they were deleted; all revoked tokens, or none.
+  bool is_full = false;  // if set, `data` is complete and the other members are ignored
+  // Holds the users and access keys listed below; one that is listed but missing here was deleted. Also holds all
+  // revoked tokens if `has_revoked_tokens` is set.
   IdentityData data{};
   std::vector<std::string> changed_user_names{}, changed_access_key_ids{};
   bool has_revoked_tokens = false;
-  std::vector<std::string> new_applications{};  // without a team or any other property that permissions depend on
+  std::vector<std::string> new_applications{};  // those with no team or other property that affects permissions
 };
 
 struct StateOptions {
-  // The latest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
+  // The latest command version that this node can apply. Newer states, snapshots and commands are rejected.
   std::uint32_t supported_command_version = max_supported_command_version();
 
   // The limits below affect the state, so they must be equal on all nodes.
 
-  // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_store.h)
-  // …
+  // How long the outcome of a request is kept for retries, measured by a logical clock (apply/idempotency_store.h).
   std::chrono::milliseconds idempotency_ttl = std::chrono::hours(24);
-  // … and up to this number, but each at least for this time.
+  // Beyond this count the oldest outcomes expire early, but never before `min_idempotency_ttl`.
   std::size_t max_idempotency_keys = 100'000;
   std::chrono::milliseconds min_idempotency_ttl{60'000};
-  std::uint64_t max_releases_per_config = 100'000;  // for each config; older releases are deleted
-  // Audit records of ordinary changes, and of requests that changed nothing: apply/audit_quotas.h.
+  std::uint64_t max_releases_per_config = 100'000;  // older releases are deleted
+  // Limits on the audit records of ordinary changes, and of requests that changed nothing. See apply/audit_quotas.h.
   std::uint64_t max_change_audit_records = 1'000'000;
   std::uint64_t max_attempt_audit_records = 100'000;
-  std::uint64_t max_revoked_tokens_per_user = 1000;  // not expired; above this, all tokens of the user are revoked
+  // If a user has more unexpired revoked tokens than this, all of the user's tokens are revoked instead.
+  std::uint64_t max_revoked_tokens_per_user = 1000;
 };
 
+// Owns the connection that writes the state file. Only the log thread may call the methods in the "apply" section; the
+// others are thread-safe. Methods that access the file block. For queries, see queries/queries.h.
 class State {
  public:
-  // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is corrupt or of a newer product
-  // version; the message says what to do. Damage is also reported to CorruptionListener, now and later. Once `stop` is
-  // requested, restore() ends early, with `unavailable`.
+  // Opens or creates `file` and migrates its schema. Fails with corruption if the file is corrupt or was written by a
+  // newer version; the message tells the operator what to do. Corruption found now or later is also reported to
+  // CorruptionListener. Requesting `stop` aborts restore(), which then fails with unavailable.
   static Result<std::unique_ptr<State>> open(const Path& file, StateOptions options = {},
                                              const std::stop_token& stop = {});
   ~State();
 
+  // Returns the position as of the last commit.
   AppliedPosition position() const;
-  std::uint32_t supported_command_version() const;  // StateOptions::supported_command_version
+  std::uint32_t supported_command_version() const;
 
   // --- apply: log thread only ---
 
-  // Applies one command in the open transaction, and returns the encoded log::Outcome. A refusal (conflict, not_found,
-  // …) is an outcome, not an error, and is committed, too. After an error (disk full, I/O) the open transaction is
-  // invalid: call roll_back().
+  // Applies one command, opening a transaction if needed, and returns the encoded log::Outcome. `index` must be greater
+  // than that of the previous command. A rejection (conflict, not_found, …) is an outcome, not an error, and is
+  // committed like any other. After an error (disk full, I/O) the caller must call roll_back().
   Result<std::string> apply(LogIndex index, std::string_view encoded_command);
 
-  // A hash of the results of all commands, including those of the open transaction. It is equal on all nodes at the
-  // same applied index. After one different result, it stays different.
+  // Returns a hash of the outcomes of all commands, including uncommitted ones. It is equal on all nodes at the same
+  // applied index. Once a node has computed a different outcome, its hash stays different.
   std::uint64_t running_hash() const;
-  // The id of the timeline (restore/timeline.h); nothing between roll_back() and the next apply().
+  // Returns the ID of the timeline (restore/timeline.h), or nullopt between roll_back() and the next apply().
   std::optional<std::string> timeline_id() const;
 
-  // The changes since the last call. After a crash the log is applied again, with the same changes.
+  // Returns the changes since the last call. They are safe to deliver before commit(), because replaying the log after
+  // a crash reproduces them.
   ChangeSet take_changes();
 
-  // The current data, including uncommitted changes.
+  // The functions in this block also see uncommitted changes.
   Result<IdentityData> read_identity();
-  // What has changed in identity() since the last call. Complete if `force_full` is set, and after the file was opened.
+  // Returns what changed in read_identity() since the last call. The update is always full if `force_full` is set or
+  // the file was just opened.
   Result<IdentityUpdate> take_identity_update(bool force_full);
-  // See PutKeyring; empty if there is none.
+  // Returns the encrypted keyring (see log::PutKeyring), or "" if there is none.
   Result<std::string> read_wrapped_keyring();
+  // Returns all schemas, sharing the unchanged ones with `previous`, which must come from the same history.
   Result<SchemaSet> read_schemas(
-      const SchemaSet& previous = {});  // shares the unchanged ones with `previous`, of the same history
+      const SchemaSet& previous = {});
   Result<NameMappings> read_mappings();
   Result<PurgeWatermark> purge_watermark();
 
-  // Ends the open transaction, if any.
+  // Commits the open transaction, if any. After an error the caller must call roll_back().
   Result<> commit();
+  // Discards the open transaction and any changes not yet taken. A failed commit may still have reached the file, so
+  // resume from position().
   void roll_back();
 
-  // The state at the last commit(), held until it is written or discarded. Starting a snapshot is cheap. It may be
-  // written on another thread while commands are applied.
+  // Pins the state as of the last commit() until it is written or destroyed. Beginning a snapshot is cheap. Another
+  // thread may write it while commands are being applied.
   class Snapshot {
    public:
     virtual ~Snapshot() = default;
     virtual const AppliedPosition& position() const = 0;
-    virtual std::uint64_t size_bytes() const = 0;     // of the file
-    virtual Result<> write_to(const Path& file) = 0;  // may be called once; creates a SQLite database
-    // Alternative to write_to(): ensures that after a power failure the state's own file has this position or a later
-    // one.
+    virtual std::uint64_t size_bytes() const = 0;
+    // Copies the state to a new SQLite database. May be called only once.
+    virtual Result<> write_to(const Path& file) = 0;
+    // An alternative to write_to(): syncs the state file itself, so that it has at least position() after a power
+    // failure.
     virtual Result<> make_durable() = 0;
   };
   Result<std::unique_ptr<Snapshot>> begin_snapshot();
 
-  // Replaces the state by a copy of `snapshot_file`, atomically: a crash leaves the old state or the new one.
-  // corruption when it is not a valid state. requires: no open transaction. Query connections notice this and reopen
-  // the file.
+  // Atomically replaces the state with a copy of `snapshot_file`: a crash leaves either the old state or the new one.
+  // Fails with corruption if the snapshot is not a valid state. No transaction may be open. Query connections detect
+  // the new file and reopen it.
   Result<> restore(const Path& snapshot_file);
 
   // --- reading committed data; any thread ---
@@ -183,7 +191,8 @@ class State {
   // See ReleaseReader::open().
   Result<std::unique_ptr<ReleaseReader>> open_release_reader(std::size_t connection_count = 1) const;
 
-  // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.
+  // Returns a SHA-256 of the replicated content of all tables (see README.md). It is equal on all nodes at the same
+  // applied index.
   Result<std::string> compute_checksum() const;
 
  private:

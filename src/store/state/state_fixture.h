@@ -17,7 +17,7 @@
 
 namespace cc::state {
 
-// Empty if the command was accepted.
+// Returns "" if the command was accepted.
 inline std::string error_message(const log::Outcome& outcome) {
   return outcome.code() == 0 ? std::string() : outcome_to_error(outcome).message;
 }
@@ -66,13 +66,13 @@ class CommandFactory {
     add_config(*command.mutable_publish_configs(), address, content, format);
     return command;
   }
-  // Takes as much space in the file as it has bytes: a secret is never compressed.
+  // Publishes the content as a secret, which is never compressed, so it takes its full size in the file.
   log::Command publish_uncompressed(const std::string& address, const std::string& content) {
     log::Command command = publish(address, content, "text");
     command.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
     return command;
   }
-  // `content` and `format` are the checked ones.
+  // `content` and `format` are what the proposer validated; they must match the draft.
   log::Command publish_draft(const std::string& address, const std::string& content,
                              const std::string& format = "yaml") {
     log::Command command = make_command();
@@ -102,7 +102,6 @@ class CommandFactory {
     op.set_md5(md5_hex(content));
     return command;
   }
-  // `base_release`: the version of the release on which the content is based.
   log::Command save_draft(const std::string& address, const std::string& content, ReleaseNumber base_release) {
     log::Command command = save_draft(address, content);
     command.mutable_save_draft()->set_base_release(base_release);
@@ -150,7 +149,7 @@ class CommandFactory {
   std::int64_t count_ = 0;
 };
 
-// A state after the first command.
+// Provides a state to which InitializeCluster has been applied.
 class StateTest : public testing::Test {
  protected:
   explicit StateTest(StateOptions options = {}) : options_(options) {
@@ -205,7 +204,7 @@ class StateTest : public testing::Test {
     }
     return nullptr;
   }
-  // Latest first.
+  // Returns the records latest first.
   std::vector<AuditRecord> audit_records(const AuditFilter& filter = {}) const {
     return queries.list_audit_records(filter, {.limit = 1000}).value().items;
   }

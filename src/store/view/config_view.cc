@@ -18,7 +18,7 @@
 
 namespace cc::view {
 
-// A key or a prefix with waiters.
+// The waiters for one address or prefix.
 struct Waiter::WaitList {
   const std::string* text = nullptr;  // its key in the map that holds it
   bool prefix = false;
@@ -48,14 +48,14 @@ std::size_t size_with_gray_releases(const Release& release) {
 // Memory for unpacked copies of frequently read releases, for each I/O thread.
 constexpr std::size_t kUnpackedCacheSize = 64u << 20;
 
-// Only one of so many unpacked releases is cached, so that a client that reads everything replaces little.
+// Only every Nth unpacked release is cached, so that a client that reads everything evicts little.
 constexpr std::size_t kCacheAdmissionInterval = 4;
 
-// With a limit, at most so many releases are checked in one call: about a millisecond.
+// These bound one find_changes() call that has a limit to about a millisecond.
 constexpr std::size_t kMaxScanned = 4096;
-constexpr std::size_t kMaxUnpackedBytes = 4u << 20;  // bytes, for the same reason
+constexpr std::size_t kMaxUnpackedBytes = 4u << 20;
 
-// A view that lacks a part must not say that its configs do not exist. The node stops anyway.
+// A view that is missing a shard must not report that its configs do not exist. The node is stopping anyway.
 void throw_if_failed(const Result<>& result) {
   if (!result) throw std::runtime_error(result.error().message);
 }
@@ -80,7 +80,7 @@ class ChangeCounters {
   }
 
  private:
-  // Of the key up to the end of one of its parts.
+  // Hashes `address` up to the end of `segment`, which is a view into it.
   static std::size_t hash(std::string_view address, std::string_view segment) {
     return TextHash{}(segment.empty() ? address : std::string_view(address.begin(), segment.end()));
   }
@@ -113,39 +113,40 @@ struct ConfigView::Impl {
   }
   void add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const ReleaseFilter& filter,
                 Revision max_revision, ReleaseMatches& found) const;
-  // For ConfigView::changes(), unsorted. Lowers `changes.revision` if it stops early, and counts `changes.looked_at`.
-  // `only_oldest`: it may stop within a revision, when it has found a release.
+  // Returns the unsorted matches for find_changes(). Updates `changes.scanned_count`, and lowers `changes.revision` if
+  // it stops early. With `only_oldest`, it may stop in the middle of a revision once it has a match.
   ReleaseMatches search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest,
                         const ReleaseFilter& filter, const InstanceIdentity& instance, ChangeBatch& changes);
 
-  // After load_on_demand(), until all parts are taken. No key of a part is changed before the part is taken.
+  // Exists from load_on_demand() until all shards are merged. A shard is always merged before any of its configs is
+  // updated, so merging cannot bring back older data.
   struct LoadState {
     std::shared_ptr<ShardLoader> shards;
     Revision revision = 0;
     std::vector<bool> is_merged;
-    std::size_t next_shard = 0;  // all parts before this one are taken
+    std::size_t next_shard = 0;  // All earlier shards are merged.
   };
   Result<> merge_shard(std::size_t shard);
   Result<> merge_containing_shard(std::string_view address) {
     return loading ? merge_shard(loading->shards->find_shard_index(address)) : Result<>();
   }
   std::vector<std::size_t> missing_shards(std::span<const WatchKey> watch_keys) const;
-  // The first release whose key is not less than `text`, or with `is_after` greater.
+  // Returns the first release whose address is >= `text`, or > `text` if `is_after` is set.
   AddressIndex::const_iterator seek(std::string_view text, bool is_after);
 
   std::optional<LoadState> loading;
   AddressIndex by_address;    // every release and tombstone
   RevisionIndex by_revision;  // those without gray releases
-  // Releases with gray releases, by PackedRelease::changed(): an instance gets them with this revision, or an earlier
-  // one.
+  // Releases that have gray releases, by last_change_revision(), which is an upper bound of effective_revision().
   RevisionIndex gray_by_change;
   LruCache<ReleasePtr> unpacked_cache{
-      per_thread_cache_bytes(kUnpackedCacheSize)};  // by key; null: there is a newer release
+      per_thread_cache_bytes(kUnpackedCacheSize)};  // By address. A null entry has been invalidated.
   std::size_t unpack_count = 0;
   ChangeCounters change_counters;
-  LruCache<ReleasePtr> replaced_cache{per_thread_cache_bytes(kReplacedCacheSize)};  // by key; each has gray releases
+  // The previous releases of configs that had gray releases, by address.
+  LruCache<ReleasePtr> replaced_cache{per_thread_cache_bytes(kReplacedCacheSize)};
   WaitLists addresses, prefixes;
-  std::map<std::size_t, std::size_t> prefix_lengths;  // length → places in `prefixes`
+  std::map<std::size_t, std::size_t> prefix_lengths;  // The number of entries in `prefixes` with each length.
   std::set<std::pair<Revision, Waiter*>> awaiting;    // waiters for a revision
   std::size_t config_count = 0, waiter_count = 0;
   std::uint64_t content_bytes = 0;
@@ -207,7 +208,7 @@ Result<> ConfigView::Impl::merge_shard(std::size_t shard) {
   return {};
 }
 
-// Those that can have changes for the interests. A part can be listed twice.
+// Returns the unmerged shards that may hold changes for `watch_keys`, possibly with duplicates.
 std::vector<std::size_t> ConfigView::Impl::missing_shards(std::span<const WatchKey> watch_keys) const {
   std::vector<std::size_t> missing;
   if (!loading) return missing;
@@ -238,7 +239,7 @@ AddressIndex::const_iterator ConfigView::Impl::seek(std::string_view text, bool 
 }
 
 bool ConfigView::Impl::put(const PackedReleasePtr& release) {
-  if (!merge_containing_shard(release->address())) return false;  // each read of the key fails
+  if (!merge_containing_shard(release->address())) return false;  // Every read of this address fails too.
   if (const auto existing = by_address.find(release->address()); existing != by_address.end()) {
     if ((*existing)->last_change_revision() >= release->last_change_revision()) return false;
     update_stats(**existing, false);
@@ -247,7 +248,7 @@ bool ConfigView::Impl::put(const PackedReleasePtr& release) {
       replaced_cache.put(replaced->address_text, replaced, size_with_gray_releases(*replaced));
     }
     revision_index(**existing).erase({(*existing)->last_change_revision(), existing->get()});
-    const_cast<PackedReleasePtr&>(*existing) = release;  // the key, which determines the order, is the same
+    const_cast<PackedReleasePtr&>(*existing) = release;  // Safe: the set is ordered by address, which is unchanged.
     if (ReleasePtr* const before = unpacked_cache.find(release->address())) *before = nullptr;
   } else {
     by_address.insert(release);
@@ -276,7 +277,7 @@ ReleasePtr ConfigView::Impl::find_unpacked(std::string_view address) {
   return unpacked;
 }
 
-// Adds the waiters of this key or prefix that have not seen `revision`.
+// Adds the waiters in `list` that have not seen `revision`.
 void ConfigView::Impl::add_due(const WaitList& list, Revision revision, std::vector<Waiter*>& due_waiters) {
   for (const Registration* entry = list.first; entry != nullptr; entry = entry->next) {
     if (revision > entry->after_revision) due_waiters.push_back(entry->waiter);
@@ -487,9 +488,9 @@ std::uint64_t ConfigView::prefix_generation(std::string_view prefix) const {
   return load_count_ + impl_->change_counters.get(prefix);
 }
 
-// Searches both the releases that match the interests and the revisions after theirs, in alternating steps, and uses
-// the search that ends first. So the cost is the number of recent changes for a watcher that is nearly up to date, the
-// size of the result for one that is far behind, and the number of configs for one with few configs.
+// Scans the address index and the revision index in lockstep, and uses whichever scan finishes first. The cost is thus
+// the number of recent changes for a watcher that is nearly up to date, the size of the result for one that is far
+// behind, and the number of configs for one that watches few.
 ReleaseMatches ConfigView::Impl::search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest,
                                         const ReleaseFilter& filter, const InstanceIdentity& instance,
                                         ChangeBatch& changes) {

@@ -1,8 +1,8 @@
-// The data of one I/O thread: every published config, every tombstone, and the waiting clients.
+// An I/O thread's in-memory index of all published configs and tombstones, and of the requests waiting for a change.
 //
-// Not thread-safe, without I/O and locks: each I/O thread has its own view. A change arrives as a message (update),
-// which first updates the map and then wakes the watchers. Checking and registering happen on that thread without
-// interruption, so no change is missed.
+// Not thread-safe: each I/O thread owns a view, so reads need no lock or I/O. Commits arrive on that thread through
+// update(), which changes the index and then wakes the waiters. A watcher checks for changes and registers on the same
+// thread without suspending in between, so it cannot miss one.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 
 namespace cc::view {
 
-// A key, or all keys that start with a prefix, and the revision that the watcher has.
+// Selects the changes after `after_revision` to one config, or to all configs under an address prefix.
 struct WatchKey {
   std::string address;
   bool is_prefix = false;
@@ -29,15 +29,16 @@ struct WatchKey {
 class ShardLoader;
 class ConfigView;
 
-// Whether a list has deleted configs.
+// Controls whether a listing includes deleted configs.
 enum class TombstonePolicy : unsigned char { omit, include };
 
-// Sees the published releases, and ignores gray releases.
+// An identity that always gets the published release, never a gray release.
 inline const InstanceIdentity kNonGrayInstance{};
 
-// A watcher, or a request that waits for a revision. The destructor removes it from the view. ConfigView::update calls
-// `on_wake` once, if one of its interests has a newer revision, or if the awaited revision is reached. `on_wake` must
-// not destroy a Waiter or change the view: it must post a task.
+// A caller-owned handle for one wait_for_change() or wait_for_revision(). Destroying it cancels the wait.
+//
+// The view calls `on_wake` at most once, from inside update() or load(). The callback must not destroy a Waiter or
+// modify the view, and should post a task instead.
 class Waiter {
  public:
   Waiter() = default;
@@ -45,13 +46,14 @@ class Waiter {
   Waiter(const Waiter&) = delete;
   Waiter& operator=(const Waiter&) = delete;
   bool is_waiting() const { return view_ != nullptr; }
-  // After it was woken by a change: none of its interests had a change up to this revision. Otherwise 0.
+  // After update() woke this waiter for a change, returns a revision up to which none of its watch keys had changed.
+  // Otherwise returns 0.
   Revision last_unchanged_revision() const { return last_unchanged_revision_; }
 
  private:
   friend class ConfigView;
   struct WaitList;
-  // One interest of a waiter, linked with those of other waiters for the same key or prefix.
+  // A node in the intrusive list of waiters for one address or prefix. A waiter has one per watch key.
   struct Registration {
     Waiter* waiter = nullptr;
     WaitList* wait_list = nullptr;
@@ -64,11 +66,11 @@ class Waiter {
   std::unique_ptr<Registration[]> registrations_;
   std::size_t registration_count_ = 0;
   const InstanceIdentity* instance_ = nullptr;
-  Revision awaited_revision_ = 0;  // 0: it is a watcher
+  Revision awaited_revision_ = 0;  // Nonzero only during wait_for_revision().
   Revision last_unchanged_revision_ = 0;
 };
 
-// Whether both are the same release, shown in the same way. Both may be null.
+// Returns true if both are null, or are copies of the same variant (such as revealed or not) of the same release.
 bool is_same_release(const ReleasePtr& a, const ReleasePtr& b);
 
 class ConfigView {
@@ -76,82 +78,88 @@ class ConfigView {
   ConfigView();
   ~ConfigView();
 
-  // From now on the program stops if another thread reads, changes or watches the configs. {}: any thread may.
+  // Makes access from any other thread fail a CHECK. A default-constructed ID disables the check.
   void set_owner_thread(std::thread::id thread_id) { owner_thread_ = thread_id; }
 
-  // Replaces all data: all releases, each key once, and their revision. Then wakes. Fastest in order of key.
+  // Replaces the view's contents with `releases`, the full state at `revision`, and wakes the affected waiters.
+  // Addresses must be unique. Input sorted by address loads fastest.
   void load(std::span<const PackedReleasePtr> releases, Revision revision);
-  // The same without waiting for the releases. Each call below first takes the parts that it needs, and blocks if one
-  // is not loaded yet; it throws std::runtime_error if one cannot be loaded. requires: there are no waiters
+  // Like load(), but lazy. Until is_loading() is false, the methods below first merge the shards that they need, and
+  // block while those load. Lookups throw std::runtime_error if a shard fails to load.
+  // REQUIRES: There are no waiters.
   void load_on_demand(std::shared_ptr<ShardLoader> shard_loader, Revision revision);
   bool is_loading() const;
-  // Takes one more part, if that does not block. Call it until is_loading() is false.
+  // Merges the next shard if it has loaded, and returns whether it did. Call it repeatedly until is_loading() is false.
   bool try_merge_next_shard();
-  // The releases and tombstones of a commit, in order; releases that are not newer than the current one are ignored.
-  // Then wakes.
+  // Applies a commit's releases and tombstones in order, and then wakes the affected waiters. Ignores any release that
+  // is not newer than the one in the view.
   void update(std::span<const PackedReleasePtr> releases, Revision revision);
-  // Removes the tombstone with this revision, if the config still has it. Wakes nobody.
+  // Purges the config's tombstone if it still has this `revision`. Wakes no waiters.
   void remove_tombstone(std::string_view address, Revision revision);
 
   Revision revision() const { return revision_; }
-  // Null when the config never existed or is forgotten; a tombstone when it was deleted. Later calls may return another
-  // copy: see is_same_release().
+  // Returns the published release, a tombstone if the config was deleted, or null if it never existed or was purged.
+  // Each call may return a different copy, so compare results with is_same_release().
   ReleasePtr find(std::string_view address) const;
-  // The release that `instance` gets, which may be a gray release.
+  // Returns the release served to `instance`, which may be a gray release.
   ReleasePtr find(std::string_view address, const InstanceIdentity& instance) const;
-  // What `instance` got before the last change of a config that had gray releases: no history has their contents. Null
-  // if there was no such change, or if the limited memory for this was needed for later ones.
+  // Returns what `instance` was served before the last change made while the config had gray releases, whose contents
+  // are not in the release history. Returns null if there was no such change or it has been evicted from the cache.
   ReleasePtr find_previous_gray_release(std::string_view address, const InstanceIdentity& instance) const;
-  // The packed release, valid until the next load() or update(): for callers that need neither content nor checksums.
+  // Like find(), but avoids unpacking, for callers that need neither content nor checksums. The pointer is valid until
+  // the view is next modified.
   const PackedRelease* find_packed(std::string_view address) const;
-  std::size_t config_count() const;     // number of published configs
-  std::size_t waiter_count() const;     // number of waiters
-  std::uint64_t content_bytes() const;  // of the parts that it has taken
-  // A number that increases whenever a config with this prefix appears, changes, is deleted, or its gray releases
-  // change. It also increases for other configs of the application, and rarely for others. Takes constant time.
+  std::size_t config_count() const;  // Excludes tombstones.
+  std::size_t waiter_count() const;
+  std::uint64_t content_bytes() const;  // While loading, counts only the shards merged so far.
+  // Returns, in constant time, a counter that increases whenever a config under `prefix` is created, changed or
+  // deleted, or its gray releases change. It also increases for other configs of the same application, and on hash
+  // collisions.
   std::uint64_t prefix_generation(std::string_view prefix) const;
-  // The number of calls of load(). In between, a key and a revision identify a release.
+  // Returns how often load() was called. An address and a revision identify a release only while this stays the same.
   std::uint64_t load_count() const { return load_count_; }
 
   struct ChangeBatch {
-    std::vector<ReleasePtr> releases;  // oldest first, without duplicates; releases of one revision are never separated
-    Revision revision = 0;             // complete up to this revision; equal to revision() if there are no more changes
-    std::size_t scanned_count = 0;     // the number of checked releases
+    std::vector<ReleasePtr> releases;  // Oldest first, without duplicates. A revision is never split across batches.
+    Revision revision = 0;  // The batch is complete up to here. Equals revision() if no changes remain.
+    std::size_t scanned_count = 0;  // The number of releases examined.
   };
   using ReleaseFilter = std::function<bool(const PackedRelease&)>;
-  // Releases and tombstones that match `watch_keys`, as `instance` gets them, are newer than the revision of the
-  // interest, and pass the filter, if any. With a `limit` the result ends with the revision that reaches it, or when
-  // too many releases were checked or unpacked for one call on this thread: call again for changes newer than
-  // `revision`. The cost is proportional to the result, or to the releases that match the interests, whichever is
-  // smaller. 0: no limit.
+  // Returns the releases and tombstones, as served to `instance`, that match `watch_keys` and the optional `filter`.
+  //
+  // A nonzero `limit` ends the batch after the revision that reaches it, or earlier if the call has scanned or unpacked
+  // too much for an I/O thread. Continue from ChangeBatch::revision. The cost is proportional to the number of newer
+  // releases scanned or to the number of watched configs, whichever is smaller.
   ChangeBatch find_changes(std::span<const WatchKey> watch_keys, std::size_t limit = 0,
                            const ReleaseFilter& filter = {}, const InstanceIdentity& instance = kNonGrayInstance) const;
   struct OldestChangeResult {
     bool found = false;
-    Revision revision = 0;  // of that change; if none was found, as ChangeBatch::revision
+    Revision revision = 0;  // The change's revision or, if none was found, how far the search got.
   };
   // Like find_changes() with a limit of 1. The cost does not depend on the number of releases that a revision has
   // changed.
   OldestChangeResult find_oldest_change(std::span<const WatchKey> watch_keys, const ReleaseFilter& filter,
                                         const InstanceIdentity& instance) const;
-  // Whether find_changes() has to check only a few releases: few match the interests, or few are newer than them.
+  // Returns true if find_changes() would examine few releases, because few are watched or few are new enough.
   bool is_cheap_to_scan(std::span<const WatchKey> watch_keys) const;
 
-  // Wakes the waiter after changes of the releases that `instance` gets. `instance` must exist until the end of the
-  // wait. requires: changes(interests) returns nothing now, and the waiter is not waiting.
+  // Registers `waiter` to be woken when a watched release, as served to `instance`, changes. Does not block. `instance`
+  // must outlive the wait, but `watch_keys` need not.
+  // REQUIRES: find_changes(watch_keys) currently finds nothing, and `waiter` is not already waiting.
   void wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
                        const InstanceIdentity& instance = kNonGrayInstance);
-  // Waits for the first update that makes revision() at least `revision`.
-  // requires: revision() < `revision`, and the waiter is not waiting.
+  // Registers `waiter` to be woken once revision() reaches `revision`. Does not block.
+  // REQUIRES: revision() < `revision`, and `waiter` is not already waiting.
   void wait_for_revision(Waiter& waiter, Revision revision, std::function<void()> on_wake);
+  // Cancels a wait without calling `on_wake`. Does nothing if `waiter` is not waiting on this view.
   void remove_waiter(Waiter& waiter);
 
-  // Published configs with the prefix, in order of key, from `after_address` (exclusive), at most `limit`.
+  // Returns up to `limit` configs under `prefix` in address order, starting after `after_address`.
   std::vector<PackedReleasePtr> list_by_prefix(std::string_view prefix, std::string_view after_address,
                                                std::size_t limit,
                                                TombstonePolicy tombstones = TombstonePolicy::omit) const;
-  // The first key of a config or tombstone that is not less than `start`; "" if there is none. Valid as find_packed()
-  // is.
+  // Returns the first address of a config or tombstone that is not less than `start`, or "" if there is none. The
+  // result is valid until the view is next modified.
   std::string_view lower_bound_address(std::string_view start) const;
 
  private:

@@ -1,4 +1,4 @@
-// Short functions for tests of the view: create releases and interests, and describe the results.
+// Test helpers that build releases and watch keys, and format results as "address@revision".
 #pragma once
 
 #include <initializer_list>

@@ -26,7 +26,7 @@ constexpr std::size_t kMaxRehashedBytes = 512;
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
 
 static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 20,
-              "store the new member in pack_texts() or pack_details(), and read it in unpack_texts()");
+              "store the new member in pack_inline() or pack_details(), and read it in unpack_into()");
 
 // requires: lower-case hex
 std::string from_hex(std::string_view hex) {
@@ -37,7 +37,7 @@ std::string from_hex(std::string_view hex) {
   return bytes;
 }
 
-// Comes before the texts whose sizes it has.
+// The header of the optional fields. Their strings follow it.
 struct PackedDetails {
   std::uint64_t change_request, draft_author_size, warnings_size, emergency_size, source_size;
   std::uint32_t declared_type_size, data_key_size;
@@ -198,7 +198,8 @@ ReleasePtr PackedRelease::unpack() const {
     const MutexLock lock(external->mutex);
     if (ReleasePtr in_use = external->unpacked.lock()) return in_use;
   }
-  // Without the lock, for which an I/O thread may wait. Not make_shared(), whose memory the weak pointer would keep.
+  // Unpack without holding the lock, which an I/O thread may be waiting for. Avoid make_shared(), because the weak
+  // pointer would keep its allocation alive.
   auto release = std::make_unique<Release>();
   unpack_into(*release);
   const MutexLock lock(external->mutex);

@@ -1,5 +1,5 @@
-// A release as stored in the views of a node: one block of memory that all views share. A small release takes about 80
-// bytes beside its key and content; a Release takes 800.
+// The compact form of a release that all of a node's views share. A small release is a single allocation with about 80
+// bytes of overhead beyond its address and content, compared with 800 for a Release.
 #pragma once
 
 #include <atomic>
@@ -24,13 +24,14 @@ namespace cc::view {
 class PackedRelease;
 using PackedReleasePtr = boost::intrusive_ptr<const PackedRelease>;
 
-// Immutable. Larger contents are outside the block, and shared with equal ones (shared_content.h). Large secrets,
-// releases with encrypted values or gray releases, and the first with a large content are stored as a Release.
+// Immutable, reference-counted and thread-safe. Small content is stored inline, and larger content is deduplicated
+// (shared_content.h). Some releases just wrap the original Release: large secrets, those with encrypted values or gray
+// releases, and the first to hold a given content that is too large to compress.
 class PackedRelease {
  public:
-  // `zstd_frame`: the result of zstd_compress() for the content, if the caller has it.
+  // If the caller already has zstd_compress() of the content, passing it as `zstd_frame` avoids compressing it again.
   static PackedReleasePtr pack(const ReleasePtr& release, std::string_view zstd_frame = {});
-  // The same. `release` keeps the memory of its texts for reuse.
+  // This overload does not move from a release that it stores inline, so the caller can reuse its string buffers.
   static PackedReleasePtr pack(Release&& release, std::string_view zstd_frame = {});
 
   std::string_view address() const { return {trailing_data(), address_size_}; }
@@ -42,18 +43,18 @@ class PackedRelease {
   Format format() const;
   Revision created_revision() const;
   std::uint64_t content_size() const;
-  bool has_encrypted_values() const;  // Release::with_column_values
+  bool has_encrypted_values() const;  // Returns true if the release has a `revealed_copy`.
   bool is_revealed() const;
-  // Null: all instances get this release.
+  // Returns null if the config has no gray releases.
   const GrayReleases* gray_releases() const;
-  // The revision of the latest change of the release or of its gray releases.
+  // Returns the revision of the last change to the release or to its gray releases.
   Revision last_change_revision() const {
     return has_gray_releases_ ? gray_releases()->last_change_revision() : revision_;
   }
 
-  // Callers on all threads share one copy of a larger content, as long as any of them holds it.
+  // Returns the full Release. Unless the content is inline, all threads share one copy for as long as any holds it.
   ReleasePtr unpack() const;
-  // The approximate memory for that, in addition to this object.
+  // Estimates the additional bytes of memory that the result of unpack() uses.
   std::size_t unpacked_size() const;
 
   PackedRelease(const PackedRelease&) = delete;
@@ -68,7 +69,7 @@ class PackedRelease {
     std::uint8_t rolled_back_from_size, format;
   };
   struct ExternalContent {
-    InlineHeader header;  // without a content
+    InlineHeader header;  // Its content_size is 0.
     SharedContent content;
     Mutex mutex{};
     std::weak_ptr<const Release> unpacked GUARDED_BY(mutex){};
@@ -81,11 +82,11 @@ class PackedRelease {
                                std::span<const std::string_view> trailing_fields);
   static PackedReleasePtr wrap_unpacked(const ReleasePtr& release);
   static PackedReleasePtr pack_inline(const Release& release, std::optional<SharedContent> shared = {});
-  const InlineHeader* inline_header() const;  // null if it is stored as a Release
+  const InlineHeader* inline_header() const;  // Returns null if this wraps a Release.
   ExternalContent* external_content() const;
   void unpack_into(Release& release) const;
 
-  // The key is stored after the object, followed by the other texts of a small release.
+  // The address directly follows the object in memory. Unless this wraps a Release, the other strings come next.
   const char* trailing_data() const { return reinterpret_cast<const char*>(this + 1); }
 
   friend void intrusive_ptr_add_ref(const PackedRelease* packed) noexcept {
@@ -96,15 +97,15 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> ref_count_ = 0;
   std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool has_gray_releases_ : 1;    // it has gray releases
-  bool has_optional_fields_ : 1;  // it has members that most releases lack: their texts follow the others
+  bool has_gray_releases_ : 1;
+  bool has_optional_fields_ : 1;  // Rarely used fields are appended to the trailing data.
   Revision revision_;
   Storage storage_;
 };
 
 std::vector<PackedReleasePtr> pack(std::span<const ConfigEvent> events);
 
-// The revision with which `instance` gets the release.
+// Returns the revision of the release as `instance` sees it, taking gray releases into account.
 inline Revision effective_revision(const PackedRelease& release, const InstanceIdentity& instance) {
   const GrayReleases* const gray = release.gray_releases();
   return gray == nullptr ? release.revision() : gray->select_revision(release.revision(), instance);

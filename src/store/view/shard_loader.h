@@ -1,5 +1,5 @@
-// All releases of one revision, in parts that are loaded once: in the background, or by the first thread that needs
-// one. So a large node serves before it has read everything (decision 0086).
+// Loads all releases at one revision in shards, so that a large node can serve before it has read everything (decision
+// 0086). Each shard is loaded once, either in the background or by the first thread that needs it.
 #pragma once
 
 #include <atomic>
@@ -20,15 +20,15 @@ namespace cc::view {
 // Thread-safe.
 class ShardLoader {
  public:
-  using Releases = std::vector<PackedReleasePtr>;  // in order of key
+  using Releases = std::vector<PackedReleasePtr>;  // Sorted by address.
   using LoadCallback = std::function<Result<Releases>(std::size_t shard)>;
 
-  // A part has the keys from its entry of `shard_start_addresses` up to the next one; the first entry is "".
-  // `config_count`: the number of releases that are no tombstones. `load_shard` is called once for each part, on any
-  // thread, and then destroyed.
+  // Shard i covers the addresses from shard_start_addresses[i] up to the next entry. The first entry must be "".
+  // `config_count` excludes tombstones. `load_shard` is called once per shard, possibly on several threads at a time,
+  // and is destroyed after the last call.
   ShardLoader(std::vector<std::string> shard_start_addresses, std::size_t config_count, LoadCallback load_shard);
 
-  // Call it once. The threads end with the last part, or with this object.
+  // Starts threads that load all shards. Call it at most once. The destructor stops and joins them.
   void load_in_background(unsigned thread_count);
 
   std::size_t shard_count() const { return shard_start_addresses_.size(); }
@@ -37,13 +37,14 @@ class ShardLoader {
   std::size_t find_shard_index(std::string_view address) const;
 
   bool is_loaded(std::size_t shard_index) const { return shards_[shard_index].is_loaded; }
-  // Blocks until it is loaded.
+  // Blocks until the shard is loaded. The result, even a failure, is cached and stays valid for the loader's lifetime.
   const Result<Releases>& get_or_load(std::size_t shard_index);
+  // Blocks until all shards are loaded, and returns their releases or the first error.
   Result<Releases> load_all();
 
  private:
   struct Shard {
-    Mutex mutex;  // held while it is loaded
+    Mutex mutex;  // Held while the shard loads.
     std::atomic<bool> is_loaded{false};
     Result<Releases> releases;
   };
@@ -53,7 +54,7 @@ class ShardLoader {
   LoadCallback load_shard_;
   std::vector<Shard> shards_;
   std::atomic<std::size_t> next_shard_{0}, loaded_count_{0};
-  std::vector<std::jthread> threads_;  // last, so that they end first
+  std::vector<std::jthread> threads_;  // Declared last, so they are joined before other members are destroyed.
 };
 
 }  // namespace cc::view

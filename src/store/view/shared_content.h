@@ -1,4 +1,4 @@
-// The contents of releases in memory, each only once in the process, however many configs have it (decision 0044).
+// Interns release contents, so that the process stores identical content only once (decision 0044).
 #pragma once
 
 #include <cstddef>
@@ -10,21 +10,22 @@
 
 namespace cc::view {
 
-// Immutable; copies share the bytes. Any thread may use it.
+// An immutable, thread-safe handle. Copies share the underlying bytes.
 class SharedContent {
  public:
-  // Smaller contents are not worth it.
+  // Sharing smaller content is not worth the overhead.
   static constexpr std::size_t kMinBytesToShare = 1000;
-  // An I/O thread decompresses so much in the time of a small request.
+  // Decompressing this much takes an I/O thread about as long as handling a small request.
   static constexpr std::size_t kMaxBytesToCompress = 16u << 10;
 
-  // Finds an equal content by its checksum. Otherwise compresses this one, or refers to `release` if it is larger.
-  // `zstd_frame`: the result of zstd_compress() for the content, or empty.
+  // Returns a handle to identical content if there is one. Otherwise stores the content compressed or, if it exceeds
+  // kMaxBytesToCompress, keeps `release` alive and points into it. `zstd_frame` is the content already compressed by
+  // zstd_compress(), or empty.
   static SharedContent intern(const ReleasePtr& release, std::string_view zstd_frame);
 
-  std::size_t size() const { return size_; }
+  std::size_t size() const { return size_; }  // Returns the uncompressed size in bytes.
   bool refers_to(const Release& release) const { return bytes_.get() == &release.content.unchecked_bytes(); }
-  std::string to_string() const;
+  std::string to_string() const;  // Returns an uncompressed copy.
 
  private:
   SharedContent(std::shared_ptr<const std::string> bytes, std::size_t size) : bytes_(std::move(bytes)), size_(size) {}

@@ -1,4 +1,5 @@
-// Finds the releases that match the interests of a watcher. Internal to this directory.
+// Finds the releases that match a set of watch keys. Internal to ConfigView. Both classes refer to their constructor
+// arguments, which must outlive them and stay unchanged.
 #pragma once
 
 #include <algorithm>
@@ -31,17 +32,17 @@ using AddressIndex = absl::btree_set<PackedReleasePtr, AddressLess>;
 using RevisionIndex = absl::btree_set<std::pair<Revision, const PackedRelease*>>;
 
 struct ReleaseMatch {
-  Revision revision;  // the revision with which the watcher gets it
+  Revision revision;  // The effective_revision() for the watcher.
   const PackedRelease* release;
   bool operator==(const ReleaseMatch&) const = default;
 };
 using ReleaseMatches = std::vector<ReleaseMatch>;
 
-// Checks whether a release matches any interest, at the cost of a lookup.
+// Indexes watch keys, so that a release can be tested against all of them with a lookup instead of a scan.
 class WatchKeyMatcher {
  public:
   explicit WatchKeyMatcher(std::span<const WatchKey> watch_keys) {
-    // Ordered maps: clients cannot choose names that make them slow.
+    // Use ordered maps, because clients could choose addresses that collide in a hash table.
     std::map<std::string_view, Revision> prefixes;
     for (const WatchKey& entry : watch_keys) {
       const auto pos =
@@ -54,7 +55,7 @@ class WatchKeyMatcher {
     for (const auto& [text, after] : prefixes) {
       while (parent != kNoParent && !text.starts_with(prefixes_[parent].text))
         parent = prefixes_[parent].parent_index;
-      // The shorter prefix includes everything that is newer than its own revision.
+      // Whatever matches this prefix also matches its parent, so the lower of the two revisions applies.
       const Revision min_after = parent == kNoParent ? after : std::min(after, prefixes_[parent].after_revision);
       prefixes_.push_back({.text = text, .after_revision = min_after, .parent_index = parent});
       parent = prefixes_.size() - 1;
@@ -63,13 +64,13 @@ class WatchKeyMatcher {
 
   Revision min_revision() const { return min_revision_; }
 
-  // `revision`: with which the watcher gets it.
+  // `revision` is the release's effective_revision() for the watcher.
   bool matches(const PackedRelease& release, Revision revision) const {
     const std::string_view address = release.address();
     if (const auto pos = revision_by_address_.find(address);
         pos != revision_by_address_.end() && revision > pos->second)
       return true;
-    // In order of text, the last prefix before the key is the longest prefix of the key, or is inside of it.
+    // The last prefix that sorts at or before the address either is the longest match or has it as an ancestor.
     auto pos =
         static_cast<std::size_t>(std::ranges::upper_bound(prefixes_, address, {}, &Prefix::text) - prefixes_.begin());
     for (pos = pos == 0 ? kNoParent : pos - 1; pos != kNoParent; pos = prefixes_[pos].parent_index) {
@@ -83,20 +84,20 @@ class WatchKeyMatcher {
   struct Prefix {
     std::string_view text;
     Revision after_revision;
-    std::size_t parent_index;  // the longest prefix of this one, or kNoParent
+    std::size_t parent_index;  // The longest other entry that is a prefix of this one, or kNoParent.
   };
   std::map<std::string_view, Revision> revision_by_address_;
-  std::vector<Prefix> prefixes_;  // in order of text
+  std::vector<Prefix> prefixes_;  // Sorted by text.
   Revision min_revision_ = std::numeric_limits<Revision>::max();
 };
 
-// Iterates over the releases that match the interests, one interest after the other.
+// Iterates over the releases that each watch key covers, one watch key at a time.
 class WatchKeyScanner {
  public:
   WatchKeyScanner(const AddressIndex& releases, std::span<const WatchKey> watch_keys, const InstanceIdentity& instance)
       : releases_(releases), watch_keys_(watch_keys), instance_(instance), cursor_(releases.end()) {}
 
-  // Checks the next release, and adds it if it matches; false at the end.
+  // Examines at most one release, and appends it to `matches` if it qualifies. Returns false once the scan is done.
   bool scan_next(const ConfigView::ReleaseFilter& filter, ReleaseMatches& matches) {
     if (index_ == watch_keys_.size()) return false;
     const WatchKey& watch_key = watch_keys_[index_];

@@ -431,7 +431,7 @@ Result<int> verify_earlier_import(Session& session, const ImportOptions& options
   return verification.passed ? 0 : 1;
 }
 
-// The target without --to: the place that a directory was exported from, or else its name.
+// The target without --to: the scope that a directory was exported from, or else its name.
 Result<std::string> default_target(const ImportOptions& options) {
   std::error_code error;
   if (!options.source.product.empty() || !std::filesystem::is_directory(options.source_path, error))

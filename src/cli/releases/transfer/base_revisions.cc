@@ -16,7 +16,7 @@
 namespace cc::cli {
 namespace {
 
-// The listing of a directory that was exported from `scope`; otherwise an empty one.
+// The manifest of a directory that was exported from `scope`; otherwise an empty one.
 Result<ExportManifest> load_export_manifest(const Path& directory, std::string_view scope) {
   std::error_code error;
   if (!std::filesystem::is_directory(directory, error)) return ExportManifest{};
@@ -53,7 +53,7 @@ Result<Revision> find_published_proposal(Session& session, const std::string& ad
   return 0;
 }
 
-// The revisions of the published configs by key.
+// The revisions of the published configs by address.
 Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session, const std::string& scope) {
   TRY(const AddressFilter filter, parse_address_filter(scope));
   TRY(const auto configs, session.list_all(contract::kListConfigs, {filter}));

@@ -14,7 +14,7 @@
 
 namespace cc::cli {
 
-// After an import: the imported revisions are the new base. `import_result`: the response of the server.
+// Makes the revisions in the server's `import_result` the new base.
 Result<> record_imported_revisions(const Path& directory, std::string_view scope,
                                    const contract::ImportResponse& import_result);
 
@@ -28,7 +28,7 @@ struct DraftDigest {
   Format format = Format::text;
   std::string md5;
 };
-// The same after saving drafts.
+// Like record_proposed_changes(), but for contents saved as drafts.
 Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts);
 
 // Must be called before the revisions are used. If proposed contents were published since, the directory is based on

@@ -23,7 +23,7 @@ struct ConfigTree {
   ExportManifest manifest;        // the manifest in the directory
   // Skipped files, as text: "hidden: .git/, default/.a.swp".
   std::vector<std::string> skip_messages;
-  std::string source_product = {};  // "Nacos", "Apollo"; empty: it is a tree as ours
+  std::string source_product = {};  // "Nacos" or "Apollo"; empty for our own export format
   // Names that exist in the directory but were not read, such as links to files outside of it. They can be directories.
   std::vector<std::string> unread_paths = {};
 };
@@ -32,7 +32,7 @@ struct ConfigTree {
 // not exist. Names use composed letters (NFC) on all file systems.
 Result<ConfigTree> read_directory_tree(const Path& directory, const TreeReadOptions& options,
                                        const ImportTarget& target);
-// The same for a zip.
+// Like read_directory_tree(), but reads the bytes of a zip file.
 Result<ConfigTree> read_zip_tree(std::string_view zip, const TreeReadOptions& options, const ImportTarget& target);
 
 // Creates directories and files, with mode 0600 for secret configs, and replaces existing files. Files of an earlier
@@ -41,7 +41,7 @@ Result<ConfigTree> read_zip_tree(std::string_view zip, const TreeReadOptions& op
 Result<> write_directory_tree(const Path& directory, const ConfigTree& tree);
 // Files that writing the tree would replace, but that were edited since an earlier export.
 std::vector<std::string> find_modified_files(const Path& directory, const ConfigTree& tree);
-// The same for an exported zip.
+// Returns the entries of an exported zip that were edited since the export.
 std::vector<std::string> find_modified_zip_entries(std::string_view zip);
 // Writes to a directory, to a file that ends in .zip, or as a zip to standard output ("-").
 Result<> write_tree_to_destination(const std::string& destination, const ConfigTree& tree);

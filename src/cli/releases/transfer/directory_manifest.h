@@ -11,7 +11,8 @@
 
 namespace cc::cli {
 
-// Empty if there is no information. Returns invalid_argument if the file in the directory has another format.
+// Returns an empty manifest if none is stored. Returns invalid_argument if the file in the directory has another
+// format.
 Result<ExportManifest> read_directory_manifest(const Path& directory);
 
 // Replaces earlier information. Returns unavailable if only the revisions could not be saved.

@@ -1,4 +1,4 @@
-// Gray releases of a running Apollo or Nacos run here as long as they run there, unless somebody changes them here.
+// Mirrors the gray releases of a running Apollo or Nacos, unless they were modified in config-center.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,8 @@ class GrayReleaseImporter {
   static Result<GrayReleaseImporter> create(Session& session, ImportMarkStore& marks, const std::string& environment,
                                             bool force);
 
-  // Starts, changes and abandons those of one config. Returns conflict if one of the same name was started here.
+  // Starts, changes and abandons the gray releases of one config. Returns conflict if one of the same name was started
+  // here.
   Result<> sync(const ConfigAddress& address, const std::vector<importers::SourceGrayRelease>& desired, bool is_secret);
   std::size_t change_count() const { return change_count_; }
 
@@ -39,7 +40,8 @@ class GrayReleaseImporter {
   std::size_t change_count_ = 0;
 };
 
-// For the `configs` in the `import_result` of an import. An error names the config; the import can then be repeated.
+// Syncs the gray releases of the `configs` in the `import_result` of an import. An error names the config; the import
+// can then be repeated.
 Result<> import_gray_releases(Session& session, const std::string& product, const std::string& environment,
                               const std::vector<importers::SourceConfig>& configs,
                               const contract::ImportResponse& import_result, bool force);

@@ -1,5 +1,5 @@
-// What imports have brought beside configs. The cluster stores it, so that a repeated import from any machine can tell
-// a change in the old server from a change that was made here.
+// An import mark records something other than a config that an import has set. Marks are stored in the cluster, so that
+// a repeated import from any machine can distinguish changes on the source server from local ones.
 #pragma once
 
 #include <map>
@@ -15,15 +15,15 @@ namespace cc::cli {
 
 class ImportMarkStore {
  public:
-  // Until load() succeeds, there are none, and none is stored.
+  // Until load() succeeds, the store is empty and saves nothing. `session` must outlive it.
   ImportMarkStore(Session& session, std::string product) : session_(session), prefix_(std::move(product) + "/") {}
 
   Result<> load();  // needs an administrator of all users
-  // Empty if there is none.
+  // Returns "" if there is no such mark.
   std::string get(const std::string& name) const;
-  // Those with a value, by the rest of their names.
+  // Returns the non-empty marks whose names start with `prefix`, keyed by the rest of the name.
   std::map<std::string, std::string> list_by_prefix(const std::string& prefix) const;
-  // They are stored in batches, so an interruption loses the last ones: each step must be harmless to repeat.
+  // Marks are saved in batches, so an interruption can lose the latest ones. Each import step must be idempotent.
   Result<> set(const std::string& name, const std::string& value);
   Result<> flush();
 

@@ -22,8 +22,8 @@ struct ImportOptions {
   bool verify = false, verify_only = false;
   std::string plan_file;  // the file to write
 
-  // Not typed by users.
-  std::string migration_source;  // model/migration.h
+  // These are set by migrations, not on the command line.
+  std::string migration_source;
   bool is_migration = false;     // skips conflicts, and prints no line for each config
 };
 

@@ -12,16 +12,16 @@ namespace cc::cli {
 
 using ImportResult = api_client::ParsedResponse<contract::ImportResponse>;
 
-// Not if the server is only busy: then the same request can be sent again.
+// Returns false if the server is merely busy, since the same request can then be retried.
 bool is_too_large_error(const Error& error);
 
-// Imports everything or nothing, in one revision. With ImportOptions::in_parts, a tree that is too large for one
+// Imports everything or nothing, in one revision. With ImportOptions::allow_split, a tree that is too large for one
 // request is sent in several, each with its own revision. If `application` is "", the directories of the tree are
 // applications. Returns the response of the server; for several requests, their combined responses.
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
                                  const std::string& application, ConfigTree tree);
 
-// One revision for each application.
+// Like import_tree(), but creates one revision per application.
 Result<ImportResult> import_tree_by_application(Session& session, const ImportOptions& options,
                                                 const std::string& environment, ConfigTree tree);
 

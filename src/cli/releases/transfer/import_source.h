@@ -37,10 +37,10 @@ bool matches_any_pattern(const std::string& path, const std::vector<std::string>
 struct ThirdPartySource {
   importers::SourceKind kind{};
   importers::SourceOptions options{};
-  std::vector<std::string> include_patterns{}, exclude_patterns{};  // patterns; no `include_patterns`: all
+  std::vector<std::string> include_patterns{}, exclude_patterns{};  // everything is included by default
   importers::ImportedConfigs imported{};                            // only the selected configs
-  std::size_t excluded_count = 0;                                   // number of the others
-  std::vector<ZipEntry> export_files{};  // of Nacos or Consul, which the verification reads again
+  std::size_t excluded_count = 0;
+  std::vector<ZipEntry> export_files{};  // a Nacos or Consul export, kept for the verification
 
   // Whether the patterns select a config that has these names.
   bool is_selected(const std::string& source_name, const std::string& target_name) const;
@@ -48,7 +48,7 @@ struct ThirdPartySource {
 
 // Reads the password and the token.
 Result<> load_source_credentials(const ImportSourceOptions& source_options, importers::SourceOptions& out);
-// With the credentials, if there is a server to log in to.
+// Also loads the credentials if there is a server to log in to.
 Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options,
                                                        const std::string& location, const ImportTarget& target);
 
@@ -62,13 +62,13 @@ struct ThirdPartyConfigs {
   std::map<std::string, std::string> source_names;  // the name of each config in the source
 };
 
-// The reason why a config cannot be imported; empty: it can. `sources_by_path`: the sources of other configs, by their
-// paths.
+// Returns why `config` cannot be imported, or "" if it can. `sources_by_path` has the source names of the other
+// configs.
 std::string describe_import_problem(const importers::SourceConfig& config, const std::string& environment,
                                     const std::map<std::string, std::string>& sources_by_path);
 void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree);
 
-// An error contains all configs without a valid key, with advice.
+// Fails if any config has no valid address. The error lists all of them, with advice.
 Result<ThirdPartyConfigs> build_import_tree(const ThirdPartySource& source);
 
 }  // namespace cc::cli

@@ -1,4 +1,4 @@
-// The place into which configs are imported.
+// The scope into which configs are imported.
 #pragma once
 
 #include "cli/address.h"

@@ -1,4 +1,4 @@
-// The output of a verification: each cause with its cure and a few examples, the counts, and what was not checked.
+// The output of a verification: each cause with its remedy and a few examples, the counts, and what was not checked.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ struct VerificationResults {
   std::vector<verification::Finding> findings{};
   verification::Limitations limitations{};
   boost::json::array requests{};
-  std::size_t content_count = 0, key_count = 0;  // that the old server has for the requests
+  std::size_t content_count = 0, key_count = 0;  // totals in the old server's responses
 };
 
 struct VerificationReport {

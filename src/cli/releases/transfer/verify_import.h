@@ -11,7 +11,7 @@
 
 namespace cc::cli {
 
-// One environment of a move. For a running Apollo or Nacos, `source.found` can be empty.
+// One environment of a migration. For a running Apollo or Nacos, `source.imported` can be empty.
 struct MigrationSource {
   ImportSourceOptions options;
   ThirdPartySource source;
@@ -22,7 +22,8 @@ Result<> validate_verify_options(const ImportSourceOptions& options, const std::
 // Changes no config on either server. Fails if one cannot be reached, or if there is nothing to compare.
 Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options,
                                          const ThirdPartySource& source);
-// The same for a whole server. A namespace of Nacos with configs must be one of `sources`, or in `skipped_namespaces`.
+// Like verify_import(), but for a whole server. A namespace of Nacos with configs must be one of `sources`, or in
+// `skipped_namespaces`.
 Result<VerificationReport> verify_migration(Session& session, const std::vector<MigrationSource>& sources,
                                             const std::vector<std::string>& skipped_namespaces = {});
 

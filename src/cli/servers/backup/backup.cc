@@ -156,8 +156,7 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   });
 }
 
-// Renames the file when it is complete. If the key is available, verifies it like `run_backup_verify --level
-// checksums`.
+// Renames the file when it is complete. If the key is available, verifies it like `backup verify --level checksums`.
 Result<> run_backup_download(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const BackupRef ref, resolve_backup(settings, options));

@@ -16,15 +16,14 @@ namespace cc::cli {
 
 boost::json::object backup_to_json(const backup::Manifest& manifest);
 std::string format_backup_manifest(const backup::Manifest& manifest);
-// The location of the archive.
 std::string format_archive_location(const backup::ArchiveSummary& archive);
 boost::json::object backup_to_json(const backup::StoredBackup& stored);
-// The changes since a backup.
 std::string format_changes_since_backup(const state::ChangesSinceBackup& changes);
-// What a restore does to access that has ended since the backup: with a comparison, and without one.
+// Explains what a restore does to access that was revoked since the backup, if it can compare with the current state.
 std::string revocations_preserved_notice();
 // Names the applications that may lose their team by a restore. Empty if there are none.
 std::string changed_teams_warning(const state::ChangesSinceBackup& changes);
+// The counterpart of revocations_preserved_notice() for a restore without that comparison.
 std::string revocations_lost_warning();
 
 // The progress of an operation on a state, in percent once its size is known.

@@ -30,7 +30,7 @@ Result<std::string> load_jwt_secret(const NodeOptions& options) {
   return settings.security.jwt_secret;
 }
 
-// False if DNS does not answer: then it is unknown.
+// Returns false if DNS does not respond, since the result is then unknown.
 bool is_unknown_host(const std::string& url) {
   const auto server = http::parse_server_url(url);
   if (!server) return false;

@@ -21,7 +21,7 @@ void add_cluster_client_options(CLI::App& command, ClusterClientOptions& options
 
 class ClusterClient {
  public:
-  // The time of --wait starts now. `session` must outlive the client.
+  // The --wait timeout starts now. `session` must outlive the client.
   static Result<ClusterClient> make(Session& session, const ClusterClientOptions& options);
 
   // Whether --if-exists was given, and no server's hostname resolves.
@@ -31,7 +31,7 @@ class ClusterClient {
   // more is an error. After an error, the next request goes to the next server.
   Result<http::ClientResponse> send(const http::ClientRequest& request);
 
-  // Pauses before the next attempt. Returns the error if another attempt cannot help, or the time is over.
+  // Pauses before the next attempt. Returns the error if another attempt cannot help, or the deadline has passed.
   Result<> wait_before_retry(Error error) const;
 
  private:

@@ -63,7 +63,7 @@ http::ClientRequest build_step_request(const MembershipStep& step) {
                                   {node, step.kind == MembershipStep::Kind::promote ? "voter" : "observer"});
 }
 
-// Returns whether the members are as wanted. `steps` gets the change that was made.
+// Returns whether the members are as desired. `steps` gets the change that was made.
 Result<bool> execute_next_step(ClusterClient& cluster, const DesiredMembership& desired,
                                std::vector<std::string>& steps) {
   TRY(const contract::ClusterStatus state, read_members(cluster));

@@ -149,7 +149,7 @@ Result<> report_cluster_health(Session& session, const ClusterStatusOptions& opt
   std::optional<ClusterStatus> status;
   const auto check = [&]() -> Result<> {
     const http::ClientRequest request = api_client::make_request(contract::kReadCluster, {});
-    // The node's own view comes first: a stalled node cannot answer a strong read, whose error does not name the cause.
+    // The node's own view comes first: a stalled node cannot serve a strong read, whose error does not name the cause.
     status.reset();
     TRY(status, read(request));
     TRYV(check_major_version(status->version));

@@ -143,7 +143,7 @@ MembershipStep plan_next_membership_step(const contract::ClusterStatus& cluster,
   std::erase_if(departing,
                 [&](const contract::MemberInfo& member) { return required_downgrade(member, desired) == Kind::done; });
   if (!departing.empty()) {
-    // Silent nodes go first, since they add nothing to a majority. The node that answers this command goes last.
+    // Silent nodes go first, since they add nothing to a majority. The node that handles this command goes last.
     const contract::MemberInfo next = std::ranges::min(departing, {}, [&](const contract::MemberInfo& candidate) {
       return std::tuple(candidate.reachable, candidate.node == cluster.node_id, has_vote(candidate),
                         candidate.is_leader);

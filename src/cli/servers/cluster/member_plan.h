@@ -1,5 +1,5 @@
-// The steps that make the members of a cluster equal to a list. Each is chosen from the present members alone, so the
-// work can be interrupted and repeated.
+// Plans the steps that bring a cluster's membership in line with a desired list. Each step depends only on the current
+// members, so the process can be interrupted and resumed. Sends no requests.
 #pragma once
 
 #include <string>
@@ -11,40 +11,41 @@
 
 namespace cc::cli {
 
-// node-d@10.0.0.4:7848; a usage error for other text.
+// Parses a member such as "node-d@10.0.0.4:7848". Fails with a usage error if it is malformed.
 Result<contract::AddMemberRequest> parse_cluster_member(const std::string& text);
-// Parses two comma-separated lists of them, which may be empty. Returns a usage error if a node is listed twice.
+// Parses two comma-separated lists of members, which may be empty. Fails with a usage error if a node is listed twice.
 Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::string_view voters,
                                                                       std::string_view observers);
 
 struct DesiredMembership {
   std::vector<contract::AddMemberRequest> members;
-  std::string removable_pattern = "*";  // patterns: members that are not listed are left alone unless they match
-  // The nodes are started and stopped afterwards: new ones are not waited for, and the others only lose their votes.
+  std::string removable_pattern = "*";  // unlisted members are only removed if they match these patterns
+  // Set before nodes are started and stopped. New nodes are not waited for, and departing nodes only lose their votes.
   bool is_prepare_phase = false;
-  // Those that leave are being stopped. A removed node cannot answer the changes that it has forwarded, so they stay
-  // members, without a vote, until they are silent.
+  // Set while departing nodes are being stopped. A removed node could not respond to the changes that it has forwarded,
+  // so they remain non-voting members until they go silent.
   bool is_finish_phase = false;
 };
 
 struct MembershipStep {
   enum class Kind { done, wait, add, promote, demote, remove, transfer_leadership };
   Kind kind = Kind::done;
-  contract::AddMemberRequest member{};  // the address and `observer` only for add
-  std::string wait_reason{};            // wait: a translated sentence
+  contract::AddMemberRequest member{};  // the address and `observer` are only set for Kind::add
+  std::string wait_reason{};  // a translated message, for Kind::wait
 };
 
-// `cluster`: up to date, and with what the leader knows of the members.
+// Returns the next step. `cluster` must be up to date and include the leader's view of the members.
 MembershipStep plan_next_membership_step(const contract::ClusterStatus& cluster, const DesiredMembership& desired);
 
-// The group after the step, if new nodes catch up at once.
+// Returns the cluster status after `step`, assuming that new nodes catch up immediately.
 contract::ClusterStatus simulate_membership_step(contract::ClusterStatus cluster, const MembershipStep& step);
 
-// Whether the member says that it is slow, stalled or left behind. That is also known without a leader.
+// Returns true if the member reports that it is slow, stalled or left behind. Works without a leader.
 bool is_degraded(const contract::MemberInfo& member);
-// Whether the leader hears from the member, it reports no trouble, and it lacks no more than it would under load.
+// Returns true if the leader can reach the member, it is not degraded, and it lags no more than is normal under load.
 bool is_in_sync(const contract::MemberInfo& member);
-// requires: !is_in_sync(member). A translated sentence.
+// Returns a translated explanation.
+// requires: !is_in_sync(member)
 std::string describe_sync_problem(const contract::MemberInfo& member);
 
 }  // namespace cc::cli

@@ -24,12 +24,12 @@ class ProbeClient {
   // The archive or the edge copy, as the node sees it.
   struct ProjectionState {
     Revision revision = 0;
-    std::string error;  // empty while it is being written
+    std::string error;  // empty if the projection is healthy
   };
   struct ReadResult {
     bool found = false;                // a node knows its latest 256 probes since it started
     bool arrived_during_wait = false;  // the probe arrived while the request waited
-    std::string client_ip;             // of this client, as the node sees it
+    std::string client_ip;  // this client's IP address, as the node sees it
     Revision revision = 0;
     std::optional<ProjectionState> archive, edge;
   };

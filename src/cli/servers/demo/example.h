@@ -1,4 +1,4 @@
-// The example in examples/petclinic, whose README describes the format.
+// Loads the demo data from examples/petclinic, whose README describes the format.
 #pragma once
 
 #include <map>
@@ -13,8 +13,9 @@ inline constexpr const char* kDemoUser = "admin";
 
 struct DemoInstance {
   std::string name, environment, access_key;
+  // The instance refuses configs that contain one of these substrings, and reports the mapped reason.
   std::map<std::string, std::string>
-      refusal_reason_by_substring;  // a text in a config → the reason for which it refuses that config
+      refusal_reason_by_substring;
 };
 
 struct DemoData {
@@ -22,7 +23,7 @@ struct DemoData {
   std::vector<DemoInstance> instances;
 };
 
-// Loads it into the new node at `url`. `password` is that of kDemoUser, and becomes that of the other users.
+// Loads the example into the new node at `url`. `password` is kDemoUser's password; the other users get the same one.
 Result<DemoData> seed_demo_data(const std::string& url, const std::string& password);
 
 }  // namespace cc::cli::demo

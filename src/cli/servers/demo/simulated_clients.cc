@@ -32,7 +32,7 @@ struct SimulatedInstance {
   DemoInstance spec;
   http::Client server;
   Revision revision = 0;
-  std::map<std::string, ReceivedConfig> configs{};  // by key
+  std::map<std::string, ReceivedConfig> configs{};  // by address
 };
 
 ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& address,
@@ -94,7 +94,7 @@ struct SimulatedReviewer {
   std::string name;
   http::Client server;
   std::set<std::pair<std::uint64_t, Timestamp>>
-      attempted{};  // number and time of update: a refused approval is not repeated
+      attempted{};  // number and time of update: a rejected approval is not repeated
 };
 
 Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback& on_event) {

@@ -1,4 +1,4 @@
-// The programs and the colleague that act while the demo runs. They are ordinary clients of the API.
+// Simulates application instances and a reviewer during the demo. They are ordinary API clients.
 #pragma once
 
 #include <functional>
@@ -11,12 +11,12 @@
 
 namespace cc::cli::demo {
 
-// Gets a translated sentence about what an actor has done. Called from their threads.
+// Receives a translated message about what a client has done. Called from the clients' threads.
 using EventCallback = std::function<void(const std::string& message)>;
 
-// Starts the instances, which watch, read and report on all that their access keys permit, and the reviewer, who
-// approves the change requests of kDemoUser. Returns when each instance has its configs. Destroying a thread stops its
-// actor.
+// Starts the instances, which watch, read and report on all configs that their access keys permit, and the reviewer,
+// who approves kDemoUser's change requests. Blocks until each instance has its configs. Destroying a returned thread
+// stops its client.
 Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& example,
                                                           const EventCallback& on_event);
 

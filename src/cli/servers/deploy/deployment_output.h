@@ -9,7 +9,7 @@
 namespace cc::cli {
 
 boost::json::object step_result_to_json(const deploy::StepResult& result);
-// Without the steps, only their number.
+// Includes the number of steps, but not the steps themselves.
 boost::json::object deployment_to_json(const deploy::DeploymentRecord& record);
 
 }  // namespace cc::cli

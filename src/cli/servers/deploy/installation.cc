@@ -309,7 +309,7 @@ deploy::Stages build_deployment_stages(const Installation& installation, const d
                                        const deploy::DeploymentRun& run, const DeploymentRequest& request,
                                        const Path& work_dir) {
   const auto last = installation.history.last_successful();
-  const auto records = installation.history.list();  // if they cannot be read, carry_out() fails before any step
+  const auto records = installation.history.list();  // if they cannot be read, the operation fails before any step
   const bool other_release = last && last->release_name != release.name;
   // Nodes with and without certificates cannot connect, so the voters are out of step until all have restarted.
   const auto changes_certificates = [&] {

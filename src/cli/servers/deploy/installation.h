@@ -1,4 +1,4 @@
-// The installation of a command: its topology, secrets, records and hosts.
+// The installation that a `deploy` command works on: its topology, secrets, records and hosts.
 #pragma once
 
 #include <optional>
@@ -29,20 +29,20 @@ struct Installation {
   deploy::DeploymentHistory history;
   deploy::NodeIdRegistry node_ids;
   Path node_ids_file;
-  std::string latest_record_text;  // of the records, when the topology was read
+  std::string latest_record_text;  // the latest deployment record when the topology was read
   SystemClock clock;
 
   deploy::HostPool make_host_pool() const;
 };
 // Opens an installation, and creates missing secrets.
 Result<Installation> open_installation(const std::string& topology_file);
-// The same installation with another topology, which need not be in a file.
+// Returns a copy with another topology, which need not be in a file.
 Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file,
                                         std::string topology_yaml);
 
-// Sets Site::left_out for the sites in `skipped_sites` and for those with a host that cannot be reached, and adds a
-// notice for each. execute_deploy_operation(), dry_run_stages() and verify_installation() then ignore their hosts. A
-// site is left out as a whole: it would stop serving while its last observer restarts.
+// Marks as skipped the sites in `skipped_sites` and those with a host that cannot be reached, and adds a notice for
+// each. execute_deploy_operation(), dry_run_stages() and verify_installation() then ignore their hosts. A site is
+// skipped as a whole: it would stop serving while its last observer restarts.
 Result<> skip_unreachable_sites(Session& session, Installation& installation,
                                 const std::vector<std::string>& skipped_sites = {});
 // open_installation() and skip_unreachable_sites(), for a command that changes all hosts.
@@ -54,28 +54,27 @@ Result<> validate_site_names(const deploy::Topology& topology, const std::vector
 // Returns a usage error with the first unknown host.
 Result<> validate_host_names(const deploy::Topology& topology, const std::vector<std::string>& names);
 
-// The release of `package_path`; otherwise the release with this name, otherwise the last deployed one. Returns a usage
-// error if there is none.
+// Returns the release in `package_path`; otherwise the release `release_name`, otherwise the last deployed one. Returns
+// a usage error if there is none.
 Result<deploy::ProgramRelease> resolve_program_release(const Installation& installation,
                                                        const std::string& package_path,
                                                        const std::string& release_name = {});
 
-// Executes stages under the lock, prints each step, and records the run. `topology_yaml`: the recorded topology.
-// Returns an error if a step failed, with the state after it.
 struct DeployOperation {
   std::string name;  // "deploy"
   std::string release_name, topology_yaml;
   bool undo_on_failure = true;
   bool is_full_deployment = true;  // afterwards, the installation matches `topology_yaml` and the release
-  std::string lost_host = {};      // that is permanently lost; empty if there is none
+  std::string lost_host = {};  // a permanently lost host, if any
 };
+// Executes `stages` under the lock, prints each step, and records the run with `operation.topology_yaml`. If a step
+// fails, the error describes the resulting state.
 Result<> execute_deploy_operation(Session& session, const Installation& installation, const DeployOperation& operation,
                                   const deploy::DeploymentRun& run, const deploy::Stages& stages);
 
 // The operation after which the database is on other hosts, before the nodes use it.
 inline constexpr std::string_view kMoveDatabaseOperation = "move database";
 
-// Deploys a release and verifies the installation.
 struct DeploymentRequest {
   std::string operation_name = "deploy";
   std::string release_name;  // a release on the hosts; alternative to `package_path`
@@ -89,6 +88,7 @@ struct DeploymentRequest {
 deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release,
                                        const deploy::DeploymentRun& run, const DeploymentRequest& request,
                                        const Path& work_dir);
+// Deploys a release and verifies the installation.
 Result<> deploy_installation(Session& session, const Installation& installation, const DeploymentRequest& request);
 
 // Checks all hosts in parallel. Returns the results in the order of the hosts. With `apply_fixes`, first fixes problems

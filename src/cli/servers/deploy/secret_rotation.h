@@ -1,4 +1,4 @@
-// `deploy apply --rotate`: leads the secrets of the nodes through the phases of run_deploy_apply::SecretRotation.
+// `deploy apply --rotate`: leads the secrets of the nodes through the phases of deploy::SecretRotation.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace cc::cli {
 
 struct SecretRotationOptions {
-  std::vector<std::string> secret_names;  // to begin with: "raft", "jwt"
+  std::vector<std::string> secret_names;  // the secrets to start rotating: "raft", "jwt"
   bool end_sessions = false;              // do not wait until the tokens of the old jwt secret have expired
 };
 

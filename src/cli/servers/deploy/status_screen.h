@@ -13,8 +13,7 @@ namespace cc::cli {
 
 class StatusScreen {
  public:
-  // `below`: text under the table. On a terminal, the table is drawn on standard output. Otherwise the lines go to
-  // standard error if `log_to_stderr`.
+  // On a terminal, the table is drawn on standard output. Otherwise the lines go to standard error if `log_to_stderr`.
   StatusScreen(const Clock& clock, const playground::Supervisor& supervisor, bool log_to_stderr);
   ~StatusScreen();  // the last table stays on the terminal
   StatusScreen(const StatusScreen&) = delete;
@@ -33,7 +32,7 @@ class StatusScreen {
   std::vector<playground::ComponentState> last_states_;
   std::string footer_;
   SteadyTime last_drawn_at_{};
-  std::size_t drawn_line_count_ = 0;  // number of drawn lines
+  std::size_t drawn_line_count_ = 0;
 };
 
 }  // namespace cc::cli

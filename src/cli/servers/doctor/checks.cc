@@ -28,7 +28,7 @@ using std::chrono::milliseconds;
 
 constexpr std::string_view kProbePath = "/probes/proxy/";
 constexpr std::chrono::seconds kShortTimeout{5};
-constexpr std::uint64_t kGrpcPortOffset = 1000;             // its port, above that of HTTP
+constexpr std::uint64_t kGrpcPortOffset = 1000;  // Nacos' gRPC port, relative to the HTTP port
 constexpr std::string_view kSpoofedAddress = "192.0.2.77";  // RFC 5737
 
 // How a request has arrived at a node, and the settings of that node: server/api/probe/proxy_probe.cc.
@@ -39,7 +39,7 @@ struct ProbeEcho {
   std::string client_address;   // empty: it is unknown, or that of the proxy
   bool is_own_address = false;  // the client has the address that it has sent in `from`
   std::string external_url;
-  bool health_checked = false, health_checked_by_peer = false;  // its health
+  bool health_checked = false, health_checked_by_peer = false;
   std::string grpc_settings;                                    // empty: it does not serve Nacos
   std::uint64_t max_body = 0;
   milliseconds max_wait{};
@@ -152,7 +152,7 @@ class ProxyChecker {
     return proxy_;
   }
 
-  // All other checks judge the node that happens to answer.
+  // All other checks judge the node that happens to respond.
   std::optional<Finding> check_same_settings() const {
     constexpr int kRequests = 15;  // misses one of three nodes at random once in 400 runs
     if (proxy_ == ProxyType::none || node_.is_single_node) return std::nullopt;
@@ -172,7 +172,7 @@ class ProxyChecker {
     return make_passed(tr("{} requests reached nodes with the same settings", kRequests));
   }
 
-  // Requests that need no login, and leave no audit record. A node answers also for a protocol that is turned off.
+  // Requests that need no login, and leave no audit record. A node responds even for a protocol that is turned off.
   Finding check_protocols() {
     std::vector<std::string> blocked;
     for (const std::string_view target :
@@ -359,7 +359,7 @@ class ProxyChecker {
             .advice = tr("have the proxy forward all paths under {}/", options_.url)};
   }
 
-  // A node refuses the body, because there is no login. A proxy with a lower limit refuses it before.
+  // A node rejects the body, because there is no login. A proxy with a lower limit rejects it first.
   Finding check_body_size() {
     constexpr std::uint64_t kMaxProbeBytes = 64u << 20;
     const std::uint64_t size = std::min(node_.max_body, kMaxProbeBytes);

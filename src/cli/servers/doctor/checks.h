@@ -1,4 +1,4 @@
-// Tries a URL as each kind of client would. Needs no login, and changes nothing.
+// Probes a URL the way each kind of client would use it. Needs no login, and changes nothing.
 #pragma once
 
 #include <cstdint>
@@ -19,18 +19,18 @@ enum class Verdict : std::uint8_t {
   failed,
 };
 
-// Texts are in the user's language.
+// The result of one check. Its messages are translated.
 struct Finding {
-  std::string_view check_name{};  // its name, for programs
+  std::string_view check_name{};  // an identifier for scripts
   Verdict verdict = Verdict::ok;
   std::string message{};
-  std::string proxy_setting{};  // what helps in the proxy, in its syntax
-  std::string node_setting{};   // what helps on the nodes: "server.max_wait: 10s"
-  std::string advice{};         // what helps besides these
+  std::string proxy_setting{};  // the fix in the proxy, in its own syntax
+  std::string node_setting{};  // the fix on the nodes, such as "server.max_wait: 10s"
+  std::string advice{};  // any other remedy
 };
 
-// Passes on each finding as soon as it is known; one takes as long as a long poll. Fails if no node of this or a
-// later version answers at the URL.
+// Runs all checks, and calls `on_finding` as each one completes. Blocks; one check takes as long as a long poll. Fails
+// unless a node of this version or later responds at the URL.
 Result<> run_proxy_checks(const http::ClientOptions& options, const std::function<void(ProxyType)>& on_proxy_detected,
                           const std::function<void(const Finding&)>& on_finding);
 

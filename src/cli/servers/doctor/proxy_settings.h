@@ -1,4 +1,4 @@
-// The settings that proxies need, as docs/operators/proxies.md has them.
+// The settings that proxies need, as documented in docs/operators/proxies.md.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace cc::cli::doctor {
 
 enum class ProxyType : std::uint8_t { none, other, nginx, traefik, caddy, haproxy, envoy };
 
-// Empty for none and other.
+// Returns "" for `none` and `other`.
 std::string_view proxy_name(ProxyType proxy);
 
 enum class ProxyRequirement : std::uint8_t {
@@ -29,7 +29,7 @@ struct ProxySettingValues {
   std::uint64_t max_body_mib = 0, timeout_seconds = 0, grpc_port = 0;
 };
 
-// In the proxy's own syntax; empty if we know of none.
+// Returns the setting that meets `requirement`, in the proxy's own syntax, or "" if none is known.
 std::string render_proxy_setting(ProxyType proxy, ProxyRequirement requirement, const ProxySettingValues& values);
 
 }  // namespace cc::cli::doctor

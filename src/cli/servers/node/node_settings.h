@@ -1,4 +1,4 @@
-// The settings of a node, for commands that work on its data directory without it.
+// The settings of a node, for commands that work on its data directory directly.
 #pragma once
 
 #include <map>
@@ -23,10 +23,10 @@ void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& opt
 // An option for a setting of the node.
 CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
                              const std::string& setting, const std::string& description, const std::string& value_name);
-// Returns a usage error if a setting is invalid, and conflict if the data directory is from 1.x. Asks Vault for the
-// secrets that it has encrypted.
+// Returns a usage error if a setting is invalid, and conflict if the data directory is from 1.x. Calls Vault to decrypt
+// the settings that it has encrypted.
 Result<node::Settings> load_node_settings(const NodeOptions& options);
-// The same for commands that use no secret: they also work while Vault is away.
+// Skips the decryption, so that commands that need no secret work while Vault is down.
 Result<node::Settings> load_node_settings_without_vault(const NodeOptions& options);
 
 }  // namespace cc::cli

@@ -60,7 +60,7 @@ bool is_idempotent(const ClientRequest& request) {
                              [](const auto& header) { return equals_ignore_case(header.first, "Idempotency-Key"); });
 }
 
-// The server refused the connection because the client's certificate is missing or not trusted.
+// Returns true if the server rejected the connection because the client certificate is missing or untrusted.
 bool is_client_certificate_error(const error_code& error) {
   if (error.category() != asio::error::get_ssl_category()) return false;
   const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
@@ -313,7 +313,7 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
   const std::string head = format_request_head(request);
   // Not a std::array of two: Asio would continue after an empty first buffer, but Beast's TLS stream stops there.
   const std::vector<asio::const_buffer> buffers{asio::buffer(head), asio::buffer(request.body)};
-  // A server that refuses a large body responds before reading it: the response counts, not the write error.
+  // A server that rejects a large body responds before reading it, so a response takes precedence over a write error.
   const error_code write_error = run([&](auto done) { asio::async_write(stream, buffers, done); });
 
   beast_http::response_parser<beast_http::buffer_body> parser;

@@ -20,63 +20,64 @@ struct ClientRequest {
   std::string target = "/";
   std::vector<std::pair<std::string, std::string>> headers;
   std::string body;
-  std::chrono::milliseconds long_poll_timeout{0};  // how long the server may wait before it responds (long poll)
+  std::chrono::milliseconds long_poll_timeout{0};  // How long the server may hold the request. Extends the timeout.
 };
 
 struct ClientResponse {
   unsigned status = 0;
   std::vector<std::pair<std::string, std::string>> headers;
   std::string body;
-  std::string_view header(std::string_view name) const;
+  std::string_view header(std::string_view name) const;  // Ignores case. Returns "" if the header is missing.
 };
 
-// Sends a request without a token over the new connection. `channel_binding`: see net/http/transport/channel_binding.h.
+// A TokenSelector returns the bearer token to use on a new connection. It may first send unauthenticated requests over
+// that connection with `send_request`. For `channel_binding`, see net/http/transport/channel_binding.h.
 using UnauthenticatedSender = std::function<Result<ClientResponse>(const ClientRequest&)>;
 using TokenSelector =
     std::function<std::string(const UnauthenticatedSender& send_request, const std::string& channel_binding)>;
 
 struct ClientOptions {
-  std::string url = "http://127.0.0.1:8848";  // see url.h; its path is put before each target
-  std::string bearer_token;                   // token or access key; empty: none
-  TokenSelector token_selector;               // called for each new connection, instead of `bearer_token`
-  // Called before each request, instead of `bearer_token`. After status 401, the request is repeated once if the token
-  // has changed: it may have expired during a long poll. Its errors are those of the request.
+  std::string url = "http://127.0.0.1:8848";  // Its path is prepended to every request target. See url.h.
+  std::string bearer_token;  // An optional token or access key.
+  TokenSelector token_selector;  // If set, replaces `bearer_token` on each new connection.
+  // If set, replaces `bearer_token` before each request, and its errors fail the request. After a 401, the request is
+  // retried once if the token has changed, since the old one may have expired during a long poll.
   std::function<Result<std::string>()> token_provider{};
-  std::string ca_file;                     // PEM; empty: the system's authorities
-  std::string certificate_file, key_file;  // PEM; certificate of the client; empty: none
-  // For each request, in addition to `long_poll_timeout`. Slightly longer than the server's own time limit, whose error
-  // message has more details.
+  std::string ca_file;  // A PEM file. If empty, the system's CAs and kInstalledCaFile are trusted.
+  std::string certificate_file, key_file;  // An optional client certificate, as PEM files.
+  // The timeout per request. The default slightly exceeds the server's own, which produces a more informative error.
   std::chrono::milliseconds timeout{35'000};
-  std::size_t max_body_bytes = std::numeric_limits<std::size_t>::max();  // a larger response is an error: unavailable
-  std::vector<std::pair<std::string, std::string>> headers;              // of each request
+  std::size_t max_body_bytes = std::numeric_limits<std::size_t>::max();  // Larger responses fail with unavailable.
+  std::vector<std::pair<std::string, std::string>> headers;  // Added to every request.
 };
 
-// The headers X-Config-Instance and X-Config-Labels, by which gray releases select instances. Their values are in the
-// variables CONFIG_CENTER_INSTANCE and CONFIG_CENTER_LABELS.
+// Returns the X-Config-Instance and X-Config-Labels headers, by which gray releases select instances, from the
+// environment variables CONFIG_CENTER_INSTANCE and CONFIG_CENTER_LABELS.
 std::vector<std::pair<std::string, std::string>> instance_headers_from_env();
 
 class Client {
  public:
-  // invalid_argument for an invalid url, or a file that cannot be used
+  // Does not connect yet. Fails with invalid_argument if the URL is invalid or a certificate or key file is unusable.
   static Result<Client> create(ClientOptions options);
   Client(Client&&) noexcept;
   Client& operator=(Client&&) noexcept;
   ~Client();
 
-  // Returns a response with any status. Errors: unavailable or timeout without a response, with the url and what to do;
-  // unauthenticated when one side does not trust the other's certificate, so that a retry does not help.
+  // Returns the response, whatever its status. Fails with unavailable or timeout if none arrives, naming the URL and a
+  // remedy. Fails with unauthenticated, which is not worth retrying, if either side rejects the other's certificate. An
+  // idempotent request is resent once if a reused connection turns out to be closed.
   Result<ClientResponse> send(const ClientRequest& request);
-  // For event streams: `on_chunk` gets the body in pieces. It returns false to stop.
+  // Like send(), but passes the body to `on_chunk` as it arrives, until that returns false. The timeout applies to each
+  // read. The body of an error response (400 and above) is returned as usual instead.
   Result<ClientResponse> send_streaming(const ClientRequest& request,
                                         const std::function<bool(std::string_view)>& on_chunk);
-  // For a greeting in another protocol: sends the bytes on a new connection, and returns the first `response_bytes`
-  // bytes of the reply; fewer if the server stops earlier.
+  // Probes another protocol: sends `raw_request` on a new connection and returns up to `response_bytes` of the reply.
   Result<std::string> exchange_raw(std::string_view raw_request, std::size_t response_bytes);
-  // This end of the open connection, as Request::peer() has it at the server; "" without a connection.
+  // Returns the local "ip:port", formatted like Request::peer_endpoint() on the server, or "" if not connected.
   std::string local_endpoint() const;
   // Replaces ClientOptions::timeout for the following requests.
   void set_timeout(std::chrono::milliseconds timeout);
-  // Any thread. Ends the running request and all later ones with `unavailable`. Does not interrupt DNS lookups.
+  // Makes the current request and all later ones fail with unavailable. Thread-safe. Does not interrupt a DNS lookup.
   void interrupt();
 
  private:
@@ -85,7 +86,7 @@ class Client {
   std::unique_ptr<Impl> impl_;
 };
 
-// The error in the JSON body of a response with status >= 400, otherwise one for its status.
+// Decodes the error in a response with status 400 or above. If the body has none, derives one from the status.
 Error parse_response_error(const ClientResponse& response);
 
 }  // namespace cc::http

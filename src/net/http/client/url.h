@@ -1,4 +1,4 @@
-// URL of a server: http://host[:port][/path] or https://host[:port][/path].
+// Parses server URLs of the form http[s]://host[:port][/path].
 #pragma once
 
 #include <string>
@@ -10,19 +10,19 @@ namespace cc::http {
 
 struct ServerUrl {
   bool use_tls = false;
-  std::string host;  // without the brackets of an IPv6 address
+  std::string host;  // IPv6 addresses have no brackets here.
   std::string port;
-  std::string base_path{};  // below which a proxy serves the nodes: "/config", or ""
+  std::string base_path{};  // The prefix under which a proxy serves the nodes, such as "/config", or empty.
 
-  std::string authority() const;  // for the Host header; omits the default port
-  std::string origin() const;     // "https://host:8443"
+  std::string authority() const;  // Returns the value for the Host header, omitting a default port.
+  std::string origin() const;  // For example, "https://host:8443".
 };
 
-// Ignores a slash at the end. See validate_base_path().
+// Ignores a trailing slash. The path must pass validate_base_path().
 Result<ServerUrl> parse_server_url(std::string_view text);
 
-// Accepts "", and segments of letters, digits and "-._~" that each begin with a slash: such a path needs no escapes in
-// a URL, a cookie or a page. Refuses one that begins like a path of a node, such as /v1 or /console.
+// Accepts "", or a sequence of "/segment" made of letters, digits and "-._~", which needs no escaping in URLs, cookies
+// or HTML. Rejects a path that starts like one of a node's own routes, such as /v1 or /console.
 Result<> validate_base_path(std::string_view path);
 
 }  // namespace cc::http

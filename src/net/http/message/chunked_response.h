@@ -1,8 +1,8 @@
-// Streamed responses: each piece is built when the client has received the one before, so that a slow client needs
-// memory for one piece only.
+// Streams a response with backpressure. Each chunk is produced only after the previous one has been written, so a slow
+// client ties up memory for just one chunk.
 //
-//   CO_TRYV(request.reserve_response_memory(what it needs until its end));
-//   co_return co_await make_chunked_response(std::move(response), [text] { return text->producer(); });
+//   CO_TRYV(request.reserve_response_memory(peak_bytes));
+//   co_return co_await make_chunked_response(std::move(response), [source] { return source->next_chunk(); });
 #pragma once
 
 #include <cstddef>
@@ -16,18 +16,18 @@
 namespace cc::http {
 
 struct Chunk {
-  static constexpr std::size_t kTargetBytes = 256u << 10;  // target size of a piece in bytes
+  static constexpr std::size_t kTargetBytes = 256u << 10;  // Producers should aim for this size.
 
   std::string bytes;
   bool is_last = false;
 };
 using ChunkProducer = std::function<Task<Result<Chunk>>()>;
 
-// Sends the pieces as the body of `response`: as a normal response when there is only one, otherwise as a stream.
-// Returns an error of the first piece; a later error closes the connection, so that the client notices it.
+// Returns `response` with a body from `producer`, streamed unless the first chunk is also the last. An error in the
+// first chunk is returned. A later error closes the connection, so that the client notices the truncation.
 Task<Result<Response>> make_chunked_response(Response response, ChunkProducer producer);
 
-// For pieces that are quickly built on the I/O thread.
+// Wraps a chunk in a Task, for producers that are fast enough to run synchronously on the I/O thread.
 inline Task<Result<Chunk>> make_ready_chunk(Result<Chunk> chunk) {
   co_return std::move(chunk);
 }

@@ -1,4 +1,3 @@
-// The methods of HTTP requests.
 #pragma once
 
 #include <string_view>
@@ -6,6 +5,6 @@
 namespace cc::http {
 
 enum class Method { get, head, put, post, delete_, options, other };
-std::string_view to_string(Method method) noexcept;  // "GET", ...
+std::string_view to_string(Method method) noexcept;  // Returns the uppercase name, such as "GET".
 
 }  // namespace cc::http

@@ -15,39 +15,40 @@
 
 namespace cc::http {
 
-// A request that is refused before it reaches a handler.
+// The reason why a request is rejected before it reaches a handler.
 struct RequestError {
   unsigned status = 400;
   Error error;
 };
 
-// Finds the end of a request's header, line by line. Each byte is scanned once, also when they arrive slowly.
+// Finds the end of a request's header incrementally, scanning each byte only once however slowly the bytes arrive.
 class HeaderScanner {
  public:
-  // `input`: all bytes of this request so far. Returns the size of the header including the empty line, 0 when more
-  // bytes are needed, or an error.
+  // `input` holds all bytes of the request so far. Returns the size of the header including its final empty line, 0 if
+  // more bytes are needed, or an error if it is malformed or exceeds `limits`.
   std::expected<std::size_t, RequestError> find_header_end(std::string_view input, const ServerLimits& limits);
 
  private:
-  std::uint32_t line_start_ = 0;     // start of the current line
-  std::uint32_t scanned_bytes_ = 0;  // no line feed before this offset
+  std::uint32_t line_start_ = 0;  // The offset of the current line.
+  std::uint32_t scanned_bytes_ = 0;  // The search for the next line feed resumes here.
   std::uint32_t line_count_ = 0;
 };
 
-// Parses one request. The header must be complete; the body may arrive in pieces.
+// Parses one request. The header must be passed whole, but the body may arrive in chunks.
 class RequestParser : public boost::beast::http::basic_parser<true> {
  public:
+  // Fills in `request`. Both arguments must outlive the parser.
   RequestParser(Request& request, const ServerLimits& limits);
 
-  // `header` is the range that HeaderScanner found. False: see rejection().
+  // Parses the range that HeaderScanner found. If it returns false, rejection() gives the reason.
   bool parse_header(std::string_view header);
-  // Consumes bytes of `input` and returns their number. Pass the rest again with the next bytes.
+  // Returns the number of bytes consumed. Pass the remainder again with more input. Errors are reported by rejection().
   std::size_t parse_body(std::string_view input);
 
   bool is_complete() const { return is_done(); }
   const std::optional<RequestError>& rejection() const { return rejection_; }
   bool expects_continue() const { return expects_continue_; }
-  std::uint64_t declared_body_size() const { return content_length().value_or(0); }  // size of the body; 0: not known
+  std::uint64_t declared_body_size() const { return content_length().value_or(0); }
   bool is_http11() const { return is_http11_; }
   AcceptedEncodings accepted_encodings() const { return accepted_encodings_; }
 

@@ -18,7 +18,7 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kTypicalHeadBytes = 288;  // bytes; typical for a config
+constexpr std::size_t kTypicalHeadBytes = 288;  // Typical for a config response.
 
 // Appends a JSON string. Invalid UTF-8 becomes '?', so that the response is always valid JSON.
 void append_json_string(std::string& out, std::string_view text) {
@@ -54,8 +54,7 @@ void for_each_query_param(std::string_view target, Visit visit) {
   }
 }
 
-// Decodes like browsers and curl encode queries: '+' is a blank. Text with invalid percent-encoding is returned
-// unchanged.
+// Decodes a form-encoded parameter, in which '+' is a space. Invalid percent-encoding is left as it is.
 std::string decode_parameter(std::string_view text) {
   std::string out(text);
   std::ranges::replace(out, '+', ' ');

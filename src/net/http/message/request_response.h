@@ -1,4 +1,4 @@
-// Requests and responses as handlers see them, without Beast.
+// The request and response types that handlers use. They do not expose Beast, and are not thread-safe.
 #pragma once
 
 #include <any>
@@ -30,91 +30,97 @@ struct ExternalUrl;
 
 enum class ContentEncoding : unsigned char { identity, gzip, zstd };
 
-// Is told when a request begins to wait.
+// Lets the connection know when its request starts a long poll.
 class LongPollObserver {
  public:
-  virtual SteadyTime on_long_poll_started() = 0;  // returns when the wait must end
+  virtual SteadyTime on_long_poll_started() = 0;  // Returns the latest time at which the poll must end.
 
  protected:
   ~LongPollObserver() = default;
 };
 
-bool is_valid_request_id(std::string_view text);  // see Request::request_id
+bool is_valid_request_id(std::string_view text);  // Accepts 1 to 64 characters from [A-Za-z0-9._-].
 
-// Of a request that another server has received, and has passed to this one. That server claims all but its name.
+// Describes how another server received a request that it forwarded here. Apart from `server_name`, the fields are that
+// server's unverified claims.
 struct ForwardingInfo {
   std::string server_name;
-  bool is_tls = false;          // Request::is_tls() there
-  std::string channel_binding;  // Request::channel_binding() there
-  std::string external_url;     // outer_url() there; "": by the header Host
+  bool is_tls = false;
+  std::string channel_binding;
+  std::string external_url;  // Its resolve_external_url(). If empty, the Host header is used.
 };
 
-// Exists until its response has been sent, also while a handler waits.
+// A request stays alive until its response has been sent, so a handler may refer to it across co_await.
 class Request {
  public:
   Method method = Method::get;
-  std::string target;  // as sent, without a fragment: "/v1/configs/prod/a/default/x.yaml?after=3"
-  std::string body;    // decoded from chunks; at most Limits::body
+  std::string target;  // As sent, minus any fragment: "/v1/configs/prod/a/default/x.yaml?after=3".
+  std::string body;  // Already de-chunked, and at most ServerLimits::max_body_bytes long.
   MemoryReservation body_reservation;
-  MemoryReservation response_reservation;   // memory for the response, until it is sent
-  ResourceUsage* resource_usage = nullptr;  // budgets for both; null: not counted
-  std::string remote_address;               // "10.0.0.7", without port
-  std::string request_id;  // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
+  MemoryReservation response_reservation;  // Held until the response is sent.
+  ResourceUsage* resource_usage = nullptr;  // The budgets for both reservations. Null disables accounting.
+  std::string remote_address;  // The client's IP address, without a port.
+  std::string request_id;  // The client's X-Request-Id if it is valid, and otherwise a generated ID.
   bool keep_alive = true;
-  bool from_trusted_proxy = false;  // its headers about the client count
-  bool has_proxy_header = false;    // its connection began with the PROXY protocol
+  bool from_trusted_proxy = false;  // If true, its Forwarded and X-Forwarded-* headers are honored.
+  bool has_proxy_header = false;  // The connection started with a PROXY protocol header.
+  // The best response encoding that the client accepts.
   ContentEncoding preferred_encoding =
-      ContentEncoding::identity;                    // the best one that the client accepts for the response
-  Transport* transport = nullptr;                   // the connection of the request
-  const ForwardingInfo* forwarding_info = nullptr;  // in place of `transport`
+      ContentEncoding::identity;
+  Transport* transport = nullptr;  // The connection on which the request arrived. Not owned.
+  const ForwardingInfo* forwarding_info = nullptr;  // Set instead of `transport` for a forwarded request.
+  // Points to Server::Options::external_url, or is null if that is unset. Use resolve_external_url() to read it.
   const ExternalUrl* configured_external_url =
-      nullptr;  // Server::Options::external_url, for outer_url(); null if it is not set
+      nullptr;
 
-  // What the handler leaves for Server::Options::guard_secrets; empty if the response depends on no secret.
+  // The handler records its accesses to secrets here, for Server::Options::secret_guard. Empty if there were none.
   mutable std::any secret_access_log;
 
-  // Set by the router: the values of {…} in the route, percent-decoded, in order.
+  // The percent-decoded values of the route's {…} parameters, in order. The router sets this and `route_pattern`.
   std::vector<std::string> path_params;
-  std::string_view route_pattern;  // the pattern that matched: "/v1/configs/{env}/{app}/{cluster}/{name...}"
+  std::string_view route_pattern;  // For example, "/v1/configs/{env}/{app}/{cluster}/{name...}".
 
-  std::string_view path() const;                         // without the query, still encoded
-  std::string_view header(std::string_view name) const;  // case-insensitive; "" when absent; the first when repeated
-  std::vector<std::string_view> header_values(std::string_view name) const;  // all headers with that name, in order
-  std::vector<std::pair<std::string_view, std::string_view>> all_headers() const;  // names and values, in order
-  std::optional<std::string> query_param(std::string_view name) const;  // percent-decoded; the first if repeated
-  // The first query parameter that is not in `known_names`, to report typing errors.
+  std::string_view path() const;  // Returns `target` without the query, still percent-encoded.
+  // Returns the first value of a header, or "". Names are case-insensitive. The views that these three return are
+  // invalidated by add_header(), start_long_poll() and free_buffers().
+  std::string_view header(std::string_view name) const;
+  std::vector<std::string_view> header_values(std::string_view name) const;  // In the order received.
+  std::vector<std::pair<std::string_view, std::string_view>> all_headers() const;  // In the order received.
+  std::optional<std::string> query_param(std::string_view name) const;  // Returns the first value, decoded.
+  // Returns the name of the first query parameter that is not in `known_names`, so that typos can be reported.
   std::optional<std::string> find_unknown_query_param(std::span<const std::string_view> known_names) const;
   std::optional<std::string> find_unknown_query_param(std::initializer_list<std::string_view> known_names) const {
     return find_unknown_query_param(std::span(known_names.begin(), known_names.size()));
   }
-  std::string channel_binding() const;  // see net/http/transport/channel_binding.h; "" without a connection
-  std::string peer_endpoint() const;    // the other end of the connection, "10.0.0.5:51234"; "" without one
-  bool is_tls() const;                  // whether the client used TLS
-  bool is_query_valid_utf8() const;     // whether the whole query, percent-decoded, is valid UTF-8
-  // The first parameter that is given more than once.
+  std::string channel_binding() const;  // See net/http/transport/channel_binding.h. Empty without a connection.
+  std::string peer_endpoint() const;  // Returns the socket's remote "ip:port", or "" without a connection.
+  bool is_tls() const;
+  bool is_query_valid_utf8() const;  // Checks the query after percent-decoding it.
+  // Returns the name of the first query parameter that is repeated.
   std::optional<std::string> find_duplicate_query_param() const;
 
-  // Reserves memory for a response before it is built. Afterwards the actual size counts; for a stream, this
-  // reservation. unavailable when the node's budget is used up.
+  // Reserves memory before building a response. The reservation is later adjusted to the actual size, unless the
+  // response is streamed. Fails with unavailable if the node's budget is exhausted.
   Result<> reserve_response_memory(std::uint64_t bytes);
 
-  // For a handler that finds that this request needs much time. If it returns true, the handler must return at once,
-  // without any effect: its response is discarded, and the request is handled again on a background thread (server.h).
+  // A handler calls this when a request turns out to be expensive. If it returns true, the handler must return
+  // immediately without side effects. Its response is discarded, and it runs again on a background thread (server.h).
   bool try_defer_to_background();
-  bool is_deferred() const { return deferral_ == DeferralState::deferred; }  // true also during the second handling
+  bool is_deferred() const { return deferral_ == DeferralState::deferred; }  // Stays true during the second run.
 
   // Headers are stored in one string, so that a waiting request needs little memory.
   void add_header(std::string_view name, std::string_view value);
   void reserve_headers(std::size_t bytes);
-  // Call it before waiting for a change. Frees the body and the header fields: afterwards, header() finds only those in
-  // `retained_headers`. Target, captures, address and request id stay. The request's duration no longer counts in the
-  // metrics. If the client disconnects from now on, the handler is cancelled at once. Returns when the wait must end:
-  // at `deadline`, or earlier because of Limits::wait or the timeout of a proxy.
+  // Call this before waiting for a change. Returns the time at which the wait must end: `deadline`, capped by
+  // ServerLimits::max_long_poll_timeout and by any timeout that a proxy announced.
+  //
+  // Frees the body and all headers except `retained_headers`; the other fields stay valid. From now on, the request is
+  // excluded from latency metrics, and a client disconnect cancels the handler immediately.
   [[nodiscard]] SteadyTime start_long_poll(SteadyTime deadline,
                                            std::initializer_list<std::string_view> retained_headers = {});
   bool is_long_polling() const { return long_polling_; }
-  void free_buffers();               // frees the same memory when only the response remains to be sent
-  std::size_t header_bytes() const;  // size in memory
+  void free_buffers();  // Frees the body and headers once only the response remains to be sent.
+  std::size_t header_bytes() const;  // Returns the memory held by the headers and the target.
 
  private:
   friend class Connection;  // NOLINT(cppcoreguidelines-virtual-class-destructor): its definition is final
@@ -128,18 +134,18 @@ class Request {
 
 class Response;
 
-// Writes a response of unknown length in pieces (server-sent events).
+// Writes a response body of unknown length, such as server-sent events, chunk by chunk.
 class StreamWriter {
  public:
   virtual ~StreamWriter() = default;
-  // Returns when the socket has accepted the piece. Error when the client has disconnected or is too slow (write
-  // timeout), or the server is stopping. Buffers only this piece.
+  // Completes when the socket has accepted `chunk`, so nothing else is buffered. Fails if the client has disconnected,
+  // the write timeout expires, or the server is stopping.
   virtual Task<Result<>> write(std::string chunk) = 0;
-  // Aborts the response: the connection ends without a proper end, so that the client notices the error.
+  // Makes the connection close without the terminating chunk, so that the client sees the response as incomplete.
   virtual void abort_stream() {}
 };
 
-// Small, since many coroutine frames contain one.
+// The headers and body live on the heap to keep this object small, because many coroutine frames contain one.
 class Response {
  public:
   unsigned status = 200;
@@ -153,33 +159,36 @@ class Response {
 
   static Response json(unsigned status, std::string body);  // application/json
   static Response text(unsigned status, std::string body);  // text/plain; charset=utf-8
-  // Converts an Error to a response: {"error":{"code","message","details"},"request_id"}. The status is that of the
-  // code; 413 for exhausted with "limit_bytes" in its details. 429 and 503 have Retry-After (from "retry_after_seconds"
-  // in the details, otherwise 1), as have others with this detail; 401 has WWW-Authenticate.
+  // Builds the JSON response {"error":{…},"request_id"}, where "error" is laid out as by error_to_json().
+  //
+  // The status is to_http_status(), except for 413 (exhausted, with a "limit_bytes" detail) and 422 (invalid_argument,
+  // with an "idempotency_key" detail). A "retry_after_seconds" detail sets Retry-After, which defaults to 1 for 429 and
+  // 503. A 401 gets WWW-Authenticate.
   static Response error(const Error& error, std::string_view request_id);
-  // For errors of HTTP itself, whose status belongs to no code.
+  // This overload is for protocol-level errors whose status corresponds to no Code.
   static Response error(unsigned status, const Error& error, std::string_view request_id);
 
-  // CR and LF in the value are replaced by blanks.
+  // Replaces CR, LF and NUL in `value` with spaces, to prevent header injection.
   Response& add_header(std::string_view name, std::string_view value) &;
   Response&& add_header(std::string_view name, std::string_view value) &&;
-  // Adds complete lines, each with CR LF. Faster than single headers; not checked.
+  // Appends preformatted lines, each ending in CRLF. Faster than add_header(), but does not sanitize them.
   Response& add_header_lines(std::string_view lines) &;
-  // A body without a copy: `bytes` must be valid as long as `owner` exists.
+  // Sets the body without copying it. The response keeps `owner` alive, which must keep `bytes` valid.
   Response& set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &;
   Response&& set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &&;
-  // The content of a release as a shared body: see Server::Options::compress_content.
+  // Uses the release's content as a shared body. See release_compressor and secret_guard in Server::Options.
   Response& set_release_body(std::shared_ptr<const Release> release) &;
   Response& set_body(std::string bytes) &;
   Response&& set_body(std::string bytes) &&;
-  // `producer` produces the body after the header (chunked). Not for HEAD. Tells nginx to pass on each piece at once.
+  // Streams the body from `producer`, which runs after the headers are sent, and not at all for HEAD. Also disables
+  // nginx's response buffering.
   Response& set_body_producer(std::function<Task<>(StreamWriter&)> producer) &;
   Response&& set_body_producer(std::function<Task<>(StreamWriter&)> producer) &&;
 
   std::string_view body() const;
-  std::uint64_t owned_body_size() const;    // size of the body; 0 when it is shared
-  const Release* config_release() const;    // of set_release_body(); null otherwise
-  const std::string& header_lines() const;  // "Name: value\r\n"…
+  std::uint64_t owned_body_size() const;  // Returns the body's memory in bytes, or 0 while others share it.
+  const Release* config_release() const;  // Returns the release from set_release_body(), or null.
+  const std::string& header_lines() const;  // Returns all headers as "Name: value\r\n" lines.
   std::string_view header(std::string_view name) const;
   const std::function<Task<>(StreamWriter&)>& body_producer() const;
 
@@ -188,16 +197,16 @@ class Response {
   Payload& payload();
   const Payload& payload() const;
 
-  std::unique_ptr<Payload> payload_;  // null: no header, no body
+  std::unique_ptr<Payload> payload_;  // Null until a header or body is set.
 };
 
-// Whether the request has a note, or the body is the set_release_body() of a secret.
+// Returns true if the handler recorded an access to a secret, or the body is a release that requires_reveal().
 bool needs_secret_guard(const Request& request, const Response& response);
 
-unsigned to_http_status(Code code) noexcept;  // 400 404 409 412(conflict) 401 403 503 504 429(exhausted) 500
+unsigned to_http_status(Code code) noexcept;  // Note that conflict is 412, while already_exists is 409.
 Code status_to_error_code(unsigned status) noexcept;
 
-// Must not throw. Exceptions are logged and answered with 500.
+// Handlers should not throw. An exception is logged and results in a 500 response.
 using Handler = std::function<Task<Response>(Request&)>;
 
 }  // namespace cc::http

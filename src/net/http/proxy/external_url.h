@@ -1,4 +1,4 @@
-// The URL at which clients reach this server, through the proxies before it.
+// The URL at which clients reach this server through any proxies in front of it.
 #pragma once
 
 #include <string>
@@ -11,22 +11,23 @@ namespace cc::http {
 class Request;
 
 struct ExternalUrl {
-  std::string origin{};  // "https://config.example.com:8443"; "": unknown
-  std::string path{};    // "/config", or ""; passes validate_base_path()
+  std::string origin{};  // For example, "https://config.example.com:8443". Empty if unknown.
+  std::string path{};  // For example, "/config", or empty. Always passes validate_base_path().
 
   std::string to_string() const { return origin + path; }
 };
 
-// As parse_server_url(), but "" is an unknown URL.
+// Like parse_server_url(), but also accepts "", which means that the URL is unknown.
 Result<ExternalUrl> parse_external_url(std::string_view text);
 
-// Server::Options::url, if it is set. Otherwise from the headers Host and X-Forwarded-Proto, and behind a trusted proxy
-// X-Forwarded-Host and X-Forwarded-Prefix. A client can choose these headers, so use the result only in the response to
-// this request. Call it before Request::start_long_poll().
+// Returns Server::Options::external_url if it is set, or else the URL that a forwarding server reported. Otherwise
+// derives it from Host and X-Forwarded-Proto and, behind a trusted proxy, X-Forwarded-Host and X-Forwarded-Prefix.
+// Clients can forge these, so use the result only in the response to this request. Call it before
+// Request::start_long_poll(), which frees the headers.
 ExternalUrl resolve_external_url(const Request& request);
 
-// Whether the client used TLS: to this server, to a proxy that sends X-Forwarded-Proto, or to the host of a configured
-// https URL. Any client can send this header, so do not use the result for decisions that affect other users.
+// Returns true if the client used TLS to reach this server, a proxy that sets X-Forwarded-Proto, or the host of a
+// configured https URL. Clients can forge the headers, so do not base decisions that affect other users on it.
 bool is_https_request(const Request& request);
 
 // Removes `prefix` from the beginning of a request's target, for proxies that leave it there.

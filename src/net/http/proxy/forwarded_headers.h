@@ -15,14 +15,13 @@
 
 namespace cc::http {
 
-// Whether the proxy with this address is trusted.
 using TrustedProxyPredicate = std::function<bool(std::string_view address)>;
 
-// The address as text, without the zone; IPv4-mapped IPv6 addresses are written as IPv4.
+// Formats an address without its zone. IPv4-mapped IPv6 addresses are written as IPv4.
 std::string format_ip(const asio::ip::address& address);
 
-// The last address that is not a trusted proxy; `proxy_ip` if there is no such header. Refuses a request whose two
-// headers contain different clients: one of them does not come from the proxy.
+// Returns the rightmost address that is not a trusted proxy, or `proxy_ip` if neither header is present. Rejects the
+// request if the two headers name different clients, since one of them then cannot have come from the proxy.
 std::expected<std::string, RequestError> resolve_client_ip(const std::string& proxy_ip, const Request& request,
                                                            const TrustedProxyPredicate& is_trusted);
 

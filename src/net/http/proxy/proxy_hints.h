@@ -1,4 +1,4 @@
-// Headers of proxies that count without trust.
+// Reads proxy headers in ways that are safe even if the sender is not a trusted proxy.
 #pragma once
 
 #include <chrono>
@@ -8,11 +8,11 @@
 
 namespace cc::http {
 
-// Whether a proxy has named its client in the request.
+// Returns true if the request has an X-Forwarded-For or Forwarded header.
 bool has_forwarded_header(const Request& request);
 
-// How long the request may wait for a change, so that it ends before the timeout that Envoy announces in
-// x-envoy-expected-rq-timeout-ms; nullopt without one. It needs no trust: a client can only shorten its own wait.
+// Returns how long a long poll may last and still beat the timeout that Envoy announces in
+// x-envoy-expected-rq-timeout-ms, or nullopt if there is none. By forging it, a client can only shorten its own wait.
 std::optional<std::chrono::milliseconds> proxy_long_poll_limit(const Request& request);
 
 }  // namespace cc::http

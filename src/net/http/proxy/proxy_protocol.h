@@ -10,20 +10,20 @@ namespace cc::http {
 
 struct ProxyHeader {
   enum class ParseStatus {
-    none,     // not a PROXY header
-    partial,  // more bytes are needed
+    none,  // The input does not start with a PROXY header.
+    partial,  // More bytes are needed.
     complete,
     malformed
   };
   ParseStatus status = ParseStatus::none;
-  std::size_t size_bytes = 0;  // size of a complete header in bytes
-  std::string client_ip;       // address of the client; empty: a connection of the proxy itself, such as a health check
+  std::size_t size_bytes = 0;  // Set only for a complete header.
+  std::string client_ip;  // Empty if the proxy connected on its own behalf, as for a health check.
 };
 
-// `input`: all bytes of the connection so far.
+// `input` holds all bytes received on the connection so far.
 ProxyHeader parse_proxy_header(std::string_view input);
 
-// Whether an invalid request is a PROXY header. `line`: begins after the skipped empty lines.
+// Returns true if an invalid request looks like a PROXY header. Leading empty lines must already have been skipped.
 bool is_proxy_header(std::string_view line);
 
 }  // namespace cc::http

@@ -1,4 +1,4 @@
-// Reads exactly the PROXY header from a socket.
+// Reads a PROXY protocol header from a socket without consuming any of the bytes that follow it.
 #pragma once
 
 #include <optional>
@@ -10,11 +10,11 @@ namespace cc::http {
 
 class ProxyHeaderReader {
  public:
-  // Parses the available bytes, without waiting. Absent: no bytes, or is_closed(). When absent or partial, call it
-  // again when the socket is readable. Unless `from_trusted_proxy`, the header stays in the socket.
+  // Parses the available bytes without blocking. Returns nullopt if there are none. After nullopt or a partial header,
+  // call it again when the socket is readable, unless is_closed(). If `from_trusted_proxy` is false, it only peeks.
   std::optional<ProxyHeader> read(int socket_fd, bool from_trusted_proxy);
   bool is_closed() const { return closed_; }
-  // For Kind::none: bytes already read from the socket, because they looked like the start of a header.
+  // After ParseStatus::none, returns the bytes that were consumed because they looked like the start of a header.
   const std::string& consumed_input() const { return consumed_; }
 
  private:

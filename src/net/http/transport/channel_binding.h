@@ -10,7 +10,8 @@ struct x509_st;
 
 namespace cc::http {
 
-// With TLS: the server's certificate (tls-server-end-point of RFC 5929); otherwise (null) the server's address.
+// Derives the binding from the hash of the server's certificate, like tls-server-end-point in RFC 5929. Without TLS,
+// pass a null certificate to use the server's address instead.
 std::string compute_channel_binding(const x509_st* server_certificate,
                                     const boost::asio::ip::tcp::endpoint& server_endpoint);
 

@@ -9,11 +9,11 @@
 
 namespace cc::http {
 
-// `allowlist`: comma-separated IP addresses that may use plain HTTP; "all": any; "": none. invalid_argument for an
-// invalid address. Call it before the server listens.
+// Lets the clients in `allowlist` use plain HTTP. It is "all" or a possibly empty, comma-separated list of IP
+// addresses. Fails with invalid_argument on a malformed address. Not thread-safe: call it before the server listens.
 Result<> allow_plain_http(TlsContext& tls, std::string_view allowlist);
 
-// Only checks the addresses.
+// Checks the syntax of an allowlist without applying it.
 Result<> validate_plain_http_allowlist(std::string_view allowlist);
 
 }  // namespace cc::http

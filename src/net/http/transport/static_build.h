@@ -1,16 +1,16 @@
-// For a program that runs on any Linux: it is linked statically, or brings its libraries.
+// Support for binaries that run on any Linux distribution, because they are static or bundle their libraries.
 #pragma once
 
 #include <string>
 
 namespace cc::http {
 
-// Call it first. Resolves hosts and users by files and DNS only, and makes OpenSSL ignore its configuration file:
-// system settings may require shared libraries, which do not fit the program.
+// Call this first in main(). It restricts host and user lookups to files and DNS, and makes OpenSSL ignore its
+// configuration file. The system's settings could otherwise load shared libraries incompatible with this binary.
 void prepare_static_binary();
 
-// The system's CA certificates, if OpenSSL does not find them by default; otherwise empty. `fallback_path` is
-// for a system without any.
+// Returns the path of the system's CA bundle, or `fallback_path` if there is none. Returns "" if OpenSSL's defaults
+// already locate one.
 std::string find_system_ca_bundle(const std::string& fallback_path = "");
 
 }  // namespace cc::http

@@ -53,7 +53,7 @@ Transport::Status Transport::ssl_status(int result) const {
   }
 }
 
-// A letter is the start of an HTTP method. OpenSSL refuses anything else.
+// An uppercase letter starts an HTTP method. Anything else goes to OpenSSL, which rejects it unless it is TLS.
 Transport::IoResult Transport::sniff_protocol() {
   char first = 0;
   const ssize_t bytes_read = ::recv(socket_.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);

@@ -1,5 +1,5 @@
-// Non-blocking reads and writes on a connection, plain or TLS. Each call does what is possible now, and returns what to
-// wait for.
+// Non-blocking I/O on a plain or TLS socket. Each call does what it can immediately, and returns what to wait for
+// before calling again. Not thread-safe.
 #pragma once
 
 #include <memory>
@@ -23,30 +23,34 @@ class Transport {
   enum class Status { done, want_read, want_write, closed };
   struct IoResult {
     Status status = Status::done;
-    std::size_t bytes_transferred = 0;  // transferred; may be more than 0 with any status
+    std::size_t bytes_transferred = 0;  // Can be nonzero with any status.
   };
 
+  // `tls` is null for a plain connection, and must otherwise outlive the handshake. `use_http2` selects the protocol
+  // offered through ALPN.
   Transport(Socket socket, TlsContext* tls,
-            bool use_http2 = false);  // null: no TLS; `use_http2`: protocol to accept by ALPN
+            bool use_http2 = false);
   ~Transport();
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  IoResult handshake();  // done immediately for a plain connection, or when the client uses plain HTTP: see below
-  IoResult read(char* buffer, std::size_t size);  // done: at least one byte
+  // Also reports `done` if there is no TLS or the client speaks plain HTTP, so check is_plain_http_denied() afterwards.
+  IoResult handshake();
+  IoResult read(char* buffer, std::size_t size);  // `done` means that at least one byte was read.
+  // Writes the two buffers in order. `done` means that both were written completely.
   IoResult write(std::string_view first_buffer, std::string_view second_buffer);
-  // Whether TLS has buffered data that read() has not returned yet. The socket does not become readable for it.
+  // Returns true if TLS has buffered input that read() has not returned yet. That does not make the socket readable.
   bool has_buffered_input() const;
-  void shutdown() noexcept;  // closes the sending side
+  void shutdown() noexcept;  // Closes only the sending side.
   void close() noexcept;
-  // Makes the socket one of `context`. Call it on the thread of the present context, while nothing waits. The socket is
-  // closed if this fails.
+  // Rebinds the socket to `context`, or closes it on failure. Call it on the current context's thread, with no
+  // asynchronous wait pending.
   void move_to(asio::io_context& context) noexcept;
 
   bool is_tls() const { return ssl_ != nullptr; }
-  // After the handshake: the client used plain HTTP on a TLS port without permission.
+  // After handshake(), returns true if the client used plain HTTP on a TLS port without being allowed to.
   bool is_plain_http_denied() const { return plain_http_denied_; }
-  const x509_st* certificate() const;  // this side's certificate; null without TLS
+  const x509_st* certificate() const;  // Returns the server's certificate, or null without TLS.
   Socket& socket() { return socket_; }
 
  private:
@@ -59,7 +63,7 @@ class Transport {
 
   Socket socket_;
   std::unique_ptr<ssl_st, SessionDeleter> ssl_;
-  TlsContext* tls_;  // until the first byte was checked
+  TlsContext* tls_;  // Cleared once the first byte has been inspected.
   bool plain_http_denied_ = false;
 };
 

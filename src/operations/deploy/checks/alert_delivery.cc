@@ -14,7 +14,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The sum of all series with this name and the label integration="way".
+// Sums all series of the metric `name` that have the given integration label.
 double sum_series(std::string_view metrics, std::string_view name, std::string_view integration) {
   const std::string prefix = fmt::format("{}{{", name), label = fmt::format("integration=\"{}\"", integration);
   double sum = 0;

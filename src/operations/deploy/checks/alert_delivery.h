@@ -23,8 +23,8 @@ struct TestAlert {
 // The body for POST /api/v2/alerts. The alert ends by itself after a minute.
 std::string to_json(const TestAlert& alert);
 
-// The integrations of a receiver in an alertmanager.yml ("email", "webhook", …) and their numbers. Returns not_found
-// with the existing receivers if there is none with this name.
+// Counts a receiver's integrations in an alertmanager.yml by type ("email", "webhook", …). Fails with not_found,
+// listing the existing receivers, if there is no such receiver.
 Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config,
                                                                     std::string_view receiver);
 

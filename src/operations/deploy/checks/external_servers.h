@@ -1,5 +1,5 @@
-// What the operator provides for the nodes: PostgreSQL, Redis, and files on their hosts. They are tested before the
-// nodes depend on them. Nothing here changes a server.
+// Tests the resources that the operator provides (PostgreSQL, Redis, and files on the hosts) before the nodes depend on
+// them. Nothing here modifies a server.
 #pragma once
 
 #include <string>
@@ -13,18 +13,18 @@
 
 namespace cc::deploy {
 
-// For `deploy check`: whether the node on `host` has its files, reaches the servers, and may log in and write there.
-// The login needs our program. If the host does not have it yet, `local_binary` tests it from this machine, where that
-// is possible. Empty for a host without a node.
+// Checks, for `deploy check`, that the node on `host` has its files and can reach, log in to and write to the servers.
+// The login test needs our binary; if the host does not have it yet, `local_binary` runs the test from this machine
+// where possible. Returns no results for a host without a node.
 std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Host& host,
                                                 const LocalFileContents& local_files, const Path& local_binary);
 
-// For `deploy`, before the settings of any node change: fails if a node could not use new settings. If a file on a host
-// has changed, a later stage restarts its node. `program`: of the new release.
+// Returns a stage that fails if a node could not use its new settings. `deploy` runs it before changing any of them. If
+// a file on a host has changed, a later stage restarts its node. `program` is the binary of the new release.
 Stage make_external_servers_stage(const Topology& topology, const LocalFileContents& local_files,
                                   const std::string& program);
 
-// For `deploy verify`: the login of each node.
+// Returns probes for `deploy verify` that test each node's login.
 std::vector<HostProbe> make_external_server_probes(const Topology& topology, const LocalFileContents& local_files);
 
 }  // namespace cc::deploy

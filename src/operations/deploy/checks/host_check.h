@@ -24,8 +24,8 @@ struct CheckResult {
 // Checks one host. Values that could not be collected are reported as not tested.
 std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const HostFacts& facts);
 
-// A script for root that fixes problems which are safe to fix; empty: there are none. Kernel settings are written to a
-// separate file. systemd synchronises the clock if no other service does.
+// Returns a root script that fixes the problems that are safe to fix, or "" if there are none. It writes kernel
+// settings to a separate file, and has systemd synchronize the clock if no other service does.
 std::string make_repair_script(const Topology& topology, const Host& host, const HostFacts& facts);
 
 }  // namespace cc::deploy

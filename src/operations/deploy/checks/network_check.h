@@ -25,9 +25,9 @@ struct RequiredConnection {
 std::vector<RequiredConnection> required_connections(const Topology& topology);
 
 struct NetworkMeasurements {
-  std::set<std::tuple<std::string, std::string, Port>> reachable_ports;  // from, to
+  std::set<std::tuple<std::string, std::string, Port>> reachable_ports;  // Source host, target host, port.
   std::map<std::pair<std::string, std::string>, double> bandwidth_mbps;  // by sender and receiver
-  std::set<std::string> tested_hosts;                                    // hosts that were tested
+  std::set<std::string> tested_hosts;
 };
 
 // Measures the network between the hosts in `facts`, and skips the others. Blocks for about a second for each host.

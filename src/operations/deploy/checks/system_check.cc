@@ -19,7 +19,7 @@ const DebianRelease* find_debian_release(const HostFacts& facts) {
   return facts.os == "debian" && found != kDebianReleases.end() ? found : nullptr;
 }
 
-// Of the package that is installed, or would be. Without package lists, that of the host's release. 0 if unknown.
+// Uses the installed or installable package or, without package lists, the host's Debian release. Returns 0 if unknown.
 unsigned long package_major_version(const HostFacts& facts, const std::string& package,
                                     std::string_view DebianRelease::* fallback) {
   for (const auto* versions : {&facts.installed_packages, &facts.available_packages}) {
@@ -81,7 +81,7 @@ class SystemChecker {
     report(errors::CheckPackages{}, Verdict::fail, errors::FoundPackagesMissing{.packages = missing});
   }
 
-  // Those of its clusters and of its package. An upgrade of Debian leaves two.
+  // Returns the versions of the host's clusters and of its package. A Debian upgrade leaves two.
   std::set<unsigned long> postgresql_versions(const std::string& host) const {
     const auto found = facts_by_host_.find(host);
     if (found == facts_by_host_.end()) return {};

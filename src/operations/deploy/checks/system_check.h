@@ -13,8 +13,8 @@
 
 namespace cc::deploy {
 
-// `facts`: by the name of the host, without hosts that cannot be reached; those of gather_system_facts() are enough.
-// `release`: empty if no package is to be checked.
+// `facts` is keyed by host name and omits unreachable hosts; the results of gather_system_facts() suffice. Pass an
+// empty `release` to skip the package check.
 std::vector<CheckResult> check_system(const Topology& topology, const Host& host,
                                       const std::map<std::string, HostFacts>& facts, const ProgramRelease& release);
 

@@ -13,14 +13,15 @@
 
 namespace cc::deploy {
 
-// The exit status for a warning. A probe is a script for root on a host. It succeeds, or prints the problem.
+// The exit status with which a probe reports a warning.
 inline constexpr int kExitWarning = 3;
+// A script that runs as root on a host, and either succeeds or prints the problem.
 struct HostProbe {
   std::string host;
   LocalizedMessage name;
   std::string script;
-  bool exactly_one_must_pass = false;  // of all probes with this name, exactly one must succeed
-  std::string component = {};  // the one on `host` that it checks; empty if it checks the installation as a whole
+  bool exactly_one_must_pass = false;  // Applies across all probes with this name.
+  std::string component = {};  // The component that it checks; empty for the installation as a whole.
 };
 std::vector<HostProbe> make_verification_probes(const Topology& topology, const Secrets& secrets);
 // The probes that must succeed before the next host is changed: replication, quorum, each node reaches a leader, and

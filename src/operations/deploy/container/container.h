@@ -20,9 +20,9 @@ std::string render_compose_file(const Topology& topology);
 // ".env": the variables of the compose file, with initial values.
 std::string render_env_file(const Topology& topology, std::string_view version);
 
-// The directory of the installation: all files above, and config/ with the files that the compose file mounts. Paths
-// are relative to the directory. Files that users edit are marked with `once`. Files marked with `secret` come from the
-// settings of the nodes: their directory must be closed to other users.
+// Returns all files above, plus those in config/ that the compose file mounts, with paths relative to the
+// installation's directory. Files that users edit are `create_only`. Files marked `is_secret` come from the nodes'
+// settings, and their directory must be inaccessible to other users.
 RenderedFiles render_container_files(const Topology& topology, std::string_view version,
                                      const LocalFileContents& local_files = {});
 

@@ -32,9 +32,9 @@ std::vector<std::string> container_secret_names(const Topology& topology);
 inline constexpr std::string_view kNodeFilesDir = "node-files";
 struct ContainerNodeSettings {
   NodeSettings settings;        // with the paths of the files in the container
-  std::vector<NodeFile> files;  // the name of each is also that of its secret in the compose file
+  std::vector<NodeFile> files;  // Each name is also the name of a secret in the compose file.
 };
-// What the topology sets for one host, or with an empty `host` for all nodes.
+// Returns the topology's settings for `host`, or those for all nodes if `host` is empty.
 ContainerNodeSettings container_node_settings(const AppSpec& app, const std::string& host,
                                               const LocalFileContents& local_files = {});
 // The files of all nodes.
@@ -58,9 +58,9 @@ class HostPortAllocator {
   std::set<std::pair<Port, std::string>> allocated_;
 };
 
-// Text in double quotes, for JSON, YAML and a Dockerfile. In a compose file `escaping` must be doubled, because a
-// single one begins a variable.
+// In a compose file, dollar signs must be doubled, because a single one starts a variable.
 enum class DollarEscaping { none, doubled };
+// Quotes `text` for JSON, YAML or a Dockerfile.
 std::string double_quote(std::string_view text, DollarEscaping escaping = DollarEscaping::doubled);
 
 // The health check as a list that begins with "CMD" or "CMD-SHELL".

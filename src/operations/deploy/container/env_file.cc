@@ -28,7 +28,7 @@ std::uint64_t cache_memory_limit_mb(std::string_view max_memory) {
   return std::max(kMinMb, kilobytes * 2 / 1024);
 }
 
-// That of the latest release of Debian that the requirements allow. Unlike hosts, images have no version of their own.
+// Follows the latest Debian release that the requirements allow. Unlike hosts, images do not dictate a version.
 std::string_view select_postgresql_version(const Topology& topology) {
   const auto& dependencies = topology.requirements.software.dependencies;
   const auto required = std::ranges::find(dependencies, "postgresql", &HostRequirements::Dependency::name);

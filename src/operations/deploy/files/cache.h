@@ -36,8 +36,8 @@ Stage make_cache_initial_roles_stage(const Topology& topology, const Secrets& se
 // Keeps the Sentinels from promoting a server whose major version is older than that of another.
 Stage make_cache_priority_stage(const Topology& topology, const Secrets& secrets);
 
-// Gives running servers the memory limit of the topology, and the number of replicas that writes require. Only with
-// Sentinels: the file of the settings is then created once. A higher memory limit that was set by hand stays.
+// Applies the topology's memory limit, and the number of replicas that writes require, to running servers. Needed only
+// with Sentinels, where the settings file is never rewritten by a deployment. Keeps a higher limit set by hand.
 Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, const DeploymentRun& run);
 
 }  // namespace cc::deploy

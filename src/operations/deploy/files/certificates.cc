@@ -100,7 +100,7 @@ Result<CertificateAndKey> read_user_certificate(const TlsSpec& tls, const Path& 
   return pair;
 }
 
-// Each names only the raft.node_id of its node. That of an observer says so, and other nodes then never let it vote.
+// Each certificate names only its node's raft.node_id. An observer's is marked, so other nodes never let it vote.
 Result<> ensure_raft_certificates(const Path& directory, const Topology& topology, Timestamp now,
                                   Certificates& certificates) {
   TRY(const CertificateAndKey authority, ensure_ca(directory, topology.name + " Raft", now));

@@ -19,15 +19,16 @@ struct Certificates {
   std::string ca_certificate;                              // PEM; trusted by all hosts
   std::map<std::string, CertificateAndKey> by_host;        // by host name
   std::map<std::string, CertificateAndKey> user_provided;  // the operator's own certificates, by their certificate_file
-  // For SecuritySpec::node_certificates. The authority is another one, so that no certificate of a host names a node.
+  // Used with SecuritySpec::node_certificates. This is a separate CA, so that a host certificate cannot identify a
+  // node.
   std::string raft_ca_certificate = {};
   std::map<std::string, CertificateAndKey> raft_nodes = {};  // by host name
 };
 
-// Reads or creates the certificates in `directory` (0700): ca.pem and ca.key, and hosts/NAME.pem and .key for each
-// host, with mode 0600; likewise those of the nodes in raft/. An authority of the operator is used and never renewed.
-// Returns an error if a certificate must be signed and ca.key is missing. `base_dir`: the base directory for relative
-// paths in security.tls.
+// Reads or creates the certificates in `directory` (mode 0700): ca.pem and ca.key, hosts/NAME.pem and .key for each
+// host, and the nodes' equivalents in raft/, all with mode 0600. A CA supplied by the operator is used and never
+// renewed. Fails if a certificate must be signed and ca.key is missing. Relative paths in security.tls are resolved
+// against `base_dir`.
 Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir,
                                          Timestamp now);
 

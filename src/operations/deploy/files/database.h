@@ -39,7 +39,7 @@ std::string_view postgres_sslmode(const Topology& topology);
 // The connection string of a replica to the primary, for libpq.
 std::string replication_conninfo(const Topology& topology, const Host& replica);
 
-// The same connection string for pg_rewind.
+// Like replication_conninfo(), but for pg_rewind.
 std::string rewind_conninfo(const Topology& topology, const Host& replica);
 
 // The connection string with which another host reads the database on the primary as the nodes' user, and the line of

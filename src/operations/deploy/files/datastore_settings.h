@@ -41,14 +41,14 @@ std::string render_redis_password_settings(std::string_view password);
 struct DatastoreSetting {
   std::string_view name;
   std::string value;
-  std::string_view comment;  // comment in the file; empty: same as the previous setting
+  std::string_view comment;  // Written to the file. If empty, the previous setting's comment applies.
 };
 // Settings that are the same on the primary and the replicas, and that a running server accepts by CONFIG SET.
 std::vector<DatastoreSetting> redis_data_settings(const CacheSpec& cache);
 std::string render_redis_settings(const std::vector<DatastoreSetting>& settings);
 
 struct SentinelOptions {
-  std::string address;  // its own
+  std::string address;  // The Sentinel's own address.
   Port port = 26379;
   std::string primary_address;  // address of the initial primary
   Port primary_port = 6379;

@@ -64,7 +64,7 @@ std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServe
                             ":fallback");
 }
 
-// The arguments that all servers of a backend have, each after a blank.
+// Returns the arguments common to all servers of a backend, each preceded by a space.
 std::string server_arguments(const HaproxyConfig& config, bool is_grpc) {
   std::string arguments;
   if (config.is_trusted_proxy && (is_grpc || !config.is_edge_proxy)) arguments += " send-proxy-v2";
@@ -72,7 +72,7 @@ std::string server_arguments(const HaproxyConfig& config, bool is_grpc) {
   return arguments;
 }
 
-// These servers have the state of those for HTTP: one health check counts for all, and so does a drain by hand.
+// These servers track the state of the HTTP servers, so one health check or manual drain covers all protocols.
 std::string render_tracking_servers(const HaproxyConfig& config, const HaproxyProtocol& protocol) {
   const std::string arguments = server_arguments(config, protocol.is_grpc);
   std::string lines = arguments.empty() ? "" : fmt::format("    default-server{}\n", arguments);

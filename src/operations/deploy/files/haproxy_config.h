@@ -12,24 +12,25 @@ namespace cc::deploy {
 struct HaproxyServer {
   std::string name, address;
   Port port = 0;                 // for HTTP
-  std::string certificate_name;  // that its certificate must have; empty without TLS
+  std::string certificate_name;  // The name that its certificate must have; empty without TLS.
 };
 
 // The port of one protocol, besides those for HTTP and HTTPS.
 struct HaproxyProtocol {
-  std::string_view name;  // of its sections: "nacos"
+  std::string_view name;  // Names its sections, such as "nacos".
   bool is_grpc = false;
   std::vector<std::string> binds;  // "bind" and its arguments
   std::vector<Port> node_ports;    // in the order of HaproxyConfig::nodes
 };
 
 struct HaproxyConfig {
-  std::string https_bind;   // "bind" and its arguments, where clients speak TLS; empty: nowhere
-  std::string http_bind;    // address for plain HTTP; empty: none
+  std::string https_bind;  // The "bind" line for TLS clients; empty to disable.
+  std::string http_bind;  // The address for plain HTTP; empty to disable.
   bool serves_http = true;  // false: plain HTTP gets a redirect, or an error that names https and `https_port`
   Port https_port = 443;
+  // Arguments for every server, other than those for health checks and the PROXY protocol.
   std::string
-      default_server_arguments;  // arguments of every server, without those of health checks and of the PROXY protocol
+      default_server_arguments;
   std::vector<HaproxyServer> nodes;
   std::vector<HaproxyProtocol> protocols;
   // Whether the nodes trust this proxy. gRPC then gets the client's address by the PROXY protocol. So does HTTP, unless

@@ -10,15 +10,14 @@ namespace cc::deploy {
 
 bool is_ip_address(std::string_view address);
 
-// Only the address of the host, because most of these programs accept every client. A host name can resolve to the
-// loopback interface on the host itself, so for a name, the programs listen on all interfaces (":9090").
+// Binds only to the host's IP address, because most of these programs accept any client. If the address is a host name,
+// binds to all interfaces (":9090"), because the name can resolve to loopback on the host itself.
 std::string listen_address(const Host& host, Port port);
 
 // The address at which the host itself reaches such a program.
 std::string local_address(const Host& host);
 
-// Delays the start of a systemd service until the network addresses exist on which it listens. `unit` without
-// ".service".
+// Returns a drop-in that delays a systemd service until its listen addresses exist. `unit` omits ".service".
 RenderedFile render_network_online_drop_in(std::string_view unit);
 
 }  // namespace cc::deploy

@@ -19,25 +19,25 @@ RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secr
 
 // Files that are the same on hosts, in containers and in a playground.
 struct TextFile {
-  std::string name, content;  // name of the file, and its content
+  std::string name, content;
 };
 // What the product's rules need to know about an installation.
 struct AlertRuleSettings {
-  std::string base_url;            // at which the nodes serve the runbooks: "https://10.0.0.10:443"
-  std::string runbook_mirror_url;  // URL of a page with all runbooks that needs no node; empty: none
+  std::string base_url;  // Where the nodes serve the runbooks: "https://10.0.0.10:443".
+  std::string runbook_mirror_url;  // An optional copy of the runbooks that works without the nodes.
   std::chrono::seconds backup_interval = std::chrono::days(1);  // the longest time between two scheduled backups
 };
-std::optional<std::string> public_hostname(const Topology& topology);  // by which people call the installation
+// Returns the host name by which users reach the installation, if it has one.
+std::optional<std::string> public_hostname(const Topology& topology);
 std::chrono::seconds max_backup_interval(const AppSpec& app);
-// "data.rules.yml": the product's, the topology's
+// These return the built-in rules ("data.rules.yml") and dashboards ("nodes.json"), plus those of the topology.
 std::vector<TextFile> render_alert_rules(const MonitoringSpec& monitoring, const AlertRuleSettings& settings);
-std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring);  // "nodes.json": likewise
+std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring);
 // alertmanager.yml. Without receivers in the topology it is a template, which the operator edits.
 std::string render_alertmanager_config(const MonitoringSpec& monitoring);
-// Provisioning of Grafana: the directory of the dashboards, and the data sources. An empty address means no data
-// source.
+// These render Grafana's provisioning files.
 std::string render_dashboard_provider(std::string_view directory);
-// `ca_certificate`, `password`: TLS and login for both data sources; empty: without.
+// A data source with an empty URL is omitted. `ca_certificate` and `password`, if set, enable TLS and login for both.
 std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
                                const std::string& alertmanager_url, std::string_view ca_certificate = "",
                                std::string_view password = "");

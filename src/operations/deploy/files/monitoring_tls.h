@@ -1,6 +1,6 @@
-// TLS for Prometheus, Alertmanager and the exporters, with the certificates of their hosts. Exporters require a client
-// certificate of the installation's authority. Prometheus and Alertmanager have web pages, and require the user "admin"
-// with the password `monitoring`.
+// TLS for Prometheus, Alertmanager and the exporters, using their hosts' certificates. Exporters require a client
+// certificate from the installation's CA. Prometheus and Alertmanager have web pages, and require the user "admin" with
+// Secrets::monitoring_password.
 #pragma once
 
 #include <string>

@@ -19,8 +19,8 @@ using LocalFileContents = std::map<std::string, std::string>;  // contents, by t
 // Whether the value is a secret. Such a setting can also be given as NAME_file.
 bool is_secret_setting(std::string_view name);
 
-// Reads the local files of all nodes. `directory`: that of the topology. invalid_argument, with the setting, if a file
-// is missing, empty or not text.
+// Reads the local files of all nodes, relative to the topology's `directory`. Fails with invalid_argument, naming the
+// setting, if a file is missing, empty or not text.
 Result<LocalFileContents> read_local_files(const AppSpec& app, const Path& directory);
 
 // The settings that name a file with an absolute path.
@@ -34,7 +34,7 @@ struct NodeFile {
 std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
                                             std::string_view path_prefix);
 
-// Sets a setting, and removes the other form of a secret: its file if this is the value, and the reverse.
+// Sets a setting. For a secret, setting NAME removes NAME_file and vice versa.
 void override_setting(NodeSettings& settings, const std::string& name, const std::string& value);
 
 }  // namespace cc::deploy

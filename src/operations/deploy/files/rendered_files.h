@@ -27,14 +27,14 @@ using RenderedFiles = std::vector<RenderedFile>;
 
 RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets& secrets,
                                          const Host& host);  // HAProxy, keepalived
-RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host);  // a node
+RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host);
 RenderedFiles render_database_files(const Topology& topology, const Secrets& secrets, const Host& host);
 RenderedFiles render_cache_files(const Topology& topology, const Secrets& secrets,
                                  const Host& host);  // Redis, Sentinel
 RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets,
                                       const Host& host);  // Prometheus, …
 
-// All files of the host. The functions above need the host_topology() the host instead.
+// Returns all files of the host. Takes the whole topology, whereas the functions above expect its host_topology().
 RenderedFiles render_host_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
 }  // namespace cc::deploy

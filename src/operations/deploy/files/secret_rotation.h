@@ -1,13 +1,13 @@
-// Changes a secret that all nodes share, while they run. Each phase is deployed to all nodes before the next begins:
+// Rotates a secret that all nodes share, while they run. Each phase is deployed to all nodes before the next starts:
 //
-//   phase      files in the directory of the secrets    the nodes use   and also accept
-//   announced  NAME, NAME.next                       the old one     the new one
-//   switched   NAME, NAME.previous                   the new one     the old one
-//   waiting    NAME, NAME.previous, NAME.until       the same, until the tokens of the old one have expired
-//   none       NAME                                  the new one
+//   phase        files in the secrets directory    nodes use   and also accept
+//   staged       NAME, NAME.next                   old secret  new secret
+//   switched     NAME, NAME.previous               new secret  old secret
+//   overlapping  NAME, NAME.previous, NAME.until   new secret  old secret, until its tokens have expired
+//   none         NAME                              new secret
 //
-// Nodes of neighbouring phases accept each other, and the files are the whole state. So a rotation that is interrupted
-// anywhere continues with the deployment of its current phase.
+// Nodes in adjacent phases accept each other, and the files are the entire state. An interrupted rotation therefore
+// resumes by deploying its current phase.
 #pragma once
 
 #include <chrono>
@@ -24,7 +24,7 @@ class SecretRotation {
  public:
   enum class Phase { none, staged, switched, overlapping };
 
-  // `name`: of the secret's file, "raft" or "jwt".
+  // `name` is the secret's file name, "raft" or "jwt".
   SecretRotation(const Path& directory, std::string_view name) : file_(directory / name) {}
 
   Phase phase() const;

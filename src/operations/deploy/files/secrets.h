@@ -32,11 +32,11 @@ struct Secrets {
 
 std::vector<std::string> secret_values(const Secrets& secrets);
 
-// A random value for any of them but `vrrp_password`.
+// Returns a random value suitable for any secret except `vrrp_password`.
 std::string generate_secret();
 
-// Reads the secrets, one file for each in the directory (mode 0600 in 0700), and generates missing ones. The operator
-// may write a file: invalid_argument if it contains other characters, or too few.
+// Reads each secret from its own file (mode 0600) in `directory` (0700), and generates the missing ones. Fails with
+// invalid_argument if a secret supplied by the operator is too short or not alphanumeric.
 Result<Secrets> load_or_create_secrets(const Path& directory);
 
 }  // namespace cc::deploy

@@ -9,13 +9,13 @@
 
 namespace cc::deploy {
 
-// PATH.pem and PATH.key.
+// Returns the files `path`.pem and `path`.key.
 RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
                                        std::string_view owner);
 RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path,
                                        std::string_view owner);
 
-// In one file, as HAProxy requires.
+// Puts the certificate and key in one file, as HAProxy requires.
 RenderedFile render_combined_pem_file(const CertificateAndKey& key_pair, std::string_view path);
 
 // The CA certificate, at kInstalledCaFile.

@@ -1,5 +1,5 @@
-// For tests: a local directory that acts as a host. Scripts run in it, as the user who runs the test. It has no
-// systemd, also if this machine has.
+// A local directory that acts as a host in tests. Scripts run in it as the current user. It appears to have no systemd,
+// even if this machine does.
 #pragma once
 
 #include <string>

@@ -132,7 +132,7 @@ Result<HostFacts> gather_host_facts(HostConnection& connection, const Topology& 
   TRY(const ProcessResult result, connection.run("date +%s%3N\n", deadline));
   const Timestamp after = clock.wall_time();
   if (const auto remote_ms = parse_uint(trim(result.stdout_text), "time")) {
-    // The clock was read at an unknown time between request and answer. An offset within that time counts as none.
+    // The clock was read at an unknown point in the round trip, so an offset within that interval counts as zero.
     const Timestamp remote_time{milliseconds(static_cast<std::int64_t>(*remote_ms))};
     facts.clock_offset = std::chrono::duration_cast<milliseconds>(remote_time - std::clamp(remote_time, before, after));
   }

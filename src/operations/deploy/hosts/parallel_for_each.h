@@ -8,8 +8,8 @@
 
 namespace cc::deploy {
 
-// Calls `function(item)` for each item on its own thread, with at most so many threads at the same time. Blocks until
-// all calls have returned.
+// Calls `function(item)` for each item on its own thread, with at most `concurrency` calls running at a time. Blocks
+// until all have returned.
 template <class Item, class Function>
 void parallel_for_each(const std::vector<Item>& items, std::size_t concurrency, const Function& function) {
   std::counting_semaphore<> slots(static_cast<std::ptrdiff_t>(concurrency));

@@ -28,24 +28,23 @@ struct RemoteBackup {
   std::string remote_path;
   std::string name;  // "20261128T031500Z-r1042"
   std::uint64_t revision = 0;
-  bool from_other_installation = false;  // then its revisions do not continue those of this installation
+  bool from_other_installation = false;  // If so, its revisions are unrelated to this installation's.
 };
-// Finds the backup of a run on the host with the latest one. not_found if no host has one.
+// Returns the latest of the backups that the run made on the hosts. Fails with not_found if there is none.
 Result<RemoteBackup> find_backup(const HostPool& hosts, std::uint64_t run_number);
 
 // Uploads a backup of the operator to a node's host for this run. Verifies every row there with the node's key.
 Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std::uint64_t run_number);
 
-// Creates and verifies a backup of the current data on a running node: on the leader, which has all data, or on another
-// node if that fails. Downloads the encrypted file into the operator's directory under its name; already_exists if it
-// exists.
 struct FetchedBackup {
   RemoteBackup backup;
   Path local_path;
 };
+// Creates and verifies a backup on the leader, which has all data, or on another running node if that fails. Downloads
+// the encrypted file into `directory`. Fails with already_exists if a file of that name is there.
 Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path& directory);
 
-// A text with the changes since the backup, from the host that has the backup.
+// Describes the changes made since the backup, as seen by the host that stores it.
 Result<std::string> describe_changes_since(const HostPool& hosts, const RemoteBackup& backup);
 
 // Stops all nodes, records the changes since the backup on the node with the latest data, and restores every node. If
@@ -61,8 +60,8 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
 // The name of the stage in which the voters get the data of a backup.
 inline constexpr std::string_view kRestoreStageName = "restore the data";
 
-// Stops the observers of the site that have data from before the run `restore_run`, and sets that data aside. So a site
-// that a restore has left out follows with the next deployment.
+// Stops the site's observers whose data predates `restore_run`, and moves that data aside. This lets a site that a
+// restore skipped catch up at the next deployment.
 Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run,
                                 const DeploymentRun& run);
 

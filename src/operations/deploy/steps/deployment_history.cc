@@ -57,7 +57,7 @@ std::optional<StepResult::State> parse_step_state(std::string_view text) {
   return std::nullopt;
 }
 
-// The English text, unless this release makes the same of the phrase beside it.
+// Returns the stored localizable message if this version renders it to the stored English text, or else that text.
 ErrorValue decode_phrase(const json::object& step, const std::string& name) {
   const std::string english = string_or_empty(step, name);
   const auto* phrase = step.if_contains(name + "_phrase");

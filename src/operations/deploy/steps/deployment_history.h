@@ -18,32 +18,32 @@ struct DeploymentRecord {
   std::string operation;  // "deploy"
   std::string user;
   std::string release_name;
-  // Identifies the release and topology of the installation after a successful run. Empty: both are unchanged.
+  // Identifies the installation's release and topology after a successful run. Empty if the run changes neither.
   std::string fingerprint;
-  Timestamp started_at{}, finished_at{};  // ended equals began while the operation runs, or if it was interrupted
+  Timestamp started_at{}, finished_at{};  // Equal while the operation runs, or if it was interrupted.
   std::string outcome;                    // "begun", "good", "failed", "rolled back"
   bool tls_enabled = false;               // clients use TLS since this operation
   std::vector<StepResult> step_results;
 };
 
-// Whether the operation may have left nodes running with its release. Not if it failed before it started them, or was
-// undone: then the data are still those of the release before.
+// Returns whether the operation may have left nodes running its release. False if it failed before starting them or was
+// undone, in which case the data is still that of the previous release.
 bool has_started_nodes(const DeploymentRecord& record);
 
-// The runs that may have the backup with the data that the release of `target` has left: the first later deployment of
-// another release that has changed the nodes. An interrupted one may have ended before its backup, so the next follows.
-// Empty if no other release was deployed. `records`: all, the latest last.
+// Returns the runs that may hold a backup of the data as the release of `target` left it. This is the first later
+// deployment of a different release that changed the nodes, plus the next one if it was interrupted, possibly before
+// its backup. Empty if no other release was deployed. `records` is the full history, oldest first.
 std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentRecord>& records,
                                                 const DeploymentRecord& target);
 
-// The runs with the backups for a rollback to the current release and to the three releases before it.
+// Returns the runs whose backups are needed to roll back to the current release or the three before it.
 std::vector<std::uint64_t> retained_backup_runs(const std::vector<DeploymentRecord>& records);
 
-// The last run that has given the voters the data of a backup, and was not undone. 0 if there is none.
+// Returns the last run that restored the voters from a backup and was not undone, or 0.
 std::uint64_t last_restore_run(const std::vector<DeploymentRecord>& records);
 
-// Returns conflict if the installation runs another major version than `version`. Their nodes cannot connect, so a
-// rolling upgrade would stop at the first one. `records`: all, the latest last.
+// Fails with conflict if the installation's major version differs from that of `version`. Such nodes cannot connect to
+// each other, so a rolling upgrade would stop at the first. `records` is the full history, oldest first.
 Result<> check_same_major_version(const std::vector<DeploymentRecord>& records, std::string_view version);
 
 class DeploymentHistory {
@@ -51,10 +51,11 @@ class DeploymentHistory {
   // `directory`: "deployments/<installation>" beside the topology.
   explicit DeploymentHistory(Path directory) : directory_(std::move(directory)) {}
 
-  // Sorted, the latest last. Returns corruption with the name of the file.
+  // Returns all records, oldest first. Fails with corruption, naming the file, if one is malformed.
   Result<std::vector<DeploymentRecord>> list() const;
-  Result<DeploymentRecord> get(std::uint64_t run_number) const;  // not_found lists the existing records
-  // The last successful record with another state than `excluded_fingerprint`. Returns not_found if there is none.
+  // Fails with not_found, listing the existing records.
+  Result<DeploymentRecord> get(std::uint64_t run_number) const;
+  // Returns the last successful record whose fingerprint is not `excluded_fingerprint`, or fails with not_found.
   Result<DeploymentRecord> last_successful(std::string_view excluded_fingerprint = {}) const;
   std::uint64_t next_run_number() const;
   // The content of the latest record, which changes when an operation begins or ends. Empty if there is none.

@@ -35,9 +35,9 @@ class DeploymentLock {
 // is permanently lost, so no other operation can use its lock; empty if there is none.
 const Host& select_lock_host(const Topology& topology, std::string_view lost_host = {});
 
-// The holder of the lock; empty: it is not held.
+// Returns a description of the lock's holder, or "" if the lock is free.
 Result<std::string> read_lock_holder(HostConnection& connection, const Deadline& deadline);
-// That text, which is stored in English, for a sentence in any language.
+// Converts the result of read_lock_holder(), which is in English, to a localizable message.
 ErrorValue describe_lock_holder(std::string_view holder);
 Result<> force_unlock(HostConnection& connection, const Deadline& deadline);
 

@@ -19,26 +19,26 @@ struct DesiredState {
   const Secrets& secrets;
   ProgramRelease release;
   DeploymentRun run;
-  bool overwrite_manual_changes = false;                 // also files with manual changes
+  bool overwrite_manual_changes = false;
   bool take_backup = false;                              // back up the nodes' data first
   std::vector<std::uint64_t> retained_backup_runs = {};  // the runs whose backups must not be deleted
   // Restore the nodes' data from this backup before they start. `work_dir`: a temporary directory on the operator's
   // machine that must exist until the end.
   std::optional<RemoteBackup> restore_from = {};
   Path work_dir = {};
-  std::uint64_t last_restore_run = 0;  // of the earlier runs: see deployment_history.h
-  bool wait_for_voters = true;         // restart a voter that works only while all others do
+  std::uint64_t last_restore_run = 0;  // From earlier runs; see deployment_history.h.
+  bool wait_for_voters = true;  // Restart a healthy voter only while all others are healthy.
 };
 
-// Names of stages: that which stops services that no longer belong to their hosts, and that after which the primary of
-// PostgreSQL can be used.
+// The first stage stops services that were removed from their hosts. After the second, the PostgreSQL primary is
+// usable.
 inline constexpr std::string_view kRemovedServicesStageName = "no longer", kDatabaseRolesStageName = "database roles";
 
 // Installs packages and files, and starts the services in the order of their dependencies: the main site first,
 // then one site after the other.
 Stages make_deployment_stages(const DesiredState& desired);
 
-// Without the steps on hosts of sites that are left out.
+// Removes the steps for hosts in skipped sites.
 Stages filter_skipped_sites(const Topology& topology, Stages stages);
 
 // Start the inactive services; stop all in reverse order; restart them, one host after the other; or reload those that

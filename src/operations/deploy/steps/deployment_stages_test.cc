@@ -47,7 +47,7 @@ TEST(HostOfTheLock, IsNoLostHostAndStaysWhenNodesAreRemoved) {
   EXPECT_EQ(select_lock_host(topology).name, "one");
 }
 
-// A host with a temporary directory instead of kKept.
+// A host with a temporary directory instead of kDeployStateDir.
 class LockTest : public testing::Test, protected HostConnection {
  protected:
   Result<ProcessResult> run(std::string_view script, const Deadline& deadline) override {

@@ -27,34 +27,40 @@ struct StepResult {
   std::string stage_name, host;
   ErrorValue step_name = "";
   State state = State::unchanged;
-  ErrorValue message = "";  // the changes, the error, or what a successful action has said
+  ErrorValue message = "";  // The pending changes, the error, or the messages of a successful action.
   std::chrono::milliseconds elapsed{};
 };
 std::string_view to_string(StepResult::State state) noexcept;
 
-// Opens the connection to a host. Called once for each host and used by one thread.
+// Opens a connection to a host. Called concurrently, and repeatedly for the same host. Each connection is used by one
+// thread.
 using ConnectionFactory = std::function<std::unique_ptr<HostConnection>(const Host& host)>;
 
+// The hosts to operate on. `topology` and `clock` must outlive the pool.
 struct HostPool {
   const Topology& topology;
   ConnectionFactory connect;
   const Clock& clock;
-  std::size_t concurrency = 8;
+  std::size_t concurrency = 8;  // Maximum number of hosts handled in parallel.
 };
 
-// Called for each outcome immediately, from several threads, one call at a time.
+// Called as soon as a step starts, finishes or is undone. Calls come from several threads, but never overlap.
 using StepCallback = std::function<void(const StepResult&)>;
 
-// The changes that execute_stages() would make. Changes nothing. The error lists all hosts that cannot be checked.
+// Runs only the checks, and returns for each step what execute_stages() would do. Blocks, and changes nothing. Fails if
+// any host cannot be checked, listing all such hosts.
 Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages& stages);
 
 struct ExecutionResult {
-  std::vector<StepResult> step_results;  // in the order of time, without unchanged steps
-  bool succeeded = true;                 // no step failed
+  std::vector<StepResult> step_results;  // In chronological order. Omits unchanged steps.
+  bool succeeded = true;  // False if any step failed.
 };
-// Stops at the first stage in which a step fails, after the other hosts have finished their current step. With
-// `undo_on_failure`, all steps of this run are then undone, the last one of each host first. conflict, before anything
-// is changed, when a file was changed by hand. `should_stop` is called between steps; true counts as a failure.
+// Runs the pending steps, stage by stage. Blocks. When a step fails, the other hosts finish their current step and
+// execution stops. With `undo_on_failure`, every executed step, including the failed one, is then undone in reverse
+// order. `should_stop` is called before each step, from several threads; returning true counts as a step failure.
+//
+// Step failures are reported in the ExecutionResult. An error means that nothing was changed: either planning failed,
+// or a file was modified by hand (conflict).
 Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stages, bool undo_on_failure,
                                        const std::function<bool()>& should_stop, const StepCallback& on_step);
 

@@ -107,7 +107,7 @@ Stages make_database_failover_stages(const DesiredState& target, const std::stri
   if (!primary_lost) stages.push_back({.name = "fence", .steps = {fence_step(target.topology, old_primary)}});
   stages.push_back({.name = "promote", .steps = {promote_step(target.topology)}});
   DesiredState desired = target;
-  desired.wait_for_voters = !primary_lost;  // the lost host may have had one
+  desired.wait_for_voters = !primary_lost;  // The lost host may have run a voter.
   for (Stage& stage : make_deployment_stages(desired)) {
     if (primary_lost) std::erase_if(stage.steps, [&](const Step& step) { return step.host == old_primary; });
     stages.push_back(std::move(stage));

@@ -14,23 +14,22 @@ namespace cc::deploy {
 // The replica that has received the most WAL from the primary.
 Result<std::string> find_most_advanced_replica(const HostPool& hosts, const DatabaseSpec& database);
 
-// `target`: the installation with the new topology. The old primary is stopped first, so that there are never two. A
-// lost one is configured by a later deployment. This must not be undone: after the promotion the old primary lacks new
-// data.
+// `target` has the new topology. The old primary is stopped first, so that there are never two; if it is lost, a later
+// deployment reconfigures it. These stages must not be undone, because the old primary misses writes made after the
+// promotion.
 Stages make_database_failover_stages(const DesiredState& target, const std::string& old_primary, bool primary_lost);
 
-// The host that a failover has promoted to the primary of PostgreSQL before it failed: the topology still has the old
-// primary. Empty if there is none. `records`: of the installation, the latest last.
+// Returns the host that a failed failover promoted to PostgreSQL primary without updating the topology, or "" if there
+// is none. `records` is the installation's history, oldest first.
 std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records);
 
-// Moves the database to hosts that cannot be replicas, because they have another major version, in two operations.
-// The first makes the old primary read-only, and copies its data to the new one. No node knows that yet, so it can be
-// undone. The second must not be undone: it is a deployment that stops the old servers last, so that nodes can always
-// read.
+// These two operations migrate the database to hosts that cannot be replicas because their major version differs. The
+// first makes the old primary read-only and copies its data. No node uses the copy yet, so it can be undone. The
+// cutover must not be undone: it is a deployment that stops the old servers last, so that nodes can always read.
 Stages make_database_migration_stages(const DesiredState& desired, const Topology& current);
 Stages make_database_cutover_stages(const DesiredState& desired);
 
-// Refuses while a replica has an older major version than another server.
+// The stages fail if a replica has an older major version than another server.
 Stages make_cache_failover_stages(const Topology& topology, const Secrets& secrets, const DeploymentRun& run);
 
 }  // namespace cc::deploy

@@ -8,8 +8,8 @@
 
 namespace cc::deploy {
 
-// `masked`: the check does not print the content. `overwrite_manual_changes`: replaces the file even if it was changed
-// manually.
+// Secrets are masked in the output of the check. With `overwrite_manual_changes`, the file is replaced even if it was
+// edited by hand.
 Step make_file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const DeploymentRun& run,
                     bool overwrite_manual_changes);
 

@@ -27,7 +27,7 @@ TEST(FileStep, HidesOldAndNewSecrets) {
       << "of a secret that is not ours nothing at all";
 }
 
-// Runs the scripts of steps on this machine, with a temporary directory instead of kKept.
+// Runs the scripts of steps on this machine, with a temporary directory instead of kDeployStateDir.
 class StepScripts : public testing::Test {
  protected:
   // The owner of the files is the user of the test, who may not be root.

@@ -1,4 +1,4 @@
-// Installs Grafana from the first of these that the topology has: its file, the directory of package files, its
+// Installs Grafana from the first source that the topology configures: a package file, the packages directory, or a
 // repository.
 #pragma once
 

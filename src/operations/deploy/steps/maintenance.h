@@ -15,9 +15,9 @@ namespace cc::deploy {
 // Checks that all nodes have the same state. Reads the complete state of each node.
 HostProbe make_state_consistency_probe(const Topology& topology);
 
-// What each node does for its own directory (server/node/maintenance.h). In the archive: statistics, also of tables
-// that are parts, which PostgreSQL never looks at by itself; room of what was deleted; indexes that are mostly empty,
-// made anew beside the old ones; the part for the next month.
+// Runs each node's maintenance of its data directory (server/node/maintenance.h). In the archive, vacuums and analyzes
+// tables (including partitioned ones, which autovacuum skips), rebuilds bloated indexes concurrently, and creates next
+// month's partition.
 Stage make_database_maintenance_stage(const Topology& topology, const DeploymentRun& run);
 
 // Deletes old releases, which can be installed again from their packages; data that deployments keep for a rollback;

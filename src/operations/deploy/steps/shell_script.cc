@@ -86,7 +86,7 @@ std::string make_host_script(std::string_view file, std::string_view function, c
   std::string script = load_script_library(file);
   for (const auto& [name, value] : variables)
     script += fmt::format("{}={}\n", name, shell_quote(value));
-  // A command that asks a question must not wait for an answer.
+  // Redirect stdin, so that a command that prompts does not hang.
   return fmt::format("{}{} </dev/null\n", script, function);
 }
 

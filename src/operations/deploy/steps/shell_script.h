@@ -1,4 +1,4 @@
-// Makes scripts for a shell on a host.
+// Builds shell scripts to run on hosts, and parses their output.
 #pragma once
 
 #include <string>
@@ -20,27 +20,25 @@ std::string make_heredoc(std::string_view content);
 // Names and values of shell variables. A value can be any text without a NUL byte.
 using ShellVariables = std::vector<std::pair<std::string_view, std::string>>;
 
-// The variables of both. Of two with the same name, the later one counts.
+// Concatenates the lists. If a name occurs twice, the later value wins.
 ShellVariables operator+(ShellVariables first, const ShellVariables& second);
 
-// The value of a variable that is a switch: "yes" or "no".
 std::string to_yes_no(bool value);
 
-// A script for bash that sets the variables and calls `function` of operations/deploy/scripts/`file`.sh. A line "source
-// NAME.sh" in that file is replaced by the other file. The variables are not exported, so secrets in them reach no
-// process. A function begins with `: "${name?}"` for each variable that it needs. If there is no such file, the script
-// fails.
+// Returns a bash script that sets `variables` and calls `function` from operations/deploy/scripts/`file`.sh, with its
+// "source" lines inlined. The variables are not exported, so child processes do not see secrets in them. Each function
+// declares the variables that it needs with `: "${name?}"`. If the file does not exist, the script fails when run.
 std::string make_host_script(std::string_view file, std::string_view function, const ShellVariables& variables = {});
 
-// What a script has printed, without blanks around it. The parts that `say` of scripts/common.sh has written are
-// phrases; the output of other programs stays as it is.
+// Trims a script's output and converts the parts written by `say` (scripts/common.sh) to localizable messages. Other
+// output is kept verbatim.
 ErrorValue parse_script_output(std::string_view output);
-// The same without the output of other programs.
+// Like parse_script_output(), but keeps only the messages written by `say`.
 ErrorValue extract_script_messages(std::string_view output);
 
-// Runs the script with bash as root. It ends at the first command that fails. Uses sudo without a password if the user
-// is not root. In "postgresql/VERSION" and "postgresql@VERSION", VERSION is replaced by the version of the host's
-// PostgreSQL cluster "main", if it has one.
+// Returns a script that runs `script` with bash as root, using passwordless sudo if necessary, and exits at the first
+// failing command. In "postgresql/VERSION" and "postgresql@VERSION", VERSION is replaced with the version of the host's
+// PostgreSQL cluster "main", if there is one.
 std::string wrap_as_root(std::string_view script);
 
 }  // namespace cc::deploy

@@ -1,5 +1,5 @@
-// The steps of a deployment, as values. Each has a check whether it is done, an action, and an undo. All three are
-// scripts for root's shell on the host (shell_script.h), so a plan and a deployment use the same text.
+// Describes a deployment as plain values. Each step has a check, an action and an undo, all of which are shell scripts
+// that run as root on the host (see shell_script.h). Planning and deploying therefore use the same scripts.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@
 
 namespace cc::deploy {
 
-// Names and messages are phrases, which the command line prints in its language. JSON has them in English.
+// Step names and messages are localizable. The command line prints them in the user's language, and JSON in English.
 inline std::string to_english(const ErrorValue& text) {
   return format_message(text, ErrorLanguage::english);
 }
@@ -22,7 +22,7 @@ inline std::string to_english(const ErrorValue& text) {
 // A local file that the step needs on the host. A directory is uploaded as a .tar.
 struct FileUpload {
   Path local_path;
-  std::string remote_path;  // in a directory that all users may write to
+  std::string remote_path;  // Must be in a world-writable directory.
 };
 
 // A file on the host that is needed locally.
@@ -32,43 +32,45 @@ struct FileDownload {
 };
 
 struct Step {
-  std::string host;       // name of the host
+  std::string host;  // A Host::name.
   LocalizedMessage name;  // "file /etc/haproxy/haproxy.cfg"
-  // Status 0: nothing to do. kExitManuallyModified: the file was changed manually. Otherwise the step is pending, and
-  // the output shows the changes. It changes nothing, and also works on a new host.
+  // Exits with 0 if there is nothing to do, or with kExitManuallyModified if a file was edited by hand. Any other
+  // status means that the step is pending, and the output describes the changes. Must change nothing, and must work on
+  // a bare host.
   std::string check_script;
-  std::string apply_script;  // succeeds, after which the check returns 0; or prints the error
-  // If a step of the same run fails, the undo scripts of all steps run in reverse order, and then all scripts of
-  // `post_undo_script` in that order. Empty: the change is kept, because it is harmless (a package, a user).
+  // The action. It either succeeds, after which the check must pass, or prints the error.
+  std::string apply_script;
+  // If any step of the run fails, the undo scripts of the executed steps run in reverse order. Leave it empty for a
+  // change that is harmless to keep, such as a package or a user.
   std::string undo_script;
-  // Runs after all undo scripts: restarts services with their restored files, and stops added nodes when they have left
-  // the cluster.
+  // Runs after all undo scripts, also in reverse order. Used to restart services with their restored files, and to stop
+  // added nodes once they have left the cluster.
   std::string post_undo_script = {};
   std::optional<FileUpload> upload = {};      // before the action
   std::optional<FileDownload> download = {};  // after the action
-  std::chrono::seconds timeout{120};          // for the action
-  bool needs_systemd = false;                 // then a host without systemd is refused before any step runs
+  std::chrono::seconds timeout{120};  // Limits the action with its transfers, and each undo script.
+  bool needs_systemd = false;  // If set, a host without systemd is rejected before any step runs.
 };
 
 inline constexpr int kExitManuallyModified = 3;
 
-// The hosts run in parallel, and the steps of each host one after the other. The next stage begins when all are done.
+// Within a stage, each host runs its steps in order. The next stage starts when all hosts have finished.
 struct Stage {
   std::string name;
   std::vector<Step> steps;
-  bool is_serial = false;
-  // If the hosts run one after the other: the host where this script succeeds is the last. Empty: in the order of the
-  // steps.
+  bool is_serial = false;  // Handle one host at a time instead of all in parallel.
+  // In a serial stage, hosts on which this optional script succeeds go last. Otherwise hosts follow the order of
+  // `steps`.
   std::string run_last_condition = {};
-  // Runs locally after all steps are done, or were done already.
+  // Runs locally once all steps are done, even if none had to run. An error fails the stage.
   std::function<Result<>()> on_complete = {};
-  // Steps on other hosts cannot change the results of its checks. So they are not repeated after the plan, unless a
-  // step has run on the same host.
+  // Set if steps on other hosts cannot affect this stage's checks. A host that the plan found up to date is then not
+  // checked again, unless a step has run on it since.
   bool has_host_local_checks = false;
 };
 using Stages = std::vector<Stage>;
 
-// A directory on each host with checksums of written files and copies of replaced ones. Only for root.
+// A root-only directory on each host, with checksums of written files and copies of replaced ones.
 inline constexpr std::string_view kDeployStateDir = "/var/lib/config-center-deployment";
 
 // A run of a deployment. Replaced files are stored under its number.

@@ -17,17 +17,17 @@ struct SystemdService {
   std::string host;
   std::string unit;              // "haproxy.service"
   std::string readiness_script;  // a script for root that succeeds when the service is ready
-  // What the service reads again on reload. all: a deployment only restarts it if the unit or its arguments have
-  // changed. some: certificates or the log level, for `deploy reload` by an operator. Not every unit with a reload
-  // command is listed: Debian's node exporter exits on reload.
+  // How much the service rereads on reload. With `full`, a deployment restarts it only if its unit or arguments
+  // changed. `partial` covers certificates or the log level, for `deploy reload`. A unit with a reload command may
+  // still be `none`: Debian's node exporter exits on reload.
   enum class ReloadSupport { none, partial, full } reload_support = ReloadSupport::none;
-  std::string site = {};  // of the host; empty: the main site
+  std::string site = {};  // The host's site; empty for the main site.
 };
 
-// In the order in which they are started: a service comes after those that it needs.
+// Returns the services in start order, each after its dependencies.
 std::vector<SystemdService> list_services(const Topology& topology, const Secrets& secrets);
 
-// The unit that reads the file; empty: none.
+// Returns the unit that reads the file, or "" if there is none.
 std::string find_owning_unit(std::string_view path);
 
 // A script that waits until the service is ready, or fails with the reason.

@@ -1,5 +1,5 @@
-// The permanent number (raft.node_id) of each node. A number is never used for another host, so nodes can be added and
-// removed. Stored next to the records of an installation.
+// Assigns each node a permanent raft.node_id. An ID is never reused for another host, so nodes can be added and removed
+// safely. The IDs are stored next to the deployment history.
 #pragma once
 
 #include <cstdint>
@@ -18,15 +18,16 @@ std::uint64_t node_id(const Topology& topology, const std::string& host);
 
 class NodeIdRegistry {
  public:
-  // Reads the stored numbers; empty if there is no file. Returns corruption with the name of the file.
+  // Returns an empty registry if the file does not exist. Fails with corruption, naming the file, if it is malformed.
   static Result<NodeIdRegistry> load(const Path& file);
   Result<> save(const Path& file) const;
 
-  // invalid_argument if the topology makes a voter an observer, or an observer a voter.
+  // Fails with invalid_argument if the topology turns a voter into an observer or vice versa.
   Result<> check_roles_unchanged(const Topology& topology) const;
 
-  // Assigns each node its previous number, or one that was never used. The voters of the first deployment are the
-  // initial members; later ones and all observers join. Fills AppSpec::numbers, joined, founders and left.
+  // Gives each node its previous ID, or one that was never used. The voters of the first deployment are the initial
+  // members; later voters and all observers join. Fills in `node_ids`, `joined_hosts`, `initial_members` and
+  // `removed_nodes` of `app`.
   void assign_ids(AppSpec& app, const Topology& topology);
 
  private:
@@ -37,7 +38,7 @@ class NodeIdRegistry {
     bool is_removed = false;
     bool is_observer = false;
   };
-  std::map<std::string, Node> nodes_by_host_;  // by host
+  std::map<std::string, Node> nodes_by_host_;
 };
 
 }  // namespace cc::deploy

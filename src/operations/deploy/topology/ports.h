@@ -28,12 +28,12 @@ bool serves_nacos(const AppSpec& app);
 // The gRPC port that clients of Nacos compute from the HTTP port; 0 if there is no such port.
 Port nacos_grpc_port(Port http_port);
 
-// A port of the load balancers on hosts that leads to a ProtocolPort.
+// A load balancer port that forwards to a ProtocolPort, in an installation on hosts.
 struct FrontendPort {
   ProtocolPort backend;
   Port port = 0;
   bool uses_tls = false;
-  std::string yaml_path;  // what decides the port: "load_balancer.tls_port"
+  std::string yaml_path;  // The setting that determines the port: "load_balancer.tls_port".
 };
 std::vector<FrontendPort> frontend_ports(const Topology& topology);
 

@@ -75,7 +75,7 @@ Topology site_topology(const Topology& topology, const Site& site) {
   const std::vector<std::string> hosts = site_hosts(site);
   for (const Host& host : topology.hosts)
     if (is_host_listed(host.name, hosts)) result.hosts.push_back(host);
-  // With the names or the key of the main site, a site could act as that one.
+  // With the main site's names or key, a site could impersonate it.
   result.security.tls.names = site.tls_names;
   result.security.tls.certificate_file = site.certificate_file;
   result.security.tls.key_file = site.key_file;

@@ -1,5 +1,5 @@
-// The sites of a topology. For its clients a site is an installation of its own, with nodes and load balancers. So a
-// site is handled as a Topology too, and the same functions make its files, services and checks.
+// To its clients, a site looks like a separate installation with its own nodes and load balancers. A site is therefore
+// represented as a Topology too, and the same functions generate its files, services and checks.
 #pragma once
 
 #include <string>
@@ -10,26 +10,27 @@
 
 namespace cc::deploy {
 
-// The observers and the load balancers, each host once.
+// Returns the hosts of the site's observers and load balancers, without duplicates.
 std::vector<std::string> site_hosts(const Site& site);
 
-// Null for the hosts of the main site, which has the voters and all other `components`.
+// Returns a pointer into `topology`, or null for a host of the main site, which runs the voters and everything else
+// under `components`.
 const Site* find_site_by_host(const Topology& topology, std::string_view host);
 
-// The hosts of all nodes: the voters, then the observers of each site.
+// Returns the hosts of the voters, followed by those of each site's observers.
 std::vector<std::string> all_node_hosts(const Topology& topology);
 
-// Only the site's hosts, with its observers as `app`, its load balancers and its names for TLS. It has no database,
-// cache or Prometheus, and none of the settings and secrets that only a leader needs.
+// Returns a topology with only the site's hosts, load balancers and TLS names, and with its observers as `app`. It has
+// no database, cache or Prometheus, and none of the settings and secrets that only voters need.
 Topology site_topology(const Topology& topology, const Site& site);
 
-// site_topology() for a host of a site, otherwise the topology itself.
+// Returns the site_topology() of the host's site, or `topology` itself for a host of the main site.
 Topology host_topology(const Topology& topology, std::string_view host);
 
-// The topology itself, whose `app` and `load_balancer` are those of the main site, then site_topology() of each site.
+// Returns `topology` itself, which stands for the main site, followed by the site_topology() of each other site.
 std::vector<Topology> split_topology_by_site(const Topology& topology);
 
-// Whether the host belongs to a site with Site::left_out.
+// Returns whether the host belongs to a site with Site::skipped set.
 bool is_host_skipped(const Topology& topology, std::string_view host);
 
 }  // namespace cc::deploy

@@ -22,13 +22,13 @@ using Port = std::uint16_t;
 struct SshOptions {
   std::string user;
   Port port = 0;
-  std::string key_file;   // name of a file
+  std::string key_file;
   std::string jump_host;  // user@host:port, or the name of a host of the topology
 };
 
 struct Host {
   std::string name;
-  std::string address;  // at which other hosts reach it
+  std::string address;  // The address at which other hosts reach it.
   bool local = false;   // this machine, used without SSH
   bool sudo = true;     // use sudo for commands that need root; false: the SSH user is root
   SshOptions ssh;
@@ -39,10 +39,11 @@ struct Host {
 // HAProxy on each host. keepalived moves the virtual address between them.
 struct LoadBalancerSpec {
   std::vector<std::string> hosts;                     // the first one gets the virtual address initially
-  Port tls_port = 443, port = 80, stats_port = 8404;  // port: for plain HTTP, see Tls
-  std::string virtual_address;                        // "10.0.0.10/24"; empty: none
+  Port tls_port = 443, port = 80, stats_port = 8404;  // `port` is for plain HTTP; see TlsSpec.
+  std::string virtual_address;  // Optional, such as "10.0.0.10/24".
   std::string interface;                              // interface of the virtual address
-  Port apollo_port = 0, spring_port = 0;  // for the nodes' ports protocols.apollo_port and spring_port; 0: the same
+  // Frontends for the nodes' protocols.apollo_port and protocols.spring_port. Zero means the same port as the nodes.
+  Port apollo_port = 0, spring_port = 0;
   std::uint64_t router_id = 51;           // VRRP router ID, 1 … 255: unique in the network
 
   // The virtual address without the length of its prefix.
@@ -61,11 +62,11 @@ struct AppSpec {
   std::map<std::string, std::string> settings;
   std::map<std::string, std::map<std::string, std::string>> host_settings;
 
-  // Not of topology.yaml: node_ids.h fills them. Without, the nodes are numbered in the order of the hosts.
-  std::map<std::string, std::uint64_t> node_ids;         // raft.node_id, by host
+  // Filled in by NodeIdRegistry rather than from topology.yaml. If they are empty, nodes are numbered in host order.
+  std::map<std::string, std::uint64_t> node_ids;
   std::vector<std::string> joined_hosts;                 // hosts that joined an existing cluster
   std::map<std::uint64_t, std::string> initial_members;  // host:port of the initial members, including removed ones
-  std::map<std::string, std::uint64_t> removed_nodes;    // numbers of removed nodes, by host
+  std::map<std::string, std::uint64_t> removed_nodes;  // IDs of removed nodes, by host
 
   std::string site;  // only in a site_topology(), whose nodes are observers
 };
@@ -105,7 +106,7 @@ struct GrafanaSpec {
   std::string host;
   Port port = 3000;
   std::string package;  // a local .deb file; empty: the repository is used
-  // That of Grafana Labs, or a mirror of it. Its key is at /gpg.key, and counts only if it has this fingerprint.
+  // The Grafana Labs repository or a mirror. Its signing key, at /gpg.key, is trusted only if it has this fingerprint.
   std::string repository = "https://apt.grafana.com";
   std::string key_fingerprint = "B53AE77BADB630A683046005963FA27710458545";
 };
@@ -119,36 +120,36 @@ struct ExportersSpec {
 struct Site {
   std::string name;
   std::vector<std::string> observers;     // hosts; ports and data_dir are those of the voters
-  std::vector<std::string> environments;  // whose secrets they can decrypt; "*" stands for all
+  std::vector<std::string> environments;  // The environments whose secrets they can decrypt; "*" for all.
   std::optional<LoadBalancerSpec> load_balancer;
-  std::map<std::string, std::string> settings;  // of the observers, with priority over those for all nodes
-  // In place of those in Tls.
+  std::map<std::string, std::string> settings;  // Overrides AppSpec::settings for the observers.
+  // These replace the corresponding members of TlsSpec.
   std::vector<std::string> tls_names;
   std::string certificate_file, key_file;
 
-  bool skipped = false;  // not of topology.yaml: the current operation does not touch the site
+  bool skipped = false;  // Set at run time if the current operation must not touch the site.
 };
 
 // --- sections ---
 
-// Minimum requirements for hosts. 0 and empty: no requirement.
+// Minimum requirements for hosts. Zero or empty values impose no requirement.
 struct HostRequirements {
   struct {
     struct {
       std::uint64_t cores = 0, threads = 0;
-      double frequency_ghz = 0;  // GHz
+      double frequency_ghz = 0;
     } cpu;
     struct {
-      double total_gb = 0, swap_gb = 0;  // GB
+      double total_gb = 0, swap_gb = 0;
     } memory;
     struct {
-      double total_gb = 0;  // GB
+      double total_gb = 0;
       std::uint64_t iops = 0;
-      double mb_per_second = 0;  // MB/s
+      double mb_per_second = 0;
     } disk;
     struct {
-      double bandwidth_mbps = 0;  // Mbps
-      double latency_ms = 0;      // ms, maximum
+      double bandwidth_mbps = 0;
+      double latency_ms = 0;  // A maximum.
     } network;
   } hardware;
 
@@ -212,9 +213,10 @@ struct MonitoringSpec {
 // TLS for all connections, with certificates of an authority that is created for the installation (certificates.h).
 struct TlsSpec {
   bool enabled = true;
-  // How the load balancers' `port` (without load balancers: the nodes) answers plain HTTP. refuse: with an error or a
-  // redirect that names https. serve: normally, because TLS ends at a proxy before, or until all clients use https.
-  // unspecified: like refuse, but an installation that used plain HTTP before must set it explicitly.
+  // How the load balancers' `port`, or the nodes if there are no load balancers, handle plain HTTP:
+  // * refuse: respond with an error or a redirect that points to HTTPS.
+  // * serve: respond normally, because a proxy in front terminates TLS or some clients do not use HTTPS yet.
+  // * unspecified: like refuse, but an installation that previously used plain HTTP must choose explicitly.
   enum class PlainHttp { unspecified, refuse, serve } plain_http = PlainHttp::unspecified;
   std::vector<std::string> names;  // additional host names of the installation for clients
   // Local PEM files: the certificate for clients that request one of its names, instead of the generated one.
@@ -282,7 +284,7 @@ struct Topology {
   ContainerSpec container;
 
   const Host* find_host(std::string_view host_name) const;
-  const Host& host(std::string_view host_name) const;  // the host must exist, as check() ensures
+  const Host& host(std::string_view host_name) const;  // The host must exist; see validate_topology().
 };
 
 bool is_host_listed(std::string_view host, const std::vector<std::string>& hosts);
@@ -294,9 +296,9 @@ std::map<std::string, std::string> configured_node_settings(const AppSpec& app, 
 bool has_external_database(const Topology& topology);
 bool has_external_cache(const Topology& topology);
 
-// Parses topology.yaml. invalid_argument with all errors, one on each line with its line number: invalid YAML, unknown
-// keys (with a suggestion), invalid values, unknown hosts, ports or directories that are used twice, invalid numbers of
-// hosts. `file`: its name for the messages.
+// Parses and validates topology.yaml. Fails with invalid_argument, listing each error with `file` and its line number:
+// invalid YAML, unknown keys (with a suggestion), invalid values, unknown hosts, ports or directories used twice, and
+// invalid host counts.
 Result<Topology> parse_topology(std::string_view text, std::string_view file);
 
 }  // namespace cc::deploy

@@ -10,17 +10,17 @@
 
 namespace cc::deploy {
 
-// Returns the text of the topology with `new_primary` as primary of the database, and the old primary as replica.
+// Returns `yaml` with `new_primary` as the database primary and the old primary as a replica. Fails with
 // invalid_argument if `new_primary` is not a replica.
 Result<std::string> set_database_primary(std::string_view yaml, const Topology& topology,
                                          const std::string& new_primary);
 
-// Returns the text with these hosts for the database, the primary first, in place of all that it has.
+// Returns `yaml` with all database hosts replaced by `hosts`, the first of which is the primary.
 Result<std::string> set_database_hosts(std::string_view yaml, const Topology& topology,
                                        const std::vector<std::string>& hosts);
 
-// Adds hosts to a list such as "app.hosts" or "database.replicas", or removes them. invalid_argument if one is already
-// in the list, or not in it.
+// Adds hosts to, or removes them from, a list such as "app.hosts" or "database.replicas". Fails with invalid_argument
+// if a host to add is already listed, or a host to remove is not.
 Result<std::string> add_hosts_to_list(std::string_view yaml, std::string_view list_path,
                                       const std::vector<std::string>& hosts);
 Result<std::string> remove_hosts_from_list(std::string_view yaml, std::string_view list_path,

@@ -64,7 +64,7 @@ std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFieldReade
   return duration;
 }
 
-// rate() and increment() need two samples in their range. With fewer, an alert never fires and a panel is empty.
+// rate() and increase() need two samples in their range. With fewer, an alert never fires and a panel is empty.
 void check_ranges(YamlFieldReader& fields, std::string_view name, std::string_view query,
                   const MonitoringSpec& monitoring) {
   const auto interval = parse_prometheus_duration(monitoring.scrape_interval);

@@ -1,4 +1,4 @@
-// The section `monitoring` of a topology. Inside src/operations/deploy.
+// Parses the `monitoring` section of a topology. Internal to src/operations/deploy.
 #pragma once
 
 #include "documents/settings/yaml_field_reader.h"

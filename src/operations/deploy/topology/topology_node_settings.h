@@ -1,4 +1,4 @@
-// The sections of topology.yaml that are settings of all nodes. Inside src/operations/deploy.
+// Parses the sections of a topology that become settings of all nodes. Internal to src/operations/deploy.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 
 namespace cc::deploy {
 
-// Reads a mapping of any settings of nodes.
+// Reads a mapping of arbitrary node settings.
 void read_node_settings(YamlFieldReader& fields, std::string_view name, std::map<std::string, std::string>& out);
 
 // These add to app.settings, so the section `components` must be read first.

@@ -351,7 +351,7 @@ class TopologyValidator {
   const Topology& topology_;
   const YamlErrorCollector parse_errors_;  // errors from reading the file
   YamlErrorCollector& errors_;
-  std::map<std::string, std::string> virtual_addresses_;  // the place of the load balancer that has each
+  std::map<std::string, std::string> virtual_addresses_;  // Maps each to the YAML path of its load balancer.
 };
 
 }  // namespace

@@ -91,7 +91,7 @@ bool VersionRange::contains(std::string_view version) const {
 }
 
 bool VersionRange::overlaps_series(std::string_view series) const {
-  // If one is allowed, then also the first of the series, or one at a bound.
+  // If any version of the series matches, so does its first version or one at a bound of the range.
   const auto prefix = parse_version_parts(series);
   return contains(series) || std::ranges::any_of(conditions_, [&](const Condition& condition) {
            auto next = condition.version;

@@ -1,5 +1,5 @@
-// A range of versions: ">=15 <18", "12", "". Conditions are separated by blanks and must all hold. A bare version means
-// "=", and matches all that begin with it: "12" matches 12.11.
+// A version range such as ">=15 <18", "12" or "". Conditions are separated by spaces and must all hold. A bare version
+// means "=", and matches by prefix: "12" matches 12.11.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace cc::deploy {
 
 class VersionRange {
  public:
-  VersionRange() = default;  // any
+  VersionRange() = default;  // Matches any version.
   // Returns invalid_argument with the invalid condition.
   static Result<VersionRange> parse(std::string_view text);
 

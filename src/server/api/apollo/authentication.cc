@@ -25,7 +25,7 @@ constexpr std::size_t kMaxInlineKeyAttempts = 8;  // each takes about 10 µs
 
 std::unexpected<Error> reject_signature(service::ServiceContext& services, const http::Request& request,
                                         std::string_view environment) {
-  // As it was sent, in the path of a read or the query of a poll. Its spelling here would show that it exists.
+  // Quote the appId as sent in a read's path or a poll's query. Its stored spelling would reveal that it exists.
   const std::string app_id =
       request.route_pattern.contains("{app}") ? request.path_params.at(1) : request.query_param("appId").value_or("");
   auto rejection =
@@ -37,15 +37,16 @@ std::unexpected<Error> reject_signature(service::ServiceContext& services, const
 }
 
 struct SignerCandidates {
-  std::vector<const AccessKey*> keys;  // of ServiceContext::directory, the most likely first
+  std::vector<const AccessKey*> keys;  // point into the user directory; likeliest first
   bool allows_anonymous = false;       // without a signer, the client is anonymous
 };
 
 SignerCandidates find_signer_candidates(const service::ServiceContext& services, const http::Request& request,
                                         std::string_view environment, std::string_view application, Timestamp now) {
   auto keys = services.user_directory->find_signing_keys(environment, application, now);
-  // Only keys that name the application demand a signature: one for the whole environment must not lock out all
-  // anonymous clients. If a login is required anyway, the refusal must not tell whether the application has keys.
+  // Only keys that name the application require a signature, so that a key for the whole environment does not lock out
+  // all anonymous clients. If a login is required anyway, the rejection must not reveal whether the application has
+  // keys.
   const std::string_view effective_application = equals_ignore_case(application, kNoAppIdPlaceholder)
                                                      ? services.user_directory->policy().shared_application
                                                      : application;
@@ -89,7 +90,7 @@ Result<service::SessionPtr> open_signer_session(service::ServiceContext& service
   return session;
 }
 
-// By the parameters ip and label; without them as for other protocols.
+// Identifies the instance by ?ip and ?label, or else as in the other protocols.
 InstanceIdentity identify_apollo_instance(const http::Request& request, const identity::Caller& caller,
                                           std::string_view application) {
   const bool has_parameters = request.target.contains("ip=") || request.target.contains("label=");

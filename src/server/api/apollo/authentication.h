@@ -1,4 +1,4 @@
-// Authenticates a client of Apollo: either it signs its requests with an access key of its application, or it is
+// Authenticates Apollo clients. A client either signs its requests with an access key of its application, or is
 // anonymous.
 #pragma once
 
@@ -13,33 +13,33 @@
 
 namespace cc::api::apollo {
 
-// Checks the signature. With security.anonymous_read, and no access key that names the application, a caller
-// without a valid signature is anonymous. An access key as "Authorization: Bearer" is accepted, too. Returns
-// unauthenticated, with an audit record, when the signature is missing or wrong; exhausted when the client sends too
-// many requests. Call it once for each request.
+// Verifies the request's signature, or an access key sent as "Authorization: Bearer". If security.anonymous_read is set
+// and no access key names the application, a caller without a valid signature is anonymous. Fails with unauthenticated
+// (audited) if the signature is missing or invalid, and with exhausted if the client is over its rate limit. Call it
+// once per request.
 //
-// A signature does not name its key, so each key must be tried. This tries the few most likely ones. If there are more,
-// it returns nothing: then await authenticate_with_all_keys().
+// A signature does not identify its key, so keys must be tried one by one. This function tries only the likeliest few,
+// and returns nullopt if others remain. The caller then awaits authenticate_with_all_keys().
 std::optional<Result<service::SessionPtr>> try_authenticate_fast(service::ServiceContext& services,
                                                                  const http::Request& request,
                                                                  std::string_view environment,
                                                                  std::string_view application);
-// The same with all keys, on a worker, and on the share of the client's address.
+// Like try_authenticate_fast(), but tries every key on a worker. The work counts against the quota of the client's IP.
 Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceContext& services,
                                                              const http::Request& request, std::string environment,
                                                              std::string application);
 
-// The call of a session. Returns unauthenticated when the session has ended; permission_denied, with an audit record,
-// when the caller may not read the application's configs, or, without an application, the shared ones.
+// Builds the request context for a session. Fails with unauthenticated if the session has ended, and with
+// permission_denied (audited) if the caller may not read the application's configs or, without an application, the
+// shared ones.
 Result<service::RequestContext> authorize_client(service::ServiceContext& services, const http::Request& request,
                                                  service::SessionPtr session, std::string_view environment,
                                                  std::string_view application);
 
-// The instance of a long poll; `instance` is that of its call. Clients omit some parameters there, so this instance
-// matches more gray releases: it must not miss a change.
+// Derives a long poll's identity from `instance`, the one in its request context. Clients omit some parameters when
+// polling, so the result matches more gray releases in order not to miss a change.
 InstanceIdentity identify_polling_instance(const http::Request& request, InstanceIdentity instance);
 
-// Whether the caller also gets the configs of the shared application.
 bool can_read_shared_application(const service::ServiceContext& services, const identity::Caller& caller,
                                  std::string_view environment);
 

@@ -12,7 +12,7 @@ constexpr char ascii_upper(char c) {
   return c >= 'a' && c <= 'z' ? static_cast<char>(c - ('a' - 'A')) : c;
 }
 
-// Capitals come first in the order of keys.
+// Uppercase letters sort first.
 void append_first_spelling(std::string& out, std::string_view text) {
   for (const char c : text)
     out += ascii_upper(c);

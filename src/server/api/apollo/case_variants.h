@@ -1,4 +1,4 @@
-// Finds names without regard to upper and lower case, as Apollo does on MySQL.
+// Case-insensitive name lookup, which matches Apollo's behavior on MySQL.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace cc::api::apollo {
 
-// The spellings of `text` that follow `prefix` in the key of a config or tombstone; at most 8, in order of key. Only
-// ASCII letters have two cases. It usually takes one to three searches, however many configs the directory has.
+// Returns up to 8 case variants of `text` that follow `prefix` in the address of a config or tombstone, ordered by
+// address. Only ASCII letters are folded. Usually takes one to three searches, however many configs share the prefix.
 std::vector<std::string> find_case_variants(const view::ConfigView& view, std::string_view prefix,
                                             std::string_view text);
 

@@ -169,7 +169,7 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
           ? app_id
           : resolved_application;
   CO_TRY(service::RequestContext ctx, authorize_client(services, request, session, environment, application));
-  // A client that was notified at another site and then receives the old content asks again only after minutes.
+  // A client that was notified at another site and then receives the old content retries only after minutes.
   if (must_catch_up(services, request)) {
     static_cast<void>(co_await service::await_client_revision(services, session, client_known_revision(request)));
     CO_TRY(ctx, authorize_client(services, request, session, environment, application));

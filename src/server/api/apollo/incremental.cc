@@ -81,7 +81,7 @@ std::vector<BaseCandidate> resolve_bases_in_view(const service::ServiceContext& 
   return candidates;
 }
 
-// Has no text that a client could vary without losing its base: comparing is expensive.
+// Contains nothing that a client could vary without losing its base, because each cache miss costs a comparison.
 service::ResponseCacheKey make_comparison_key(const std::vector<BaseCandidate>& candidates,
                                               const NamespaceReleases& served_releases) {
   service::ResponseCacheKey key("apollo comparison");
@@ -133,7 +133,7 @@ boost::json::array configuration_changes(const FlatKeyValues& before, const Flat
   return changes;
 }
 
-// The list of changes as JSON; empty if they do not pay.
+// Returns the changes as JSON, or "" if a delta is not worthwhile.
 Result<service::CachedResponse> compare_namespaces(const std::vector<ReleasePtr>& bases,
                                                    const std::vector<ReleasePtr>& served_releases) {
   TRY(const FlatKeyValues before, merge_namespace_keys(bases));

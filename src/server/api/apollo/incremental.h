@@ -12,20 +12,22 @@
 
 namespace cc::api::apollo {
 
-// Like make_release_key(), but any node can find the contents by it: "r127-v3-5d41402abc4b2a76" for each release. The
-// client cannot check the result of changes, so the last part identifies the content, also after a restore. With
-// secrets it is make_release_key(). `served_releases`: the releases in the form that the caller gets.
+// Like make_release_key(), but lets any node find the contents: each release is encoded as "r127-v3-5d41402abc4b2a76".
+// The client cannot verify the result of applying changes, so the last part identifies the content, even across a
+// restore. Falls back to make_release_key() for secrets. `served_releases` must be in the form that the caller
+// receives.
 std::string make_incremental_release_key(const NamespaceReleases& served_releases);
 
 struct IncrementalRequest {
-  identity::Owner owner;  // of the request
+  identity::Owner owner;  // whose quota the request uses
   const InstanceIdentity& instance;
-  std::string_view release_key;          // of the client
-  std::string_view common_json_members;  // those that the response has in any case, as JSON: "appId":"shop",…
+  std::string_view release_key;  // as sent by the client
+  std::string_view common_json_members;  // present in every response: "appId":"shop",…
 };
 
-// The body with the changes that lead to `served_releases`. Nothing if the base is unknown or they do not pay: then
-// send all keys. requires: the caller may read `served_releases`, and the namespace has keys, not a text.
+// Returns a body with the changes that bring the client to `served_releases`. Returns nullopt if its base is unknown or
+// a delta is not worthwhile, in which case all keys must be sent.
+// Requires that the caller may read `served_releases`, and that the namespace consists of keys rather than a text.
 Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
                                                            const NamespaceReleases& served_releases,
                                                            const IncrementalRequest& request);

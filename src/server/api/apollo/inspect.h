@@ -1,11 +1,11 @@
-// What a client of Apollo gets, for explanations.
+// Determines which configs an Apollo client receives, for the explain API.
 #pragma once
 
 #include "server/service/history/explain.h"
 
 namespace cc::api::apollo {
 
-// A service::ClientSourceSelector. requires: the caller may read the application
+// Implements service::ClientSourceSelector. Requires that the caller may read the application.
 Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services,
                                                               const service::RequestContext& ctx,
                                                               const contract::ExplainKeyRequest& request);

@@ -17,20 +17,19 @@ struct NamespaceContent {
   std::optional<std::string> text;  // absent: there is neither a config nor a draft
 };
 
-// The items, as a client of Apollo gets them. invalid_argument if the text is not valid in its format.
+// Returns the items as an Apollo client sees them. Fails with invalid_argument if the text does not parse.
 Result<FlatKeyValues> extract_items(const NamespaceContent& content);
 
 struct ItemChange {
   enum class Kind { create, update, create_or_update, remove } kind = Kind::create;
   std::string key, value;
 };
-// The text after the change. not_found if the item to update or remove is missing. invalid_argument if the item to
-// create exists, or if the text cannot be changed so that only this item differs.
+// Returns the text with the change applied. Fails with not_found if the item to update or remove is missing, and with
+// invalid_argument if the item to create exists or the edit would affect other items.
 Result<std::string> apply_item_change(const NamespaceContent& content, ItemChange change);
 
-// The error for a missing item.
 Error item_not_found_error(std::string_view key);
-// The item with this key, or else the first whose key differs only in upper and lower case; or null.
+// Returns the item with this key, or else the first case-insensitive match, or null.
 const FlatKeyValue* find_item(const FlatKeyValues& items, std::string_view key);
 
 }  // namespace cc::api::apollo

@@ -24,30 +24,30 @@ struct SearchScope {
 SearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
                               std::string_view data_center);
 
-// The application that an appId means, if it exists only in other upper and lower case; otherwise "".
+// Returns the application's actual name if `app_id` matches it only case-insensitively, and "" otherwise.
 std::string find_application_ignoring_case(const service::ServiceContext& services, std::string_view environment,
                                            std::string_view app_id);
-// Only then may a response depend on that spelling.
+// A response may depend on the result of find_application_ignoring_case() only if this returns true.
 bool can_read_application(const service::ServiceContext& services, const service::SessionPtr& session,
                           std::string_view environment, std::string_view application);
 
 // A cluster that may have a namespace, in one spelling of both names. Valid until the view changes.
 struct NamespaceLocation {
-  std::string address_stem;  // the key of its configs without an ending that the client does not name
-  // The releases and tombstones for NamespaceName::configs. Null for those that do not exist or do not count.
+  std::string address_stem;  // the config address, minus any extension that the client did not specify
+  // The release or tombstone for each of NamespaceName::config_names, or null if it is missing or ignored.
   std::array<const view::PackedRelease*, NamespaceName::kMaxConfigs> releases{};
-  bool is_from_apollo = false;  // in any of the clusters; then only the first of NamespaceName::configs counts
+  bool is_from_apollo = false;  // in any cluster; if set, only the first of `config_names` is used
 
-  const view::PackedRelease* first_published() const;  // the first; or null
+  const view::PackedRelease* first_published() const;  // null if there is none
 };
-// In order of precedence: by cluster, and the client's spelling, which is always there, before others.
+// Returns the locations in order of precedence: by cluster, with the client's spelling (always included) first.
 std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope,
                                                         std::string_view application, const NamespaceName& name);
-// Those of the client's application, then those of the shared one.
+// Returns the locations in the client's application, followed by those in the shared application.
 std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
                                                             const SearchScope& scope, const NamespaceName& name,
                                                             bool include_shared);
-// The configs that form the namespace: the first published one of each application.
+// Returns the configs that form the namespace: the first published one of each application.
 std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
                                                                const NamespaceName& name);
 
@@ -60,17 +60,17 @@ struct NamespaceReleases {
            view::is_same_release(shared_release, other.shared_release);
   }
 };
-// The published configs of a namespace. `include_shared`: the caller may read the shared application.
+// Returns the published configs of a namespace. Set `include_shared` if the caller may read the shared application.
 NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope,
                                           const NamespaceName& name, bool include_shared);
 
 bool has_gray_releases(const NamespaceReleases& published);
-// The releases of `published` that this instance gets, with gray releases.
+// Replaces each published release by the gray release that selects `instance`, if there is one.
 NamespaceReleases resolve_gray_releases(const NamespaceReleases& published, const InstanceIdentity& instance);
 
-// The releases that exist, the shared one first.
+// Returns the non-null releases, the shared one first.
 std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source);
-// The keys of a namespace that is not a text. `configs`: of to_merge_order().
+// Merges the keys of a key-value namespace. `configs` must be ordered by to_merge_order().
 FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs);
 
 // The applications whose configs form the namespace: the client's own, then the shared one.

@@ -28,9 +28,9 @@ constexpr std::chrono::seconds kMaxPollTimeout{30};
 // After an error clients pause for up to 120 s; a client that polls too often gets "no changes" after this time
 // instead.
 constexpr std::chrono::seconds kThrottleDelay{2};
-// apollo-client tries a read for about two seconds, and then not for five minutes, while its polls go on. So a client
-// that has not read a change at this node is told again: after this time, and then at the end of each poll. If it has
-// read the change at another node, that costs it a conditional read.
+// apollo-client retries a read for about two seconds and then not for five minutes, while it keeps polling. So a client
+// that has not read a change from this node is notified again after this delay, and then at the end of each poll. If it
+// read the change from another node, that costs it one conditional read.
 constexpr std::chrono::seconds kRenotifyDelay{5};
 
 Revision latest_revision(const NamespaceLocation& location, const InstanceIdentity& instance) {

@@ -281,7 +281,7 @@ struct OpenApiRoute {
   http::Method method;
   std::string path;
   Permission permission;
-  AuditAction action;  // in the audit record of a refusal
+  AuditAction action;  // audited if the request is denied
   OpenApiResult (*handler)(OpenApiRequest&);
 };
 

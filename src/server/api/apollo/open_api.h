@@ -19,7 +19,7 @@ namespace cc::api::apollo {
 void add_open_api_routes(http::Router& router, service::ServiceContext& services);
 
 bool is_open_api_path(std::string_view path);
-// The credential as for api::call_of(). Clients send it without the word Bearer.
+// Returns the credential in the form that api::authenticate() expects. Clients send it without the "Bearer" prefix.
 std::string extract_open_api_authorization(const http::Request& request);
 
 }  // namespace cc::api::apollo

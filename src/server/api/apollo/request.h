@@ -12,7 +12,7 @@
 
 namespace cc::api::apollo {
 
-// "application", "TEST.common", "rules.yaml".
+// A parsed namespace name, such as "application", "TEST.common" or "rules.yaml".
 struct NamespaceName {
   static constexpr std::size_t kMaxConfigs = 5;
 
@@ -21,17 +21,17 @@ struct NamespaceName {
   std::vector<std::string> config_names;  // possible names of the config, in order of preference
 
   static NamespaceName parse(std::string_view name);
-  void set_name_case(std::string_view cased_name);  // requires: it differs from `name` only in upper and lower case
+  void set_name_case(std::string_view cased_name);  // may differ from `name` only in case
 };
 
 // One namespace of a long poll.
 struct WatchedNamespace {
   NamespaceName name;
-  Revision notification_id = 0;  // the client's notification ID; 0: none
-  // ctrip-apollo starts with the ID 0 instead of -1. It does not read the namespace again after the first answer.
+  Revision notification_id = 0;  // 0 if the client has none
+  // ctrip-apollo starts with ID 0 instead of -1, and does not reread the namespace after the first response.
   bool ignores_first_response = false;
 };
-// ?notifications=[{"namespaceName":"application","notificationId":-1}], or ?namespace=&notificationId= from old
+// Parses ?notifications=[{"namespaceName":"application","notificationId":-1}], or ?namespace=&notificationId= from old
 // clients.
 Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Request& request);
 
@@ -42,7 +42,7 @@ std::string make_release_key(const ReleasePtr& application_release, const Releas
 
 bool is_java_client(const http::Request& request);  // by its User-Agent
 
-// The latest revision that a client who reads is known to have, or to have been told of.
+// Returns the latest revision that the reading client is known to have, or to have been notified of.
 Revision client_known_revision(const http::Request& request);
 
 // The request targets that the client may have signed: the target as sent; without the path of the meta server; with

@@ -23,7 +23,7 @@ void add_meta_routes(http::Router& router, const RoutePrefix& prefix);
 void add_config_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix);
 void add_notification_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix);
 
-// `services` must outlive the router; both belong to one I/O thread.
+// Registers all of the above. `services` must outlive the router, and both belong to one I/O thread.
 void add_routes(http::Router& router, service::ServiceContext& services,
                 const RoutePrefix& prefix = RoutePrefix::from_pattern("/apollo/{env}"));
 

@@ -16,7 +16,7 @@ struct EmbeddedFile {
 
 enum class Bundle : std::uint8_t { console, documentation };
 
-// The embedded files; empty unless register_embedded_files() was called. `files` are never destroyed.
+// Returns the files passed to register_embedded_files(), if any. They are never destroyed.
 std::span<const EmbeddedFile> embedded_files(Bundle bundle) noexcept;
 // Called before main(). Returns true, so that the initialiser of a constant can call it.
 bool register_embedded_files(Bundle bundle, std::span<const EmbeddedFile> files) noexcept;

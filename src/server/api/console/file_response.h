@@ -14,7 +14,7 @@ enum class CachePolicy : std::uint8_t {
   immutable,   // the file name changes with its content
 };
 
-// 200, compressed with gzip if the client accepts it; or 304. Sets ETag and Referrer-Policy.
+// Responds with 304, or with 200 and the file, gzipped if the client accepts that. Sets ETag and Referrer-Policy.
 http::Response file_response(const http::Request& request, const EmbeddedFile& file, CachePolicy cache_policy);
 
 // The content type for a file name: "text/html; charset=utf-8".

@@ -1,4 +1,4 @@
-// The parameter ?dc= of a request.
+// Validates the ?dc= parameter.
 #pragma once
 
 #include <optional>
@@ -8,11 +8,11 @@
 
 namespace cc::api::consul {
 
-// The refusal of a request that names a data center that this installation is not. Otherwise a write for one data
-// center would replace the value of another.
+// Returns an error response if the request names a datacenter other than this installation. Otherwise a write for one
+// datacenter would overwrite the value of another.
 std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext& services,
                                                         const http::Request& request);
-// Passes all other requests to `handler`.
+// Wraps `handler` with reject_unknown_datacenter().
 http::Handler with_datacenter_check(service::ServiceContext& services, http::Handler handler);
 
 }  // namespace cc::api::consul

@@ -101,7 +101,7 @@ Task<Result<http::Chunk>> next_pairs(service::ServiceContext& services, identity
   co_return chunk;
 }
 
-// For more than the cache keeps: each client gets the pairs at its own speed.
+// A result that is too large for the cache is streamed to each client.
 Task<Result<http::Response>> stream_pairs(service::ServiceContext& services, identity::Owner owner,
                                           http::Request& request, http::Response response,
                                           service::ListedReleases releases, std::uint64_t max_content_bytes,

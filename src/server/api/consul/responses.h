@@ -23,12 +23,12 @@ struct KvPair {
   std::uint64_t flags = 0;
   Revision create_index = 0, modify_index = 0;
 };
-// `secret_access`: of the request that has opened the release.
+// `secret_access` must belong to the request that revealed the release.
 KvPair make_kv_pair(const std::any& secret_access, const Release& release);
 void append_kv_pair(std::string& json, const KvPair& pair);
-void append_json_string(std::string& json, std::string_view text);  // a JSON string
+void append_json_string(std::string& json, std::string_view text);
 
-// All pairs as a JSON array, written at the speed of the client; `pretty`: formatted as by indent_json().
+// Streams the pairs as a JSON array at the client's pace. With `pretty`, the output matches indent_json().
 class KvPairStream {
  public:
   KvPairStream(const std::any& secret_access, std::vector<view::PackedReleasePtr> releases, bool pretty)
@@ -41,20 +41,20 @@ class KvPairStream {
   std::size_t next_index_ = 0;
   bool pretty_;
 };
-// The keys, each cut after the first separator that follows the prefix, without duplicates. `releases` are sorted by
-// key.
+// Renders the distinct keys, each truncated after the first separator that follows the prefix. `releases` must be
+// sorted by address.
 std::string render_keys_json(const std::vector<view::PackedReleasePtr>& releases, std::string_view prefix,
                              std::string_view separator);
-// The same JSON with one value per line, indented by 4 blanks.
+// Reformats JSON with one value per line, indented by 4 spaces.
 std::string indent_json(std::string_view json);
 
 // A response with the headers of all reads.
 http::Response make_read_response(const service::ServiceContext& services, unsigned status, Revision index,
                                   std::string_view content_type = "application/json");
-http::Response make_write_response(bool succeeded);  // the response to a write
-// One line of text; never status 401.
+http::Response make_write_response(bool succeeded);
+// Renders the error as one line of text. The status is never 401.
 http::Response error_response(const Error& error);
-// For a caller whose authentication failed, or who sends too many requests.
+// Renders an authentication or rate limit error.
 http::Response auth_error_response(const Error& error);
 
 }  // namespace cc::api::consul

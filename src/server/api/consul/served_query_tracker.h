@@ -1,7 +1,7 @@
-// Recognises clients that repeat a blocking query for a directory after it was answered with a higher index.
+// Detects clients that repeat a blocking query for a directory after they received a higher index.
 //
-// A query for a directory ends at every change in its environment. Most clients then send the index of the response.
-// Micronaut sends the highest ModifyIndex of the keys, which stays the same: it would be answered at once, for ever.
+// Such a query returns on every change in its environment. Most clients then send the index from the response, but
+// Micronaut sends the highest ModifyIndex of the keys. That stays the same, so it would poll in a tight loop forever.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace cc::api::consul {
 
-// Not thread-safe. A query that is unknown to a thread or a node, or was forgotten, costs its client one more request.
+// Not thread-safe. If a query was evicted, or served by another thread or node, its client just makes one more request.
 class ServedQueryTracker {
  public:
   // Equal for requests with the same address, credential, instance and target.

@@ -110,7 +110,7 @@ class Planner {
   const InstanceIdentity& instance_;
   std::size_t tree_config_count_ = 0;  // number of configs that get-tree and delete-tree have covered
   std::map<std::string, Entry, std::less<>> changed_;
-  std::map<std::string, ConfigAddress> addresses_;  // keys of the changed configs
+  std::map<std::string, ConfigAddress> addresses_;  // of the changed configs
 };
 
 TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller) {
@@ -195,7 +195,7 @@ Result<> Planner::get(const TxnOperation& operation) {
   return add_result(entry ? *std::move(entry) : TxnResult{.key = operation.key}, true);
 }
 
-// Configs that the caller may not read are omitted. That is not a refusal.
+// Configs that the caller may not read are omitted, which does not count as a denial.
 Result<> Planner::get_tree(const TxnOperation& operation) {
   TRY(std::vector<view::PackedReleasePtr> releases, list_published(operation.key));
   const auto first = static_cast<std::ptrdiff_t>(plan.results.size());

@@ -22,7 +22,7 @@ struct TxnOperation {
   std::string verb, key, value;
   std::uint64_t flags = 0, index = 0;
 };
-// [{"KV":{"Verb":"set","Key":…,"Value":…}},…], at most 128.
+// Parses up to 128 operations: [{"KV":{"Verb":"set","Key":…,"Value":…}},…].
 Result<std::vector<TxnOperation>> parse_operations(std::string_view body);
 
 // One entry of the response.
@@ -34,7 +34,7 @@ struct TxnResult {
   bool is_written = false;                      // by an operation of this transaction
   bool is_secret = false;
   bool is_gray = false;  // from a gray release, which other clients may not get
-  ReleasePtr release{};  // whose content is the value, until that is opened
+  ReleasePtr release{};  // holds the value until it is revealed
   std::string etag{};    // of the release, unless it is `packed_release`
   view::PackedReleasePtr
       packed_release{};  // instead of the key and the value: get-tree leaves unpacking to render_results_json()
@@ -66,9 +66,9 @@ TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view
                          const service::RequestContext& ctx, std::uint64_t max_bytes,
                          const InstanceIdentity& instance = view::kNonGrayInstance);
 
-// {"Results":[{"KV":…}],"Errors":null}, or only the failures. Any thread.
+// Renders {"Results":[{"KV":…}],"Errors":null}. May be called on any thread.
 std::string render_results_json(const std::vector<TxnResult>& results);
-// Of render_results_json(), for a transaction that writes nothing.
+// Returns the cache key for the output of render_results_json(). The transaction must be read-only.
 service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan,
                                             const view::ConfigView& view);
 std::string render_failures_json(const std::vector<TxnPlan::Failure>& failures);

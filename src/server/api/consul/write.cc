@@ -67,7 +67,7 @@ struct TxnOutcome {
   std::optional<service::PublishResult> change;  // nullopt when there was nothing to write
 };
 
-// One record for a refused transaction, however many of its operations are not permitted.
+// A denied transaction gets one audit record, however many of its operations are not permitted.
 void audit_plan(service::ServiceContext& services, const service::RequestContext& ctx, const TxnPlan& plan) {
   if (plan.denial) {
     const auto& [permission, target] = *plan.denial;

@@ -23,24 +23,24 @@ bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& re
 
 class ConfigSelector {
  public:
-  // `patterns`: a namespace, and patterns for group and dataId. invalid_argument for an invalid namespace, or a pattern
-  // that no name can match. Keeps the mappings of this moment.
+  // `patterns` holds a namespace and the patterns for group and dataId. The selector keeps using the mappings that are
+  // current now. Fails with invalid_argument for an invalid namespace, or a pattern that no name can match.
   static Result<ConfigSelector> create(const service::ServiceContext& services, const ConfigId& patterns);
 
   const std::string& environment() const { return environment_; }
   // The only application that it can select; "" if there are several.
   const std::string& application() const { return application_; }
-  // The prefix of the keys of all selected configs.
+  // Returns the address prefix shared by all selected configs.
   std::string prefix() const;
   // The memory of the mappings that it keeps, as WatchMemoryBudget counts it.
   std::size_t memory_bytes() const { return groups_.memory_bytes() + data_ids_.memory_bytes(); }
 
-  // The matching addresses by which clients reach the config with this key; empty if it is not selected. Its own group
-  // and name count only if no mapped one matches, so that an application sees the names that it had in Nacos.
+  // Returns the matching IDs under which clients reach the config, or none if it is not selected. Its native group and
+  // name are used only if no mapped one matches, so that an application sees the names that it had in Nacos.
   std::vector<ConfigId> matching_ids(std::string_view address) const;
 
  private:
-  // For groups, or for dataIds.
+  // Matches either groups or dataIds.
   class NameMatcher {
    public:
     NameMatcher(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);

@@ -40,7 +40,7 @@ constexpr std::array<UnsupportedParameter, 10> kUnsupportedParameters{
      {"delType", "Delete each config by its group and dataId"},
      {"ids", "Name each config by its group and dataId"}}};
 
-// Dubbo reads this config to test the server, and does not start after a refusal.
+// Dubbo reads this config to test the server, and does not start if that is denied.
 bool is_dubbo_test(const ConfigAddress& address) {
   constexpr std::string_view kName = "Dubbo-Nacos-Test";
   return address.application == kName && address.name == kName;

@@ -1,4 +1,4 @@
-// Operations on configs for clients of Nacos, for both protocols.
+// Config operations shared by the HTTP and gRPC protocols of Nacos.
 #pragma once
 
 #include <functional>
@@ -16,15 +16,16 @@ namespace cc::api::nacos {
 
 inline constexpr std::string_view kConfigNotFoundMessage = "config data not exist";
 
-// The name of the gray release that is the beta release of Nacos.
+// The name of the gray release that represents a Nacos beta release.
 inline constexpr std::string_view kBetaReleaseName = "beta";
 
-// Null when the config does not exist. permission_denied for secret content that the caller may not see.
+// Returns null if the config does not exist. Fails with permission_denied for secret content that the caller may not
+// see.
 Result<ReleasePtr> read_nacos_config(service::ServiceContext& services, const service::RequestContext& ctx,
                                      const ConfigAddress& address);
 
-// The MD5 of the content that `instance` gets, for the comparison with the client's MD5: "" if the config does not
-// exist. nullopt if the caller may not read the content: a comparison could confirm a guess of a secret.
+// Returns the MD5 of the content that `instance` receives, or "" if the config does not exist. Returns nullopt if the
+// caller may not read the content, because comparing MD5s could confirm a guessed secret.
 std::optional<std::string> find_content_md5(const service::ServiceContext& services, const service::RequestContext& ctx,
                                             const ConfigAddress& address, const InstanceIdentity& instance);
 
@@ -43,18 +44,18 @@ struct PublishRequest {
 Task<Result<service::PublishResult>> publish_config(service::ServiceContext& services,
                                                     const service::RequestContext& ctx, const ConfigAddress& address,
                                                     PublishRequest request);
-// Not an error when the config does not exist.
+// Succeeds even if the config does not exist.
 Task<Result<>> remove_config(service::ServiceContext& services, const service::RequestContext& ctx,
                              const ConfigAddress& address);
 
-// invalid_argument if the request has a parameter that changes its meaning in Nacos, and that is not supported.
-// `get_parameter` returns a value by its name; "" if it is absent.
+// Fails with invalid_argument if the request has an unsupported parameter that would change its meaning in Nacos.
+// `get_parameter` must return "" for an absent parameter.
 Result<> reject_unsupported_parameters(const std::function<std::string(std::string_view name)>& get_parameter);
 
-// The type that was declared, or else the format. Like the data key, it needs no escapes in JSON or a header.
+// Returns the declared type, or else the format. Like the data key, it needs no escaping in JSON or a header.
 std::string_view config_type(const Release& release);
 
-// PollRequest::after for a client that has sent the MD5 `client_md5`. `server_md5`: of find_content_md5().
+// Returns PollRequest::known_revision for a client that sent `client_md5`. `server_md5` comes from find_content_md5().
 inline Revision infer_client_revision(const service::ServiceContext& services, std::string_view server_md5,
                                       std::string_view client_md5) {
   return client_md5.empty()         ? 0

@@ -73,8 +73,8 @@ Task<Result<std::string>> LoginCache::log_in(service::RequestContext ctx, Creden
     decltype(pending_logins_)::iterator it;
   };
   const InFlightLogin running(*this, client_digest);
-  // Without a quick answer, the client knows that its guess is wrong. So the guess must count, even if the client
-  // disconnects or the queue refuses it.
+  // A slow response already tells the client that its guess is wrong. So the guess must count even if the client
+  // disconnects or the queue rejects it.
   struct UncountedGuess {
     ~UncountedGuess() {
       if (lockout != nullptr) lockout->record_failure(user, address);

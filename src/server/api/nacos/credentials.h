@@ -18,18 +18,18 @@ namespace cc::api::nacos {
 // The values that a client has sent under the names of Nacos; "" for those that are absent.
 struct RawCredentials {
   std::string_view authorization = "", access_token = "", user = "", password = "";
-  // Takes a header of gRPC, if it is one of them.
+  // Stores the value of a gRPC header if it is a credential.
   void set_from_header(std::string_view name, std::string_view value);
   bool operator==(const RawCredentials&) const = default;
 };
 
 struct Credential {
-  std::string authorization;  // for api::call_of(); "" for an anonymous client, and if there is a password
+  std::string authorization;  // for api::authenticate(); empty if anonymous or if `password` is set
   std::string user{}, password{};
   bool needs_login() const { return !password.empty(); }
 };
-// In the order of Nacos: "Authorization: Bearer", accessToken, password. A password that is an access key needs no
-// login.
+// Applies the precedence of Nacos: "Authorization: Bearer", then accessToken, then the password. A password that is an
+// access key needs no login.
 Credential choose_credential(const RawCredentials& raw);
 
 bool is_access_key(std::string_view password);
@@ -42,8 +42,8 @@ class LoginCache {
   // `services` must outlive it.
   explicit LoginCache(service::ServiceContext& services);
 
-  // "Bearer …", or the errors of service::log_in(). Requests of one user and address take turns, and share a login.
-  // `ctx` has no caller. requires: credential.needs_login()
+  // Returns "Bearer …", or an error from service::log_in(). Concurrent requests from one user and IP are serialized and
+  // share a login. `ctx` has no caller yet. Requires credential.needs_login().
   Task<Result<std::string>> log_in(service::RequestContext ctx, Credential credential);
 
  private:
@@ -56,7 +56,7 @@ class LoginCache {
 
   service::ServiceContext& services_;
   const std::string digest_key_;
-  // Both by the digest of address and user.
+  // Both maps are keyed by a digest of the client's IP and user name.
   std::map<std::string, CachedLogin> logins_;
   std::map<std::string, asio::steady_timer> pending_logins_;  // the timer is destroyed when the login ends
 };

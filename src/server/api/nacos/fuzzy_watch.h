@@ -31,7 +31,7 @@ class FuzzyWatchSet {
  public:
   static constexpr std::size_t kMaxPatterns = 100, kMaxMatches = 10'000;
 
-  // Both must outlive it.
+  // `services` and `peer` must outlive this object.
   FuzzyWatchSet(service::ServiceContext& services, grpc::Peer& peer) : services_(services), peer_(peer) {}
 
   struct LimitError {

@@ -364,7 +364,7 @@ Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, 
   const ConfigId config_id = parse_config_id(request);
   CO_TRY(const ConfigAddress address, registry_.name_mapping_->resolve(config_id));
   const Result<ReleasePtr> release = read_nacos_config(registry_.services_, ctx, address);
-  // Also after a refusal: if the push were repeated, so would be the refused request.
+  // Do this even after a denial, or repeating the push would repeat the denied request.
   if (subscriber_ && is_up_to_date_) subscriber_->mark_fetched(config_id);
   if (!release) co_return fail(release.error());
   if (*release && service::should_record_instance_read(registry_.services_, reader_id_, 0, (*release)->address_text,
@@ -432,7 +432,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       if (!ctx.caller->has_permission(Permission::read, address.environment, address.application)) {
         subscriber_->mark_fetched(config_id);
         subscriber_->mark_mapping_dependent();
-        // Only the first refusal of a request is audited.
+        // Only the first denial in a request is audited.
         if (status || status.error().code == Code::invalid_argument)
           status = service::authorize(registry_.services_, ctx, Permission::read, AuditAction::config_watch, address);
         continue;
@@ -455,7 +455,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       }
       // Also if the response names the config: the Rust client ignores the response to its first request.
       subscriber_->schedule_push(config_id);
-      // This node may be behind: it must not return the client to an older version.
+      // This node may be behind, and must not take the client back to an older release.
       if (is_up_to_date_ || client_md5.empty()) {
         changed +=
             fmt::format(R"({}{{"dataId":{},"group":{},"tenant":{}}})", changed.empty() ? "" : ",",
@@ -495,7 +495,7 @@ service::Requester GrpcClient::build_requester(const service::RequestContext& ct
           .requested_names = config_id.to_requested_names()};
 }
 
-// --- all of them ---
+// --- GrpcClientRegistry ---
 
 GrpcClientRegistry::GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr name_mapping)
     : services_(services), name_mapping_(std::move(name_mapping)), subscriptions_(services) {}

@@ -1,5 +1,4 @@
-// Clients since Nacos 2, which keep a gRPC connection: handles their requests, and pushes changes to them. One Clients
-// for each I/O thread.
+// Handles the requests of Nacos 2+ clients, which keep a gRPC connection open, and pushes changes to them.
 #pragma once
 
 #include <memory>
@@ -13,21 +12,21 @@
 
 namespace cc::api::nacos {
 
+// Not thread-safe. Each I/O thread has its own registry.
 class GrpcClientRegistry {
  public:
   // `services` must outlive it.
   GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr name_mapping);
 
-  // The service for one connection. This and `peer` must outlive it.
+  // Creates the service for a new connection. The registry and `peer` must outlive it.
   std::unique_ptr<grpc::Service> accept_client(grpc::Peer& peer);
-  // For a change that an observer has forwarded: kForwardedGrpcTarget.
+  // Handles a write that an observer has forwarded to kForwardedGrpcTarget.
   Task<http::Response> handle_forwarded(http::Request& request);
   // See SubscriptionRegistry::redirect_clients().
   void redirect_clients() { subscriptions_.redirect_clients(); }
-  // Call it when the mappings of names have changed.
   void on_mappings_changed() { subscriptions_.on_mappings_changed(*name_mapping_); }
   std::size_t client_count() const { return subscriptions_.client_count(); }
-  // The number of entries in the view for all clients: one for each config.
+  // Returns the number of waiters registered in the view: one per config, shared by all clients.
   std::size_t waiter_count() const { return subscriptions_.topic_count(); }
 
  private:

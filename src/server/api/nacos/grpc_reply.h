@@ -24,16 +24,16 @@ enum class ErrorCode : int {
 };
 ErrorCode to_error_code(const Error& error);
 
-// "quoted, with \n", as JSON.
+// Returns `text` as a JSON string literal.
 std::string quote_json(std::string_view text);
 
-// A message of the type. `json_members` begins with a comma unless it is empty: ,"changedConfigs":[]
+// Encodes a message of the given type. Unless it is empty, `json_members` starts with a comma: ,"changedConfigs":[]
 std::string encode_success_reply(std::string_view type, std::string_view request_id,
                                  std::string_view json_members = "");
 std::string encode_error_reply(std::string_view type, std::string_view request_id, ErrorCode code,
                                std::string_view message, std::string_view json_members = "");
 
-// The responses to a ConfigQueryRequest. `json_members`: render_config_json_members().
+// These build the response to a ConfigQueryRequest. `json_members` comes from render_config_json_members().
 std::string render_config_json_members(const service::RequestContext& ctx, const Release& release);
 std::string encode_config_reply(std::string_view request_id, std::string_view json_members);
 std::string encode_config_not_found_reply(std::string_view request_id);

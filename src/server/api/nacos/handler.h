@@ -1,4 +1,4 @@
-// What the HTTP routes for configs have in common: authentication, refusal of unsupported parameters, and errors.
+// Steps shared by the HTTP config routes: authentication, rejection of unsupported parameters, and error rendering.
 #pragma once
 
 #include <memory>
@@ -22,7 +22,7 @@ struct RouteContext {
 };
 using RouteContextPtr = std::shared_ptr<RouteContext>;
 
-// A request whose caller is known.
+// An authenticated request.
 struct HttpExchange {
   service::ServiceContext& services;
   const NameMapping& name_mapping;
@@ -37,10 +37,10 @@ struct HttpExchange {
 
 using RouteHandler = Task<Result<http::Response>> (*)(HttpExchange& exchange);
 http::Handler make_handler(RouteContextPtr route_context, RouteHandler handler, ApiVersion version);
-// The same for a change, which an observer forwards.
+// Like make_handler(), but for writes, which an observer forwards.
 http::Handler make_write_handler(const RouteContextPtr& route_context, RouteHandler handler, ApiVersion version);
 
-// For the routes of all versions.
+// These handlers serve all API versions.
 Task<Result<http::Response>> handle_post_config(HttpExchange& exchange);
 Task<Result<http::Response>> handle_delete_config(HttpExchange& exchange);
 Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange);

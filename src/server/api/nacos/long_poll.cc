@@ -26,7 +26,8 @@ struct Poll {
   std::vector<ListeningConfig> listened;
   std::vector<view::WatchKey> watch_keys;  // one for each config
   std::optional<std::chrono::milliseconds> wait;
-  // By which `watch_keys` were found. After a change the poll ends without changes, and the client polls again at once.
+  // The mappings that resolved `watch_keys`. If they change, the poll returns empty and the client polls again
+  // immediately.
   std::shared_ptr<const NameMappings> mappings;
   std::any* secret_access = nullptr;  // of the request
   service::InstanceWait instance_wait{};
@@ -51,7 +52,7 @@ Result<Poll> prepare_poll(service::ServiceContext& services, const NameMapping& 
   for (ListeningConfig& config : configs) {
     const auto address = names.resolve(config.config_id);
     if (!address || !ctx.caller->has_permission(Permission::read, address->environment, address->application)) {
-      // Only the first refusal of a request is audited.
+      // Only the first denial in a request is audited.
       if (status || (address && status.error().code == Code::invalid_argument))
         status = address ? service::authorize(services, ctx, Permission::read, AuditAction::config_watch, *address)
                          : fail(address.error());

@@ -26,7 +26,7 @@ class NameMapping {
   // `services` must outlive it.
   explicit NameMapping(const service::ServiceContext& services) : services_(services) {}
 
-  // invalid_argument for a missing name, or one with characters that Nacos forbids.
+  // Fails with invalid_argument if a name is missing or has characters that Nacos forbids.
   Result<ConfigAddress> resolve(const ConfigId& config_id) const;
 
  private:

@@ -20,7 +20,7 @@ struct Payload {
   std::string_view client_ip = "";  // as sent by the client; "" if it is missing
   std::string_view json = "";
 };
-// invalid_argument for a malformed message.
+// Fails with invalid_argument if the message is malformed.
 Result<Payload> parse_payload(std::string_view message);
 
 // Finds the credentials in an incomplete message, as far as it was received; clients write the headers first.

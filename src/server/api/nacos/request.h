@@ -22,18 +22,18 @@ class RequestParameters {
  public:
   explicit RequestParameters(http::Request& request);
 
-  // False for a multipart form that cannot be read. None of its parts count then.
+  // Returns false if a multipart form is malformed, in which case all its parts are ignored.
   bool is_valid() const { return is_valid_; }
 
-  // "" when it is absent.
+  // Returns "" if the parameter is absent.
   std::string get(std::string_view name) const;
-  // The first of the names that is present and not empty: later versions of the API renamed some parameters.
+  // Uses `fallback_name` if `name` is absent or empty. Later API versions renamed some parameters.
   std::string get(std::string_view name, std::string_view fallback_name) const;
-  // For what Nacos expects in a header, and some clients send as a parameter.
+  // Returns a value that Nacos expects in a header, but some clients send as a parameter.
   std::string header_or_parameter(std::string_view name) const;
 
   ConfigId config_id() const;
-  // From the query, the form and the headers.
+  // Looks in the query, the form and the headers.
   Credential credential() const;
 
  private:
@@ -64,7 +64,8 @@ std::string encode_changed_config(const ListeningConfig& config);
 // The maximum wait of a poll; nullopt when it must not wait.
 std::optional<std::chrono::milliseconds> parse_poll_timeout(const http::Request& request);
 
-// Its header Vipserver-Tag becomes the label Vipserver-Tag=VALUE, which clients of gRPC send themselves.
+// Identifies the sending instance. A Vipserver-Tag header becomes the label Vipserver-Tag=VALUE, which gRPC clients
+// send themselves.
 InstanceIdentity identify_http_instance(const http::Request& request, const identity::Caller& caller);
 
 // The application in a client's label AppName or header Client-AppName. Clients that know none send "unknown".

@@ -21,7 +21,7 @@ enum class ApiVersion {
 // `release` may be null: the config does not exist.
 http::Response config_response(const service::RequestContext& ctx, ApiVersion version, ReleasePtr release);
 http::Response success_response(ApiVersion version);
-// For versions 2 and 3.
+// Wraps `data` in the envelope of API versions 2 and 3.
 http::Response data_response(boost::json::value data);
 http::Response not_found_response(std::string_view message);    // 404
 http::Response unsupported_response(std::string_view message);  // 501

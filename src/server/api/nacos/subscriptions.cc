@@ -15,8 +15,8 @@ namespace cc::api::nacos {
 
 struct Topic {
   ConfigId config_id;
-  std::string address;             // the key of the config
-  std::optional<std::string> md5;  // published_md5() when clients were last told
+  std::string address;
+  std::optional<std::string> md5;  // published_md5() at the last push
   Revision seen_revision = 0;      // revision of the view at that time
   Revision wake_revision = 0;      // revision of the view when it was added to SubscriptionRegistry::changed_topics_
   bool was_gray = false;           // there were gray releases at that time
@@ -45,7 +45,7 @@ constexpr auto kProbeAfterIdle = 20s, kIdleTimeout = 40s;
 constexpr auto kMinConnectionAge = 1h;
 constexpr auto kDrainWindow = 1s;  // when the node is stopping
 
-// "" if the config does not exist. Nothing for a secret: a push that is left out would confirm a guess.
+// Returns "" if the config does not exist, and nullopt for a secret, where a skipped push would confirm a guess.
 std::optional<std::string> published_md5(const view::ConfigView& view, std::string_view address) {
   const ReleasePtr release = view.find(address);
   if (!release || release->deleted) return "";
@@ -196,7 +196,7 @@ void Subscriber::schedule_push(const ConfigId& config_id) {
   if (Subscription* subscription = find_subscription(config_id)) mark_pending(*subscription);
 }
 
-// --- Subscriptions ---
+// --- SubscriptionRegistry ---
 
 SubscriptionRegistry::SubscriptionRegistry(service::ServiceContext& services)
     : services_(services), check_timer_(services.io) {}
@@ -226,7 +226,7 @@ void SubscriptionRegistry::on_mappings_changed(const NameMapping& name_mapping) 
   std::vector<Topic*> moved;
   for (const auto& [config_id, topic] : topics_) {
     const auto address = name_mapping.resolve(config_id);
-    // Without its mapping a name may be invalid. No config has the key "", and the client's query gets the error.
+    // Without its mapping a name may be invalid. No config has the address "", and the client's query gets the error.
     std::string text = address ? address->to_string() : "";
     if (text == topic->address) continue;
     for (Subscription& subscription : topic->subscriptions) {

@@ -37,10 +37,10 @@ using ListHook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<bo
 struct Subscription : ListHook {
   Subscriber* subscriber = nullptr;
   bool is_push_pending = false;           // changed, and not fetched since
-  service::InstanceWait instance_wait{};  // the end of the connection breaks it off
+  service::InstanceWait instance_wait{};  // aborted when the connection closes
 };
 
-// The connection of a client, from its registration until its end. Its peer and the Subscriptions must outlive it.
+// A client's connection, from registration until it closes. The peer and the registry must outlive it.
 class Subscriber : public ListHook {
  public:
   // The client gets notifications about the releases that `instance` gets.
@@ -57,16 +57,16 @@ class Subscriber : public ListHook {
   // From now on, all subscriptions of the client depend on `session`.
   Result<> listen(const service::SessionPtr& session, const ConfigId& config_id, const ConfigAddress& address);
   void stop_listening(const ConfigId& config_id);
-  // Notes the subscription as a wait of the instance. `client_revision`: as in PollRequest. Nothing happens without a
-  // subscription.
+  // Records that the instance is waiting for the config. `client_revision` is PollRequest::known_revision. Does nothing
+  // without a subscription.
   void record_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision);
-  bool needs_wait_record(const ConfigId& config_id);  // it has subscribed before the config existed
-  // The client has the latest content, or has just received it, or may not read it.
+  bool needs_wait_record(const ConfigId& config_id);  // true if it subscribed before the config existed
+  // Call it when the client has the latest content, has just received it, or may not read it.
   void mark_fetched(const ConfigId& config_id);
   // Pushes the config soon, unless the client fetches it first.
   void schedule_push(const ConfigId& config_id);
-  // The client wants to listen to something for which it has no subscription, such as a config that it may not read.
-  // It is disconnected when the mappings change, so that it asks again.
+  // Call it when a listen request did not result in a subscription, for example because the client may not read the
+  // config. The client is then disconnected when the mappings change, so that it retries.
   void mark_mapping_dependent() { depends_on_mappings_ = true; }
 
  private:

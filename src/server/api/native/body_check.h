@@ -6,14 +6,14 @@
 
 namespace cc::api::native {
 
-// invalid_argument when the headers show a form, a patch, compressed data, or an encoding other than UTF-8. `curl -d`
-// and `curl -F` send forms: the first joins the lines of a file, the second wraps it. Includes
+// Fails with invalid_argument if the headers indicate a form, a patch, compressed data, or a charset other than UTF-8.
+// `curl -d` and `curl -F` send forms: the first joins the lines of a file, the second wraps it. Also calls
 // reject_json_string_body().
 Result<> validate_document_body(const http::Request& request);
-// invalid_argument for a body that is one JSON string and is sent as JSON. Generated clients send a text this way by
-// default.
+// Fails with invalid_argument if the body is a single JSON string sent as JSON, which is how generated clients send
+// text by default.
 Result<> reject_json_string_body(const http::Request& request);
-// The same for a zip file, which has its own checks for completeness.
+// Rejects only multipart forms and content encodings, because a zip file has its own integrity checks.
 Result<> validate_zip_body(const http::Request& request);
 
 }  // namespace cc::api::native

@@ -20,25 +20,25 @@ namespace cc::api::native {
 inline constexpr std::chrono::seconds kStalenessCheckInterval{5};
 
 bool accepts_event_stream(const http::Request& request);  // Accept: text/event-stream
-// "30s", at most service::kLongestWait.
+// Parses a duration such as "30s". Fails if it exceeds service::kMaxWatchTimeout.
 Result<std::chrono::milliseconds> parse_wait_duration(std::string_view text);
-// The revision of a Last-Event-ID; 0 without one.
+// Returns the revision in the Last-Event-ID header, or 0 if there is none.
 Result<Revision> parse_last_event_id(const http::Request& request);
 
-// The parameters of a wait. requires: service::authorize_watch() has allowed it.
+// The parameters of a watch that service::authorize_watch() has allowed.
 struct WatchParams {
   service::SessionPtr session;
   InstanceIdentity instance;
   std::vector<view::WatchKey> watch_keys;
   SteadyTime deadline;
   service::ReadConsistency consistency;  // consistency of the first read
-  // Set for a client that can go to another node: its revision. Then a long poll ends within seconds if this node is
-  // stale, or does not have that revision.
+  // The client's revision, set only if the client can fail over to another node. A long poll then ends within seconds
+  // if this node is stale or does not have that revision.
   std::optional<Revision> required_revision{};
-  bool is_long_poll = false;                  // the client has given a time to wait
-  bool has_timeline_mismatch = false;         // the revisions of `watch_keys` are
+  bool is_long_poll = false;  // the client specified a wait time
+  bool has_timeline_mismatch = false;  // the client's revisions belong to another timeline
   service::InstanceWait instance_wait{};      // set by wait_or_stream()
-  SteadyTime::duration heartbeat_interval{};  // likewise, for a stream: the time between heartbeats
+  SteadyTime::duration heartbeat_interval{};  // set by wait_or_stream(), for streams
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
 using ResponseBuilder = Task<http::Response> (*)(service::ServiceContext& services, http::Request& request,
@@ -51,7 +51,7 @@ using ResponseBuilder = Task<http::Response> (*)(service::ServiceContext& servic
 Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request,
                                     Result<WatchParams> params, ResponseBuilder build_response);
 
-// Tells a client that continues from an old revision which deletions it can have missed.
+// Sets the header that lets a client resuming from an old revision detect that it may have missed deletions.
 void set_purged_revision_header(const service::ServiceContext& services, http::Response& response);
 
 }  // namespace cc::api::native

@@ -161,7 +161,7 @@ TEST(OpenApi, HasVersion31) {
   EXPECT_EQ(document().at("info").at("title").as_string(), "config-center");
 }
 
-// RouteRegistry::describe() serves nothing.
+// RouteRegistry::add_to_openapi() adds no route.
 TEST(OpenApi, DescribesOnlyWhatIsServed) {
   const std::set<std::string> served = routes();
   for (const Operation& operation : operations()) {

@@ -12,18 +12,18 @@
 
 namespace cc::api::native {
 
-// The published content, not copied; 304 when the request's If-None-Match matches.
+// Responds with the published content without copying it, or with 304 if If-None-Match matches.
 http::Response content_response(const http::Request& request, ReleasePtr release);
-// 404; for a tombstone with its revision. `release` may be null.
+// Responds with 404, including the revision if `release` is a tombstone. `release` may be null.
 http::Response config_not_found_response(const http::Request& request, std::string_view address,
                                          const ReleasePtr& release);
 
 // The status and the headers of a change of published configs.
 ReplyHead make_publish_reply_head(const service::PublishResult& result);
-// The only published config of the change; 201 if it is new, 202 if it is rolling out. After a dry run: the gray
-// releases that would hide it.
+// Describes the single config that was published. The status is 201 if it is new, and 202 if it is rolling out. After a
+// dry run, the reply lists the gray releases that would hide it.
 Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result);
-// The same for all configs in the commit.
+// Like make_publish_reply(), but describes every config in the commit.
 Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& result);
 contract::WatchEvent to_watch_event(const Release& release);
 

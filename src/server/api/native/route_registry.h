@@ -1,7 +1,7 @@
-// Serves the operations of contract/: authenticates, reads and checks the request, calls a function, and writes what
-// that returns.
+// Serves the operations declared in contract/. A route authenticates the caller, decodes and validates the request,
+// calls a handler, and encodes its result.
 //
-//   routes.serve(contract::kPutApplication, service::put_application);
+//   routes.add_route(contract::kPutApplication, service::put_application);
 #pragma once
 
 #include <string>
@@ -15,12 +15,12 @@
 
 namespace cc::api::native {
 
-// What a response has beside its body.
+// The status and headers of a response.
 struct ReplyHead {
-  unsigned status = 0;    // 0: the operation's first
-  bool replayed = false;  // X-Config-Repeated
+  unsigned status = 0;  // 0 selects the operation's first declared status
+  bool replayed = false;  // sets X-Config-Repeated
   std::vector<std::pair<std::string_view, std::string>> headers{};
-  bool send_body_on_dry_run = false;  // the status and the body are sent, and not 204
+  bool send_body_on_dry_run = false;  // otherwise a dry run responds with 204
 };
 
 template <class Response>
@@ -29,17 +29,18 @@ struct Reply {
   ReplyHead head{};
 };
 
-// 201 if the change has created something, and whether it was a repetition. `result`: any result with these members.
+// Builds the head from any result with `created` and `replayed` members. The status is 201 if it created something.
 template <class T>
 ReplyHead make_reply_head(const T& result) {
   return {.status = result.created ? 201U : 0U, .replayed = result.replayed};
 }
 
-// Fills `out`, a request of this operation, and RequestContext::dry_run. Errors: invalid_argument for unknown, repeated
-// or invalid parameters and members; exhausted for a JSON body above the limits.
+// Decodes `request` into `out`, which must point to the operation's request type, and sets ctx.dry_run. Fails with
+// invalid_argument for unknown, repeated or invalid parameters and members, and with exhausted if the JSON body exceeds
+// `limits`.
 Result<> decode_request(const contract::OperationInfo& operation, const http::Request& request, JsonLimits limits,
                         void* out, service::RequestContext& ctx);
-// `body`: a response of this operation. After a dry run it is ignored, and the status is 204.
+// Encodes `body`, which must point to the operation's response type. A dry run yields an empty 204 by default.
 http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx,
                                const void* body, const ReplyHead& head);
 
@@ -47,18 +48,18 @@ struct RouteOptions {
   JsonLimits json_limits{};
   http::HandlerCost cost = http::HandlerCost::unbounded;
   FingerprintSource fingerprint_source = FingerprintSource::request;
-  bool forward_to_voter = false;  // an observer forwards it, although it is no change: server/api/forwarding.h
+  bool forward_to_voter = false;  // forward it even though it is not a write; see server/api/forwarding.h
 };
 
-// The routes of one I/O thread. They are also what openapi.json describes, so no operation is served without being
-// described.
+// Registers the routes of one I/O thread. openapi.json is generated from the same list, so every served operation is
+// documented. Not thread-safe. `services` and the operations must outlive the router.
 class RouteRegistry {
  public:
   RouteRegistry(http::Router& router, service::ServiceContext& services) : router_(router), services_(services) {}
 
-  // `handler` is called as handle(context, call, request), or with the http_request::Request as a fourth argument; all
-  // live until it has ended. It returns a Result, or a Task of one, with the operation's response, a Reply or PutResult
-  // of that, or a finished http_request::Response.
+  // Serves `operation` by calling handler(services, ctx, request), optionally with the http::Request as a fourth
+  // argument. The arguments stay valid until the handler finishes. It returns a Result, or a Task of one, that holds
+  // the operation's response, a Reply or PutResult of it, or a complete http::Response.
   template <class Request, class Response, class Handler>
   void add_route(const contract::Operation<Request, Response>& operation, Handler handler, RouteOptions options = {}) {
     register_handler(operation, options,
@@ -68,10 +69,10 @@ class RouteRegistry {
                      });
   }
 
-  // For the read path, whose handlers authenticate and read their requests themselves.
+  // Registers a handler that authenticates and parses requests itself, as those on the hot read path do.
   void add_raw_route(const contract::OperationInfo& operation, http::Handler handler,
                      http::HandlerCost cost = http::HandlerCost::unbounded);
-  // For a HEAD that the handler of GET serves.
+  // Documents an operation without adding a route, such as a HEAD that the GET handler serves.
   void add_to_openapi(const contract::OperationInfo& operation) { operations_.push_back(&operation); }
 
   service::ServiceContext& services() const { return services_; }

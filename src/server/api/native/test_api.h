@@ -30,7 +30,8 @@ class TestApi {
   service::InstanceRegistry instances;  // it outlives the waiting requests of the node
   service::TestNode node;
 
-  // A request with `token`; "admin" is the administrator, "" an anonymous client.
+  // Sends a request and waits for the response. The token "admin" stands for the administrator, and "" for an anonymous
+  // client.
   http::Response send(http::Method method, std::string target, std::string body = {}, const Headers& headers = {},
                       const std::string& token = "admin") {
     return start_request(method, std::move(target), std::move(body), headers, token)->wait_for_result();
@@ -62,7 +63,7 @@ class TestApi {
     }
     return node.start(dispatch(std::move(request)));
   }
-  // The same for a request that the test owns.
+  // Starts a request that the test owns.
   PendingResponse start_request(http::Request& request) {
     return node.start(dispatch({std::shared_ptr<void>(), &request}));
   }

@@ -1,11 +1,11 @@
-// /probes/proxy/…: tells `config-center doctor` how its request has arrived, so that it can judge the proxies in
-// between. It needs no login, and so shows no address but the one that a trusted proxy has named as its client. Not
-// part of /v1. The query can have:
+// /probes/proxy/… reports to `config-center doctor` how its request arrived, so that it can diagnose the proxies in
+// between. It needs no login, so the only IP it reveals is the client IP reported by a trusted proxy. It is not part of
+// /v1. Query parameters:
 //
 //   from=ADDRESS:PORT   the client's end of its connection; if that is the node's peer, there is no proxy
-//   checked=DURATION    for the report on health checks: how far back they count
-//   wait                it is answered after the longest wait of a long poll
-//   stream              the response is an event stream: one event at once, and its end after kStreamTime
+//   checked=DURATION    how far back to report health checks
+//   wait                respond only after the maximum wait of a long poll
+//   stream              respond with an event stream that sends one event immediately and ends after kStreamTime
 #pragma once
 
 #include <chrono>
@@ -23,12 +23,12 @@ namespace cc::api::probe {
 
 inline constexpr std::string_view kProxyProbePath = "/probes/proxy/";
 
-// When each address has last asked this node for /readyz. Forgets it after ten minutes. Thread-safe.
+// Remembers for ten minutes when each IP last requested /readyz from this node. Thread-safe.
 class HealthCheckTracker {
  public:
   // Ignores a request that a proxy has made for one of its clients.
   void record(const http::Request& request, SteadyTime now);
-  // Whether the peer of the request, and whether any address, has checked since then.
+  // Whether the request's peer, and whether anyone at all, has sent a health check in the period.
   struct RecentChecks {
     bool from_peer = false, from_any_address = false;
   };

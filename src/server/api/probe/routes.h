@@ -1,6 +1,6 @@
-// PUT and GET /probes/{id}: server/service/cluster/probes.h over HTTP. Only for cli/servers/cluster/probe_client.h of
-// the same release, so it is not part of /v1. Rate limits do not apply, and refusals are not audited, as for the health
-// checks.
+// PUT and GET /probes/{id} expose server/service/cluster/probes.h over HTTP. They are not part of /v1, because the only
+// client is cli/servers/cluster/probe_client.h of the same version. As with health checks, there are no rate limits and
+// rejections are not audited.
 #pragma once
 
 #include "net/http/router.h"

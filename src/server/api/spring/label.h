@@ -1,4 +1,4 @@
-// The label of a request: a branch of Git for Spring's server, a cluster here.
+// Resolves a request's label, which is a Git branch in Spring's server and a cluster here.
 #pragma once
 
 #include <string>
@@ -10,9 +10,9 @@
 
 namespace cc::api::spring {
 
-// The cluster that the label `request.cluster` means: the target of its mapping, or the cluster with its name. `main`
-// and `master` mean `default` unless one of the applications has such a cluster. not_found if none of them has the
-// cluster, so that a client with a list of labels tries the next one. requires: service::authorize_sources() succeeded.
+// Returns the cluster that the label in `request.cluster` is mapped to, or else the one of the same name. "main" and
+// "master" mean "default" unless one of the applications has such a cluster. Fails with not_found if none has the
+// cluster, so that a client with several labels tries the next. Requires that service::authorize_sources() succeeded.
 Task<Result<std::string>> resolve_label(service::ServiceContext& services, const service::RequestContext& ctx,
                                         const service::PropertySourcesRequest& request);
 

@@ -181,7 +181,7 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, http
 
 // --- one config as text ---
 
-// Of the applications or of the shared one. A file of a repository such as shop-dev.yml also has its old name.
+// Searches the applications and the shared one. A repository file such as shop-dev.yml is also found by its old name.
 ReleasePtr find_file(const service::ServiceContext& services, const service::RequestContext& ctx,
                      const PropertySourcesRequest& query, std::string_view file) {
   const std::array<std::string_view, 1> label{query.cluster};

@@ -18,9 +18,8 @@ struct LoginState {
   std::string state, nonce, code_verifier;  // random; the verifier is that of PKCE (RFC 7636)
   std::string return_path;                  // the console page to open after the login
   Timestamp expires_at{};
-  // Of a login for the command line: server/identity/login_code.h.
-  std::string cli_challenge{};  // empty: the login is for the console
-  std::uint16_t cli_port = 0;   // where the command waits at 127.0.0.1; 0: the user copies the code
+  std::string cli_challenge{};  // empty for a console login; see server/identity/login_code.h
+  std::uint16_t cli_port = 0;  // the CLI's port on 127.0.0.1, or 0 if the user copies the code
 };
 
 // Returns random values, valid for kLoginTimeout from `now`.
@@ -30,7 +29,7 @@ std::string sign_login_state(const LoginState& state, std::string_view secret);
 // Returns nullopt if this installation has not signed it, or if it has expired.
 std::optional<LoginState> verify_login_state(std::string_view signed_state, std::string_view secret, Timestamp now);
 
-// A path of the console; the start page for any other path, so that a link cannot redirect the login to another site.
+// Returns `requested_path` if it is within the console, and the start page otherwise. This prevents open redirects.
 std::string sanitize_return_path(std::string_view requested_path);
 
 }  // namespace cc::api::sso

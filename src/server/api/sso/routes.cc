@@ -66,7 +66,7 @@ std::string_view login_error_code(const Error& error) {
   }
 }
 
-// Only this machine of the browser can receive it, whatever the link has said.
+// Only the browser's own machine can receive it, whatever the link specified.
 http::Response redirect_to_cli(const LoginState& state, std::string_view name, std::string_view value) {
   return redirect(fmt::format("http://127.0.0.1:{}{}?{}={}", state.cli_port, identity::kLoginCodePath, name, value));
 }
@@ -139,7 +139,7 @@ Result<LoginState> parse_login_request(const http::Request& request, Timestamp n
   return state;
 }
 
-// Asks the provider for the second factor. The answer is checked, because a user can remove this parameter.
+// Requests a second factor. The token is still checked, because a user can remove this parameter.
 std::string acr_parameter(const Options& options) {
   if (options.required_acr.empty()) return "";
   return "&acr_values=" + percent_encode(fmt::to_string(fmt::join(options.required_acr, " ")));
@@ -241,7 +241,7 @@ Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::Se
   co_return response;
 }
 
-// Answers as POST /v1/login does.
+// Responds like POST /v1/login.
 Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services, service::RequestContext ctx,
                                                http::Request& request) {
   CO_TRYV(native::validate_query_names(request, {}));

@@ -16,7 +16,7 @@ struct Options {
   std::string scopes = "openid profile email";
   std::string user_claim = "preferred_username", groups_claim = "groups";
   std::vector<std::string> required_acr, required_amr;  // the ID token needs one of each list that is not empty
-  std::string console_url;  // the address of the console for browsers; empty: http::outer_url() of their requests
+  std::string console_url;  // as seen by browsers; if empty, http::resolve_external_url() is used
 };
 
 struct SsoContext {

@@ -138,7 +138,7 @@ class AzureStorage final : public Storage {
     return http_.send([&] { return make_authorized_request(operation); }, should_retry);
   }
 
-  // Sends the MD5 of the body. The store refuses a body with another MD5, and returns it.
+  // Sends the body's MD5, which the store verifies and returns.
   Result<> put_body(const std::string& name, AzureOperation operation) {
     const std::string checksum = to_base64(md5(operation.body));
     operation.headers.emplace_back("content-md5", checksum);

@@ -21,7 +21,7 @@ struct AzureAccount {
   std::string shared_key;  // 64 bytes; empty if `sas_token` is set
   std::string sas_token;   // "sv=…&sig=…", added to the query of each request
 };
-// From "https://ACCOUNT.blob.core.windows.net" or "http://host/ACCOUNT".
+// Accepts "https://ACCOUNT.blob.core.windows.net" and "http://host/ACCOUNT".
 std::string extract_azure_account_name(const Endpoint& endpoint);
 // Parses the connection string from Azure's portal: "AccountName=…;AccountKey=…;EndpointSuffix=…" or
 // "BlobEndpoint=…;SharedAccessSignature=…". `endpoint_override`: replaces the endpoint in it unless empty.
@@ -31,7 +31,7 @@ struct AzureOptions {
   AzureAccount account;
   BucketPath container;
   HttpClient::Options http_options;
-  std::optional<PodIdentity> pod_identity{};  // then `account` has no key and no signature
+  std::optional<PodIdentity> pod_identity{};  // if set, `account` has no key or SAS token
 };
 // Large files are uploaded in blocks, which become visible when their list is committed. The store deletes uncommitted
 // blocks after a week.

@@ -14,17 +14,17 @@ struct Endpoint {
 
   std::string url() const { return scheme + "://" + authority + path; }
 };
-// http://… or https://…; invalid_argument for anything else.
+// Fails with invalid_argument unless `url` is an http:// or https:// URL.
 Result<Endpoint> parse_endpoint(std::string_view url);
 
 struct BucketPath {
   std::string name;
   std::string prefix;  // "" or "some/prefix/"
 };
-// "bucket" or "bucket/some/prefix".
+// Parses "bucket" or "bucket/some/prefix".
 Result<BucketPath> parse_bucket_path(std::string_view text);
 
-// The name after the bucket's prefix; empty if the key has another prefix or is in a subfolder.
+// Returns the name after the bucket's prefix, or "" if the key has another prefix or is in a subdirectory.
 std::string_view strip_bucket_prefix(const BucketPath& bucket, std::string_view object_key);
 
 }  // namespace cc::backup

@@ -22,8 +22,8 @@ struct GcsOptions {
   HttpClient::Options http_options;
   std::optional<PodIdentity> pod_identity{};  // in place of `account`
 };
-// Large files are uploaded in pieces, and become visible with the last one. After a broken connection the upload
-// continues at the position that the store reports. The store deletes unfinished uploads after a week.
+// Large files are uploaded in chunks, and become visible with the last one. After a broken connection the upload
+// resumes at the offset that the store reports. The store deletes unfinished uploads after a week.
 std::shared_ptr<Storage> make_gcs_storage(GcsOptions options, const Clock& clock);
 
 }  // namespace cc::backup

@@ -32,9 +32,9 @@ class HttpClient {
   // Whether to retry after this response, in addition to 408, 429 and all from 500 on.
   using RetryPredicate = std::function<bool(const HttpResponse&)>;
 
-  // Retries with growing pauses, or after the time in Retry-After, if there is no response or a response that allows
-  // a retry. After the last attempt, returns that response. unavailable if there was none; permission_denied, without
-  // a retry, if the server's certificate is not trusted.
+  // Sends a request, and retries with backoff (or after Retry-After) on a missing or retryable response. Returns the
+  // last response, or fails with unavailable if there was none. An untrusted certificate fails immediately with
+  // permission_denied.
   Result<HttpResponse> send(const RequestFactory& make_request, const RetryPredicate& should_retry = {});
 
   // Reads part of a body; `make_request` is called with a Range ("bytes=5-9"). After a broken connection it continues
@@ -47,7 +47,8 @@ class HttpClient {
   curl::Client client_;
 };
 
-// The error for an unsuccessful response, with `subject` was requested (a place or a phrase) and the server's message.
+// Builds the error for an unsuccessful response, including the server's message. `subject` is a location or a phrase
+// that describes what was requested.
 std::unexpected<Error> http_response_error(const HttpResponse& response, const ErrorValue& subject);
 
 }  // namespace cc::backup

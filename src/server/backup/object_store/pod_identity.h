@@ -13,14 +13,14 @@
 
 namespace cc::backup {
 
-// Where and how to ask for them.
+// Describes where and how to fetch the credentials.
 struct PodIdentity {
   enum class Kind { aws_web_identity, aws_agent, azure, google } kind;
   std::string credentials_url;
   std::string token_file{};                                        // the pod's own token; empty for google
-  std::vector<std::pair<std::string, std::string>> form_fields{};  // beside that token
+  std::vector<std::pair<std::string, std::string>> form_fields{};  // sent along with that token
 };
-// By the variables that each cloud sets in a pod, and that its own programs read. Nothing if they are not set.
+// Reads the environment variables that each cloud sets in a pod for its own tools. Returns nullopt if they are not set.
 std::optional<PodIdentity> find_pod_identity(const StorageOptions& options);
 
 struct TemporaryCredentials {
@@ -34,7 +34,8 @@ class PodCredentialsProvider {
  public:
   PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options, const Clock& clock);
 
-  // Asks for new ones if they expire within minutes. It then reads the pod's token again, which the kubelet renews.
+  // Refreshes the credentials if they expire within minutes. A refresh rereads the pod's token, which the kubelet
+  // rotates.
   Result<TemporaryCredentials> get_credentials();
 
  private:

@@ -197,7 +197,7 @@ class S3Storage final : public Storage {
   Result<HttpResponse> send(const S3Operation& operation, const HttpClient::RetryPredicate& should_retry = {}) {
     return http_.send([&] { return make_signed_request(operation); }, should_retry);
   }
-  // Sends the MD5 of the body. The store refuses a body with another MD5, and returns it.
+  // Sends the body's MD5, which the store verifies and returns.
   Result<HttpResponse> send_body(S3Operation operation, const std::string& checksum) {
     const std::string hex = to_hex(checksum);
     operation.headers.emplace_back("content-md5", to_base64(checksum));

@@ -1,5 +1,5 @@
-// Signs a request with version 4 of Amazon's signature, in the variant for S3 and compatible services: the path is
-// encoded once and not normalised. Internal to src/server/backup.
+// Implements AWS Signature Version 4 in the variant for S3 and compatible services, where the path is encoded once and
+// not normalized. Internal to src/server/backup.
 #pragma once
 
 #include <string>
@@ -26,11 +26,11 @@ struct SignableRequest {
   std::string payload_sha256;                                // hex
 };
 
-// "a=1&b=", encoded, in the order in which it is signed.
+// Returns the encoded query in signing order, such as "a=1&b=".
 std::string encode_canonical_query(std::vector<std::pair<std::string, std::string>> query);
 
 std::string build_canonical_request(const SignableRequest& request);
-// "20150830T123600Z"
+// Formats the time like "20150830T123600Z".
 std::string format_amz_date(Timestamp time);
 // The value of the header "authorization".
 std::string build_s3_authorization_header(const S3SigningKey& key, const SignableRequest& request, Timestamp time);

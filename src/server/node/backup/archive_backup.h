@@ -18,15 +18,15 @@ namespace cc::node {
 // requires: an archive is configured (database.host)
 archive::ArchiveOptions make_archive_options(const Settings& settings);
 
-// Returns what a backup of the state in that file consists of. backup.archive decides about the history; without a
-// configured archive there is none. With "referenced", an unreachable archive is no error; the manifest records it.
-// With "included", a snapshot of the archive is held from this call on. It is not newer than the state in the backup,
-// so a restored node has all changes that the snapshot lacks. The clock must outlive the result.
+// Returns the options for backing up `state_file`. If an archive is configured, backup.archive selects how its history
+// is handled. With "referenced", an unreachable archive is only recorded in the manifest. With "included", this call
+// takes a snapshot of the archive. That snapshot is no newer than the backed-up state, so a restored node has every
+// change that it lacks. `clock` must outlive the result.
 Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file,
                                                         const Clock& clock, const std::stop_token& stop = {});
 
-// As backup::verify() with Level::rows. If the backup includes the history, it is restored into temporary tables of the
-// database in the settings: without that database, the backup is not verified.
+// Calls backup::verify_backup() with VerifyLevel::rows. If the backup includes the history, that is restored into
+// temporary tables, so verification needs the configured database.
 Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file,
                                        std::string_view encryption_key, const Path& scratch_dir, const Clock& clock,
                                        const backup::ProgressCallback& on_progress = {},
@@ -45,15 +45,15 @@ ArchiveInfo inspect_archive(const Settings& settings, const std::string& cluster
 struct HistoryRestoreResult {
   std::string location;
   Revision revision = 0;
-  archive::RenamedArchive previous_history;  // the previous history
+  archive::RenamedArchive previous_history;
 };
-// The errors that restore_history_dump() and restore_history() would return before they change anything.
+// Runs the checks that restore_history_dump() and restore_history() make before they change anything.
 Result<> check_can_restore_history(const Settings& settings, const backup::Manifest& manifest, bool replace_existing,
                                    const Clock& clock);
 // Restores the history from a dump that was extracted from the backup with this manifest; see archive::restore_dump().
 Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
                                                   const Path& dump_file, bool replace_existing, const Clock& clock);
-// The same, directly from the backup. The state in the backup is not used.
+// Restores the history directly from a backup, ignoring the state in it.
 Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file,
                                              bool replace_existing, const Clock& clock,
                                              const backup::ProgressCallback& on_progress = {});

@@ -44,7 +44,7 @@ Result<std::string> read_credentials_from_env(std::string_view type) {
 
 struct ClusterClone {
   std::string timeline{};   // empty: there is none
-  Timestamp restored_at{};  // by the clock of the copy
+  Timestamp restored_at{};  // by the clone's clock
 };
 
 // The cluster of the latest backup, if that was restored from `local_timeline`.
@@ -167,8 +167,8 @@ Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(c
   return backups;
 }
 
-// Only a backup from after the restore shows that the copy has not replaced this cluster. If the clock of the copy is
-// ahead, earlier ones would not show it, and would only make the retention delete older ones.
+// Only a backup made after the restore shows that the clone has not replaced this cluster. If the clone's clock is
+// ahead, earlier backups would not show that, and would only push older ones out of retention.
 bool BackupScheduler::should_supersede_clone() {
   const MutexLock lock(mutex_);
   if (newer_clone_timeline_.empty()) return false;
@@ -278,7 +278,7 @@ void BackupScheduler::run(const std::stop_token& stop) {
   std::chrono::milliseconds retry = kMinBackupRetryDelay;
   if (const auto found = refresh_backup_list(*storage); found && status().last_success_at)
     since = *status().last_success_at;
-  SteadyTime next_supersede_at = clock_.now();  // if the list after a backup fails, the copy still seems to outrank it
+  SteadyTime next_supersede_at = clock_.now();  // if listing fails after a backup, the clone still looks newer
   const auto is_supersede_due = [&] { return should_supersede_clone() && clock_.now() >= next_supersede_at; };
   while (!stop.stop_requested()) {
     if (const auto due = sleep_until_due(*cron, since, clock_, stop, is_supersede_due); !due)

@@ -25,7 +25,7 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
 Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
                                     const std::stop_token& stop = {});
-// The backups in the storage of the timeline whose state is in the file `state_file`, and unreadable ones.
+// Lists the stored backups that belong to the timeline of `state_file`, plus any unreadable ones.
 Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
                                                                 const std::string& encryption_key,
                                                                 const Path& state_file, Timestamp now);
@@ -38,15 +38,15 @@ class BackupScheduler {
   // Starts a thread that reads the status from the storage: now, and then every 15 minutes.
   BackupScheduler(const Settings& settings, const Path& state_file, const Clock& clock);
 
-  // A job of the leader. Creates the scheduled backups, verifies them (verify_backup()), regularly starts a node that
-  // is restored from one, and deletes backups by the retention settings. Several missed backups are made up for by one.
-  // A backup that becomes due while another is running is skipped and logged. Failures are retried, at the next
-  // scheduled time at the latest. While a backup of a copy of this cluster is the latest, one is due.
+  // Runs as a leader job. Creates and verifies the scheduled backups, periodically does a trial restore, and applies
+  // the retention policy. One backup makes up for any number of missed ones. A backup that falls due while another is
+  // running is skipped and logged. Failures are retried no later than the next scheduled time. A backup is also due
+  // while the latest one comes from a clone of this cluster.
   void run(const std::stop_token& stop);
 
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
   struct Status {
-    std::optional<Timestamp> last_success_at, last_attempt_at, last_verified_at;  // time of the last one
+    std::optional<Timestamp> last_success_at, last_attempt_at, last_verified_at;
     std::optional<Timestamp> last_restore_failure_at;  // time of the last failed trial restore
     std::uint64_t last_size_bytes = 0;                 // size of the last verified backup
     std::chrono::milliseconds last_duration{};

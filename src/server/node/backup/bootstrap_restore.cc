@@ -57,7 +57,7 @@ Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBac
 Result<> check_backup_not_superseded(const backup::Manifest& requested,
                                      const std::vector<backup::StoredBackup>& backups) {
   if (backup::find_latest_backup(backups) == nullptr)
-    return {};  // then `latest` is refused, and only a name can choose
+    return {};  // "latest" is then rejected, so the backup must be named
   const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
     if (!stored.manifest) return false;
     const state::Timeline& backup_timeline = stored.manifest->state_summary.timeline;

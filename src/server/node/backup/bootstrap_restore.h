@@ -1,5 +1,5 @@
-// backup.restore_from: a new cluster begins with a backup (decision 0049). The log decides whether the cluster is new,
-// and which node restores: consensus::LogCallbacks::may_restore.
+// Implements backup.restore_from, which starts a new cluster from a backup (decision 0049). The log decides whether the
+// cluster is new and which node restores; see consensus::LogCallbacks::on_restore_allowed.
 #pragma once
 
 #include <stop_token>
@@ -13,19 +13,20 @@
 
 namespace cc::node {
 
-// The backup that `latest` means. Fails if there is none, and if that is in doubt: a later file cannot be read, or
-// there are backups of several clusters, such as an original and its copy. `backups`: from backup::list().
+// Resolves the value "latest" among `backups`, which come from backup::list_backups(). Fails if there is none or the
+// choice is ambiguous: a later file is unreadable, or the backups come from several clusters, such as an original and
+// its clone.
 Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups);
 
-// Fails if the latest backup was made after a restore, and the wanted one is from before it. Then the setting is
-// probably left from that restore, and would discard all that has happened since.
+// Fails if `requested` predates a restore and the latest backup follows it. The setting is then probably left over from
+// that restore, and would discard everything since.
 Result<> check_backup_not_superseded(const backup::Manifest& requested,
                                      const std::vector<backup::StoredBackup>& backups);
 
-// Restores the backup into a directory of its own, while the node runs without data. It may take long.
+// Restores the backup into a staging directory while the node runs without data. Can block for a long time.
 Result<> prepare_bootstrap_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop);
 
-// After the node has stopped: makes the prepared data those of the node, unless it has got a log in the meantime.
+// Installs the staged data, unless the node has acquired a log in the meantime. The node must be stopped.
 Result<> commit_bootstrap_restore(const Settings& settings, const DataDirectory& directory);
 
 }  // namespace cc::node

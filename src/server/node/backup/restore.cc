@@ -170,7 +170,8 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   TRY(out.passwords_dropped, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const consensus::Index index = out.position.applied_index;
-  // No term of the log before was as high as its entries were many, and none of its entries were so many.
+  // The index doubles as the term. It exceeds every term of the old log, which had fewer terms than entries, and fewer
+  // entries than this.
   TRYV(consensus::Log::create_from_snapshot({.directory = directory / "raft",
                                              .node_id = settings.raft.node_id,
                                              .address = settings.raft.address,
@@ -249,7 +250,7 @@ RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const Res
   const auto replaced = find_replaced_state(settings);
   RestoreCarryOverPlan carry_over{.revocation_coverage = Coverage::none,
                                   .includes_used_revisions = replaced && !replaced->quarantined};
-  // With none, data that are newer than the backup are refused.
+  // With LaterChanges::none, data that is newer than the backup is rejected.
   if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
       compare_replaced_data(replaced, manifest, Timestamp{}))
     carry_over.revocation_coverage = replaced->quarantined ? Coverage::until_corruption : Coverage::all;

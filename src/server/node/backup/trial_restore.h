@@ -12,9 +12,9 @@
 
 namespace cc::node {
 
-// requires: verify_backup() has succeeded. `scratch_dir`: a directory on a disk with room for three copies of the
-// state. The node needs as much memory as any other. It connects to no other node, database or cache, and listens on
-// this machine only. unavailable once `stop` is requested.
+// Requires that verify_backup() has succeeded, and space in `scratch_dir` for three copies of the state. The trial node
+// needs as much memory as any other. It connects to no peer, database or cache, and listens only locally. Fails with
+// unavailable once `stop` is requested.
 Result<> run_trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir,
                            const Clock& clock, const backup::ProgressCallback& on_progress = {},
                            const std::stop_token& stop = {});

@@ -22,10 +22,11 @@ struct AccessKeyMonitorDependencies {
       query_last_used;  // service::query_cluster_key_usage()
 };
 
-// Stores the uses only if one of them is the first of its access key, or an hour later than the stored one.
+// Runs one round. Usage times are stored only if some key was used for the first time, or an hour after its stored
+// time.
 Result<> check_access_keys(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop);
 
-// Does that once a minute, until a stop is requested.
+// Calls check_access_keys() once a minute until `stop` is requested.
 void run_access_key_monitor(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -1,4 +1,4 @@
-// Raises the command version of the group (store/state/command_version.h). Runs on the leader.
+// Raises the cluster's command version (store/state/command_version.h). Runs on the leader.
 #pragma once
 
 #include <functional>
@@ -10,8 +10,8 @@
 
 namespace cc::node {
 
-// Raises the version once there is a cluster, every member is connected, and all of them support a newer one. Returns
-// when the group uses the latest version of this node, or when a stop is requested.
+// Raises the version once the cluster exists and all members are connected and support a newer one. Returns when the
+// cluster uses this node's latest version, or when `stop` is requested.
 void upgrade_cluster_version(consensus::Log& log, const Clock& clock,
                              const std::function<std::string()>& get_cluster_id, const std::stop_token& stop);
 

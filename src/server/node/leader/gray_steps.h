@@ -106,9 +106,9 @@ class GrayStepper {
 
   const GrayStepperDependencies& dependencies_;
   const std::stop_token& stop_;
-  std::map<std::string, RolloutState> rollouts_;     // by id_of()
-  std::map<std::string, GuardQuery> guard_queries_;  // by id_of()
-  std::map<std::string, GrayFleet> fleets_;          // by id_of()
+  std::map<std::string, RolloutState> rollouts_;  // by rollout_id()
+  std::map<std::string, GuardQuery> guard_queries_;  // by rollout_id()
+  std::map<std::string, GrayFleet> fleets_;  // by rollout_id()
   std::set<std::string> changed_;                    // GrayStepperDependencies::changed_configs
   std::optional<SteadyTime> changed_at_;
 };

@@ -35,8 +35,8 @@ struct LeaderJobContext {
   redis::EdgeCopy* edge_copy;  // null without Redis
   service::FanOutSources fan_out_sources;
   NodeStats& node_stats;
-  std::function<encryption::KeyringPtr()> get_keyring{};  // StateMachine::get_keyring()
-  ldap::Client* ldap = nullptr;                           // null without a directory
+  std::function<encryption::KeyringPtr()> get_keyring{};  // StateMachine::keyring()
+  ldap::Client* ldap = nullptr;  // null without LDAP
 };
 
 // Call it before LeaderJobRunner::start(). Node adds the job that creates the cluster.

@@ -23,11 +23,11 @@ namespace cc::node {
 namespace {
 
 constexpr std::chrono::seconds kKeyringTimeout{10};
-constexpr std::chrono::milliseconds kKeyringInterval{200};  // a new observer is not ready for so long
-// Requests that began before a rotation are refused after the retirement. Nearly all end within this time.
+constexpr std::chrono::milliseconds kKeyringInterval{200};  // bounds how long a new observer waits for its keys
+// Requests that started before a rotation are rejected once the old key is retired. Nearly all finish within this time.
 constexpr std::chrono::seconds kKeyRetirementDelay{1};
 constexpr std::chrono::seconds kKeyringRetryDelay{2};
-constexpr std::size_t kReencryptBatchBytes = 256u << 10;  // bytes
+constexpr std::size_t kReencryptBatchBytes = 256u << 10;
 
 class KeyringJob {
  public:
@@ -59,7 +59,7 @@ class KeyringJob {
   }
 
  private:
-  // One that is not connected keeps its public key.
+  // A disconnected observer keeps its public key.
   std::vector<encryption::ObserverGrant> desired_observers(const encryption::Keyring& keyring) const {
     std::vector<encryption::ObserverGrant> observers;
     for (const consensus::Status::MemberStatus& server : context_.log.status().members) {
@@ -79,8 +79,8 @@ class KeyringJob {
     return observers;
   }
 
-  // The keys are deleted only after a pass has found nothing that needs them. If a command with an old key is applied
-  // during that pass, the keyring gets another number, and the log refuses the deletion.
+  // Keys are deleted only after a pass finds nothing that needs them. If a command with an old key is applied during
+  // that pass, the keyring's generation changes and the deletion is rejected.
   Result<> retire_old_keys(const state::StoredKeyring& stored, const encryption::Keyring& keyring) const {
     TRY(const std::uint64_t replaced, reencrypt_state(keyring));
     if (replaced != 0) {

@@ -23,8 +23,8 @@ class LdapUserSync {
   LdapUserSync(const LdapSyncDependencies& dependencies, std::stop_token stop)
       : dependencies_(dependencies), stop_(std::move(stop)) {}
 
-  // Leavers come first, and cost one search for hundreds of users. Groups cost searches for each user: what is not done
-  // at `next_round` is continued then, so a slow directory delays no leaver.
+  // Departed users are handled first, at one search for hundreds of users. Groups take searches for each user, so that
+  // work is suspended at `next_round`. A slow directory thus never delays disabling someone.
   Result<> run_round(SteadyTime next_round) {
     has_skipped_ = false;
     TRY(std::vector<User> users, dependencies_.queries.list_users());
@@ -51,7 +51,7 @@ class LdapUserSync {
  private:
   using Accounts = std::map<std::string, ldap::UserEntry>;
 
-  // A change that is refused is made again in the next round.
+  // A rejected change is retried in the next round.
   bool propose(log::PutUser put_user) {
     if (stop_.stop_requested()) return false;
     const std::string user = put_user.name();

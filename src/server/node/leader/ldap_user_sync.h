@@ -1,8 +1,8 @@
-// Compares the users of the LDAP directory with their accounts. A user whose account is deleted, disabled or expired is
-// disabled, which ends the logins and pauses the personal access keys. The others get their current groups.
+// Synchronizes users with their LDAP accounts. A user whose account is deleted, disabled or expired is disabled, which
+// ends their logins and suspends their personal access keys. All others get their current groups.
 //
-// Only a complete answer changes a user. A change can overwrite a newer one of a login until the next round, but never
-// that of an administrator who has disabled the user.
+// A user is changed only on a complete search result. The job may overwrite a newer update from a login until its next
+// round, but never re-enables a user whom an administrator has disabled.
 #pragma once
 
 #include <atomic>
@@ -22,7 +22,7 @@ struct LdapSyncDependencies {
   const state::Queries& queries;
   const Clock& clock;
   std::chrono::milliseconds interval;  // the setting ldap.check_interval
-  std::atomic<bool>& failing;          // gets whether the last round had an error; false when the job ends
+  std::atomic<bool>& failing;  // set if the last round failed; cleared when the job ends
 };
 // Runs until a stop is requested.
 void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::stop_token& stop);

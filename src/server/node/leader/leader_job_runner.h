@@ -34,8 +34,8 @@ class LeaderJobRunner {
   void add(std::string name, Job job);  // call it before start()
   void start();                         // no job runs before this call; call it once
 
-  // As consensus::LogCallbacks::is_leader. Thread-safe; does not wait for jobs. A job of an earlier term ends before it
-  // starts in this term, so a job never runs twice at the same time on a node.
+  // Implements consensus::LogCallbacks::on_leadership_changed. Thread-safe, and does not wait for jobs. A job finishes
+  // its run of an earlier term before it starts again, so it never runs twice at once on a node.
   void on_leadership_changed(bool is_leader, consensus::Term term);
 
   void stop();  // requests all jobs to stop, permanently, and waits for them

@@ -20,7 +20,8 @@ constexpr std::chrono::seconds kFailurePollInterval{1}, kMarkFailedTimeout{5};
 constexpr std::chrono::milliseconds kCheckTimeBudget{250};  // in a round
 constexpr std::size_t kMaxLookupsPerRound = 1000;
 constexpr std::uint64_t kMaxCachedAnalyses = 100;  // each has memory for every instance
-// A config stays for so long after the nodes have named it last: one may not answer, and a loss takes time to show.
+// A config stays watched this long after a node last reported it: a node may not respond, and a loss takes time to
+// show.
 constexpr std::chrono::seconds kWatchedConfigTtl{30};
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Watches the instances that have got a change for all, and marks the change as failed if it harms them:
-// docs/users/gray-releases.md. It runs on the leader, and rolls nothing back. The marks are in the state, so a new
-// leader does not repeat them.
+// Watches the instances after a full publish, and marks the release as failed if it breaks them
+// (docs/users/gray-releases.md). Runs on the leader, and rolls nothing back. The marks are stored in the state, so a
+// new leader does not repeat them.
 #pragma once
 
 #include <chrono>
@@ -33,7 +33,7 @@ struct PublishWatcherDependencies {
 
 class PublishWatcher {
  public:
-  // Each survey is work for all nodes. If more configs have changed, they take turns.
+  // Each check queries all nodes. If more configs have changed, they take turns.
   static constexpr std::size_t kMaxChecksPerRound = 10;
   // What happens later is no longer held against a release, even if an instance still applies it.
   static constexpr std::chrono::minutes kMaxReleaseAge{30};
@@ -48,8 +48,8 @@ class PublishWatcher {
   struct WatchedConfig {
     SteadyTime expires_at{};
     state::PublishedConfigStatus published{};  // revision 0: not known yet
-    std::uint64_t last_check_sequence = 0;     // the number of its last survey among all
-    bool was_applying = false;                 // an instance has said so
+    std::uint64_t last_check_sequence = 0;  // the sequence number of its last check
+    bool was_applying = false;  // as reported by an instance
     std::unique_ptr<CanaryAnalysis> analysis{};
   };
 
@@ -60,8 +60,8 @@ class PublishWatcher {
 
   const PublishWatcherDependencies& dependencies_;
   const std::stop_token& stop_;
-  std::map<std::string, WatchedConfig> watched_by_address_;  // by key
-  std::string refresh_cursor_;                               // the key after which refresh_releases() continues
+  std::map<std::string, WatchedConfig> watched_by_address_;
+  std::string refresh_cursor_;  // refresh_releases() resumes after this address
   std::uint64_t check_count_ = 0;
 };
 

@@ -15,7 +15,7 @@ void assign_timeline_id(const LeaderJobContext& context, const std::stop_token& 
     const auto timeline = state::read_timeline_from_file(context.settings.state_file());
     if (!timeline) continue;
     if (!timeline->id.empty()) return;
-    // Any command names it. This one changes nothing else, and has a random part.
+    // Any command assigns the timeline its ID. This one has no other effect, and includes a random part.
     log::Command command;
     command.set_time_ms(context.clock.wall_time().time_since_epoch().count());
     command.set_actor("system");

@@ -13,7 +13,7 @@ namespace {
 
 Result<> replace_token_keys(const LeaderJobContext& context, const std::stop_token& stop) {
   constexpr std::chrono::seconds kTimeout{10};
-  LogFuture<void> barrier;  // the commands of earlier leaders
+  LogFuture<void> barrier;  // waits for the commands of earlier leaders
   context.log.read_barrier(kTimeout, barrier.callback());
   TRYV(barrier.get(stop));
   TRY(const std::vector<std::string> stored, context.queries.list_token_keys());

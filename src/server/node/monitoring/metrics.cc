@@ -76,7 +76,7 @@ void add_process(monitoring::ExpositionBuilder& page) {
 
 void add_log(monitoring::ExpositionBuilder& page, const consensus::Status& status) {
   using consensus::Role;
-  // A log thread that hangs cannot note that another node leads now.
+  // A hung log thread cannot notice that another node has become the leader.
   const bool was_replaced = status.role == Role::leader && status.stalled && status.left_behind;
   const Role current_role = was_replaced ? Role::unavailable : status.role;
   for (const Role role : {Role::unavailable, Role::follower, Role::candidate, Role::leader}) {

@@ -36,11 +36,10 @@ struct MetricsSources {
   const BackupScheduler* backup_scheduler = nullptr;            // null if scheduled backups are disabled
   const MaintenanceScheduler* maintenance_scheduler = nullptr;  // null if scheduled maintenance is disabled
   const notifications::Dispatcher* notification_dispatcher = nullptr;
-  const AuditFileWriter* audit_file_writer = nullptr;  // null without log.audit_file_writer
+  const AuditFileWriter* audit_file_writer = nullptr;  // null without log.audit_file
 };
 
-// Returns the page. Blocks until all I/O threads have answered. They must run, and this must not be called on one of
-// them.
+// Renders the page. Blocks until every I/O thread has responded, so they must be running, and none of them may call it.
 std::string collect_metrics(const MetricsSources& sources);
 
 // Adds GET <metrics_path>. Its handlers stay on the I/O thread that serves them, and request the values of the others

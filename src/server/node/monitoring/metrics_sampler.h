@@ -8,13 +8,13 @@
 
 namespace cc::node {
 
-// In milliseconds, estimated as Prometheus' histogram_quantile() does; NaN without observations. `previous` is an
-// earlier sample of the same histogram.
+// Estimates the 99th percentile between two snapshots of one histogram, as Prometheus' histogram_quantile() does.
+// Returns NaN if there were no observations.
 double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current,
                                const monitoring::Histogram::Snapshot& previous);
 
-// Takes a sample now and every RecentMetrics::kStep, on an I/O thread, until it is cancelled. Reads file sizes on a
-// worker. The arguments must outlive the task.
+// Takes a sample now and every RecentMetrics::kSampleInterval until cancelled. Runs on an I/O thread, and reads file
+// sizes on a worker. The arguments must outlive the task.
 Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& recent_metrics, const Clock& clock);
 
 }  // namespace cc::node

@@ -14,11 +14,10 @@ namespace cc::node {
 struct NodeStats {
   monitoring::Histogram commit_latency, write_latency, apply_latency;  // filled by the log thread
   std::atomic<std::uint64_t> applied_command_count{0};
-  std::atomic<std::uint64_t> index_lag{1};      // server/node/index_updater.h; not known to be 0 at first
+  std::atomic<std::uint64_t> index_lag{1};  // nonzero until server/node/index_updater.h has measured it
   std::atomic<bool> ldap_check_failing{false};  // server/node/leader/ldap_user_sync.h
 
   Mutex mutex;
-  // By environment.
   std::map<std::string, std::uint64_t> publishes_by_environment GUARDED_BY(mutex);
   std::map<std::string, std::uint64_t> deletes_by_environment GUARDED_BY(mutex);
 };

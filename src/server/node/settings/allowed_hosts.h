@@ -8,8 +8,8 @@ namespace cc::node {
 
 struct Settings;
 
-// For identity::is_allowed_host(): the names in security.anonymous_hosts, of this machine, of the nodes of its group,
-// in server.url and sso.url, and in the certificate of server.tls. Reads the certificate file.
+// Collects the names for identity::is_allowed_host() from security.anonymous_hosts, this machine, its peers,
+// server.url, sso.url and the server.tls certificate. Reads the certificate file.
 std::vector<std::string> collect_allowed_hosts(const Settings& settings);
 
 }  // namespace cc::node

@@ -16,8 +16,8 @@ std::vector<std::string> list_environment_variables();
 // CONFIG_CENTER_SERVICE_HOST, CONFIG_CENTER_PORT_8848_TCP_ADDR and the like. It is ignored, also if it names a setting.
 bool is_kubernetes_service_variable(std::string_view variable, std::string_view value);
 
-// invalid_argument for the first variable that begins with CONFIG_CENTER_ and is not used: a mistyped setting must
-// not be ignored silently. Accepts links to services.
+// Fails with invalid_argument for the first unknown CONFIG_CENTER_* variable, so that a mistyped setting is not
+// silently ignored. Skips those that match is_kubernetes_service_variable().
 Result<> validate_environment_variables(const std::vector<std::string>& environment);
 
 }  // namespace cc::node

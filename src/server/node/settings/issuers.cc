@@ -99,7 +99,7 @@ Result<std::vector<IssuerSettings>> parse_issuers(std::string_view setting_value
   if (setting_value.empty()) return issuers;
   const std::string list =
       setting_value.starts_with('[') ? std::string(setting_value) : fmt::format("[{}]", setting_value);
-  TRYV(validate_syntax(Format::yaml, list));  // refuses input for which yaml-cpp does not terminate
+  TRYV(validate_syntax(Format::yaml, list));  // rejects input on which yaml-cpp does not terminate
   try {
     const YAML::Node items = YAML::Load(list);
     if (!items.IsSequence() || items.size() > kMaxIssuers) return fail(errors::IssuerListInvalid{});

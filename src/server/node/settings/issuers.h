@@ -17,7 +17,7 @@ struct IssuerSettings {
   std::string jwks_url, jwks_file;  // at most one; neither: from the discovery document below `url`
   std::string ca_file;              // empty: the system's CA certificates
   std::string token_file;           // a bearer token for jwks_url; empty: none
-  bool is_in_cluster = false;       // of Kubernetes; then configure_in_cluster_issuer() sets the members above
+  bool is_in_cluster = false;  // the node's own Kubernetes cluster; see configure_in_cluster_issuer()
   std::string owner_claim{};        // names the owner of a workload, beside the well-known claims; empty: none
   std::chrono::milliseconds max_lifetime = std::chrono::hours(24);  // of its tokens
 };
@@ -26,11 +26,11 @@ struct IssuerSettings {
 // files.
 Result<std::vector<IssuerSettings>> parse_issuers(std::string_view setting_value);
 
-// parse_issuers(), with the cluster in which this node runs. Also checks that the files can be read.
+// Calls parse_issuers(), configures the in-cluster issuer, and checks that the files are readable.
 Result<std::vector<IssuerSettings>> load_issuers(std::string_view setting_value);
 
-// From the files of the pod's service account, and the address of the API server. The discovery document is not used:
-// it often names an address that pods cannot reach.
+// Fills in `issuer` from the pod's service account files and the API server's address. The discovery document is not
+// used, because it often names an address that pods cannot reach.
 Result<> configure_in_cluster_issuer(IssuerSettings& issuer, const Path& service_account_dir,
                                      std::string_view api_server);
 

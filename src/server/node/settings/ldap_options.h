@@ -9,8 +9,8 @@
 
 namespace cc::node {
 
-// Nothing without ldap.servers, and for an observer without the password: it forwards logins. invalid_argument if a
-// required setting or the file of CA certificates is missing.
+// Returns nullopt if ldap.servers is unset, or on an observer without the password, which forwards logins anyway. Fails
+// with invalid_argument if a required setting or the CA file is missing.
 Result<std::optional<ldap::Options>> make_ldap_options(const Settings& settings);
 
 }  // namespace cc::node

@@ -80,13 +80,12 @@ SettingDescriptor secret_setting(std::string_view name, std::string_view descrip
 
 SettingDescriptor with_env_alias(SettingDescriptor setting, std::string_view variable);
 SettingDescriptor with_default_description(SettingDescriptor setting, std::string_view default_description);
-// Also refuses values that `validator` refuses.
+// Additionally rejects the values that `validator` rejects.
 SettingDescriptor with_validator(SettingDescriptor setting, std::function<Result<>(std::string_view)> validator);
-// Refuses an empty value, so that an unset variable in a file or a name without a value is not silently
-// misinterpreted.
+// Rejects an empty value, so that an unset variable or a name without a value is not silently misinterpreted.
 SettingDescriptor with_non_empty_check(SettingDescriptor setting, const LocalizedMessage& hint);
 
-// Refuses values outside [least, most].
+// Declares a setting that rejects values outside [min, max].
 template <class Accessor, class T>
 SettingDescriptor range_setting(std::string_view name, std::string_view default_value, std::string_view description,
                                 Accessor accessor, T min, T max) {

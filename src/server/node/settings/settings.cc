@@ -194,7 +194,7 @@ Result<> validate_combinations(const Settings& s) {
   return validate_protocol_ports(s);
 }
 
-// Whether the group has or will have other nodes.
+// Whether the cluster has or will have other nodes.
 bool has_other_nodes(const Settings& settings) {
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
   return settings.raft.join || (peers && peers->size() > 1);
@@ -357,7 +357,7 @@ Result<> generate_missing_secrets(Settings& settings) {
   for (const auto& [secret, previous, name] :
        {std::tuple(&security.jwt_secret, &security.previous_jwt_secret, "jwt_secret"),
         std::tuple(&security.encryption_key, &security.previous_encryption_key, "encryption_key")}) {
-    // An observer needs no secret of tokens, and has its own encryption key.
+    // An observer needs no JWT secret, and has its own encryption key.
     if (!secret->empty() || (settings.is_observer() ? secret == &security.jwt_secret : settings.is_production()))
       continue;
     if (!settings.raft.secret.empty() && !settings.is_observer()) {

@@ -28,7 +28,7 @@ struct SecretFile {
   Path file;
 };
 
-// The first password of the administrator. Both empty: one is generated.
+// The administrator's first password. If both members are empty, one is generated.
 struct InitialAdminPassword {
   static constexpr const char* kEnvVariable = "CONFIG_CENTER_ADMIN_PASSWORD";
   static constexpr const char* kFileEnvVariable = "CONFIG_CENTER_ADMIN_PASSWORD_FILE";
@@ -155,7 +155,7 @@ struct Settings {
   Path data_dir, temp_dir;
   InitialAdminPassword admin_password;
 
-  // It needs no security.jwt_secret.
+  // An observer needs no security.jwt_secret.
   bool is_observer() const { return raft.join_as == "observer"; }
   bool is_production() const { return app_env == "production"; }
   Path state_file() const { return data_dir / "state.db"; }
@@ -187,29 +187,28 @@ struct SettingSources {
   std::map<std::string, std::string> flags;  // setting name → text
   std::function<const char*(const char*)> get_env = [](const char* name) -> const char* { return std::getenv(name); };
   std::vector<std::string> environment_variables =
-      list_environment_variables();  // "NAME=value"; refuses unknown settings
+      list_environment_variables();  // "NAME=value"; only used to reject unknown settings
 };
 
-// invalid_argument, with the file and line, the variable or the flag, and the expected value. If raft.address is not
-// set, it is taken from raft.peers.
+// Reads and merges the sources. If raft.address is unset, it is taken from raft.peers. Fails with invalid_argument,
+// naming the expected value and the file and line, variable or flag at fault.
 Result<Settings> load_settings(const SettingSources& sources);
 
-// Refuses short secrets, a missing raft.secret if there are other nodes, and in production missing and well-known
-// secrets. Writes nothing.
+// Rejects short secrets, and a missing raft.secret if there are other nodes. In production, also rejects missing and
+// well-known secrets. Writes nothing.
 Result<> validate_secrets(const Settings& settings);
-// Refuses everything else that would prevent a node from starting with these settings: invalid peers and addresses,
-// and missing or invalid files and secrets. Writes nothing.
+// Rejects everything else that would keep a node from starting: invalid peers and addresses, and missing or invalid
+// files and secrets. Writes nothing.
 Result<> validate_settings(const Settings& settings);
 
-// Refuses files with secrets, including the settings file, that every user of the machine can change, and in
-// production also those that every user can read. Accepts files that are mounted into containers. Part of
-// validate_settings().
+// Rejects files with secrets, including the settings file, that are world-writable or, in production, world-readable.
+// Files mounted into containers are exempt. Called by validate_settings().
 Result<> check_secret_file_permissions(const Settings& settings);
-std::vector<Error> collect_secret_file_warnings(const Settings& settings);  // warns of those that every user can read
+std::vector<Error> collect_secret_file_warnings(const Settings& settings);  // for world-readable files
 
-// In development, adds the missing secrets. With a raft.secret they are derived from it, so all nodes of the group
-// have the same ones. Otherwise they are generated once and stored, mode 0600, under data_dir/secrets. Refuses what
-// validate_secrets() refuses. requires: this process has locked the data directory
+// In development, fills in missing secrets. They are derived from raft.secret if it is set, so that all nodes agree.
+// Otherwise they are generated once and stored with mode 0600 under data_dir/secrets. Fails if validate_secrets() does.
+// The process must hold the lock on the data directory.
 Result<> generate_missing_secrets(Settings& settings);
 
 // security.encryption_key, followed by the previous keys.

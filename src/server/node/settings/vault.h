@@ -12,14 +12,14 @@ namespace cc::node {
 
 struct Settings;
 
-// For the settings vault.url, which may be empty, and vault.key.
+// These validate vault.url, which may be empty, and vault.key.
 Result<> validate_vault_url(std::string_view url);
 Result<> validate_vault_key_name(std::string_view key);
-// Refuses encrypted secrets without vault.url, and a role without a token. Sends no request.
+// Rejects encrypted secrets without vault.url, and a role without a token. Sends no request.
 Result<> validate_vault_settings(const Settings& settings);
 
-// Replaces the encrypted secrets by their values. Sends no request if there are none. Blocks. unavailable or timeout if
-// another attempt can succeed: Vault is unreachable or sealed, or the file of the token is missing.
+// Decrypts the encrypted secrets in place, contacting Vault only if there are any. Blocks. Fails with unavailable or
+// timeout if a retry may succeed: Vault is unreachable or sealed, or the token file is missing.
 Result<> decrypt_secrets_with_vault(Settings& settings);
 
 }  // namespace cc::node

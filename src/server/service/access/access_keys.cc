@@ -40,15 +40,15 @@ bool administers_all(const identity::Caller& caller, const std::vector<Scope>& s
   return is_permitted_in_all_scopes(caller, Permission::manage_users, scopes);
 }
 
-// The role keys gives no power over the keys of others: revoking one stops an application.
+// The role `keys` gives no power over other users' keys, since revoking one stops an application.
 bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
   const std::vector<Scope> scopes = access_key_scopes(key.environment, key.applications);
   return administers_all(caller, scopes) ||
          (key.created_by == caller.name && is_permitted_in_all_scopes(caller, Permission::manage_keys, scopes));
 }
 
-// The other keys end or pause with the permissions of their creator. The rule of a workload has no secret, but can name
-// a repository or a namespace of the creator.
+// Keys that depend on their creator are revoked or paused with the creator's permissions, so they are never orphaned. A
+// workload rule has no secret, but can name the creator's repository or namespace.
 bool is_orphaned_key(const identity::UserDirectory& directory, const AccessKey& key, Timestamp now) {
   if (key.depends_on_creator()) return false;
   const identity::CallerPtr creator = directory.find_caller_by_name(key.created_by, now);
@@ -252,7 +252,7 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
 Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceContext& services,
                                                                        const RequestContext& ctx, std::string id) {
   const AccessKey* key = services.user_directory->access_keys().find(id);
-  // The refusal is the same as for a key that does not exist, and does not name its application.
+  // The denial is the same as for a key that does not exist, and does not name its application.
   if (key == nullptr || !can_manage_key(*ctx.caller, *key)) {
     CO_TRYV(authorize(services, ctx, Permission::manage_keys, AuditAction::key_revoke, id));
     co_return fail(errors::UnknownAccessKey{.id = id});

@@ -1,5 +1,5 @@
-// Access keys: for programs that read and watch configs, and for CI pipelines, which have a role. Changes require
-// the permission `manage_keys` for every application of the key.
+// Manages access keys, the credentials of programs that read configs and of CI pipelines, which have a role. Changes
+// require the permission `manage_keys` for every application of the key.
 #pragma once
 
 #include <string>
@@ -15,20 +15,21 @@
 
 namespace cc::service {
 
-// Sorted by id. Lists only keys that the caller may manage or inspect.
+// Lists the keys that the caller may manage or inspect, sorted by ID.
 Result<Page<AccessKey>> list_access_keys(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
 
-// Adds their last use, for which it asks all nodes, and whether they should be replaced. Checks no permissions.
+// Adds each key's last use, queried from all nodes, and whether it should be replaced. Checks no permissions.
 Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(ServiceContext& services,
                                                                             const RequestContext& ctx,
                                                                             std::vector<AccessKey> keys);
 
-// permission_denied also if the caller lacks a permission of the role. With RequestContext::dry_run the result is
-// empty.
+// Fails with permission_denied unless the caller also has the permissions of the key's role. A dry run returns an empty
+// result.
 Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext& services, const RequestContext& ctx,
                                                                   contract::CreateAccessKeyRequest request);
 
-// With RequestContext::dry_run the result is as by describe_access_keys(). Otherwise it waits for no other node.
+// A dry run returns the details of describe_access_keys(). A real revocation omits them, so as not to wait for other
+// nodes to report.
 Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceContext& services,
                                                                        const RequestContext& ctx, std::string id);
 

@@ -15,7 +15,7 @@
 namespace cc::service {
 namespace {
 
-// The entries for one application. Each of its places is in another environment, and may name a config.
+// Builds the entries for one application. Each scope is in a different environment, and may name a config.
 class AccessReport {
  public:
   AccessReport(const identity::UserDirectory& directory, std::vector<ConfigAddress> scopes)
@@ -69,7 +69,7 @@ class AccessReport {
     if (!entry.reasons.empty()) result.push_back(with_permissions(std::move(entry), caller));
   }
 
-  // Without the name of a config: for any.
+  // If `target` names no config, access to any config counts.
   static bool has_access(const identity::Caller& caller, Permission permission, const ConfigAddress& target) {
     return target.name.empty() ? caller.has_permission_anywhere(permission, target.environment, target.application)
                                : caller.has_permission(permission, target);
@@ -95,14 +95,14 @@ class AccessReport {
     });
   }
 
-  // Also those of roles that only add to others, such as emergency, so that they can be found and revoked.
+  // Includes supplementary roles such as emergency, so that they can be found and revoked.
   void add_reason(contract::AccessEntry& entry, contract::AccessReason reason) {
     if (reason.grant.role != Role::operator_ && grant_applies(reason.grant) &&
         std::ranges::find(entry.reasons, reason) == entry.reasons.end())
       entry.reasons.push_back(std::move(reason));
   }
 
-  // The grants of the caller that are no reason yet.
+  // Adds the caller's grants that are not listed yet.
   void add_other_grants(contract::AccessEntry& entry, const identity::Caller& caller, const char* source) {
     for (const Grant& grant : caller.grants) {
       if (std::ranges::find(entry.reasons, grant, &contract::AccessReason::grant) == entry.reasons.end())
@@ -121,7 +121,7 @@ class AccessReport {
 
   const identity::UserDirectory& directory_;
   const std::vector<ConfigAddress> scopes_;
-  identity::Caller probe_{};  // has the scope of one grant at a time, to ask whether that includes a place
+  identity::Caller probe_{};  // holds one grant at a time, to test whether it covers a scope
 };
 
 }  // namespace

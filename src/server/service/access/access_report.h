@@ -1,5 +1,5 @@
-// Who can read, reveal and publish the configs of an application, and why. It asks the identity::Caller that each user
-// and access key has in a request, so the report cannot differ from what a node allows.
+// Reports who can read, reveal and publish an application's configs, and why. It evaluates the same identity::Caller
+// that a request of each user or access key would have, so it cannot differ from what a node allows.
 #pragma once
 
 #include "base/async/task.h"

@@ -18,7 +18,7 @@ void KeyUsageTracker::record_use(std::string_view key_id, Timestamp now) {
     return;
   }
   if (last_used_.size() >= sweep_threshold_) {
-    // The leader has stored them long ago.
+    // These are safe to drop: the leader persisted them long ago.
     std::erase_if(last_used_, [&](const auto& entry) { return now - entry.second > std::chrono::days(1); });
     sweep_threshold_ = std::max(kMinSweepThreshold, 2 * last_used_.size());
   }
@@ -32,7 +32,7 @@ Timestamp KeyUsageTracker::last_used_at(std::string_view key_id) const {
 }
 
 std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vector<std::string>& key_ids) {
-  constexpr std::size_t kKeysPerRequest = 1000;  // the answer fits into the smallest share of a node
+  constexpr std::size_t kKeysPerRequest = 1000;  // keeps a response within FanOut's minimum size limit
   std::vector<Timestamp> last_used(key_ids.size());
   for (std::size_t first = 0; first < key_ids.size(); first += kKeysPerRequest) {
     const std::size_t count = std::min(kKeysPerRequest, key_ids.size() - first);
@@ -46,7 +46,7 @@ std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vecto
         continue;
       }
       for (std::size_t i = 0; i < count; ++i) {
-        // Nodes note whole seconds. Rounding removes the delay of the answer, so that one use always has the same time.
+        // Nodes record whole seconds. Rounding removes the network delay, so that a use always has the same time.
         const Timestamp used = std::chrono::round<std::chrono::seconds>(
             decode_age(parsed->ages(static_cast<int>(i)), response.received_at));
         last_used[first + i] = std::max(last_used[first + i], std::min(used, response.received_at));

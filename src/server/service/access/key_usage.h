@@ -1,5 +1,5 @@
-// When access keys were last used. Each node notes that in memory, and answers the others. The leader stores the times
-// about once an hour: server/node/leader/access_key_monitor.h.
+// Tracks when access keys were last used. Each node keeps its own times in memory and reports them on request. The
+// leader persists them about once an hour (see server/node/leader/access_key_monitor.h).
 #pragma once
 
 #include <chrono>
@@ -21,14 +21,14 @@ namespace cc::service {
 class FanOut;
 struct FanOutSources;
 
-// The uses at this node. Thread-safe.
+// Records the uses on this node. Thread-safe.
 class KeyUsageTracker {
  public:
-  // A session notes its use only this often, so that a read takes no lock.
+  // A session records its use only this often, so that most reads take no lock.
   static constexpr std::chrono::seconds kRecordInterval{30};
 
   void record_use(std::string_view key_id, Timestamp now);
-  Timestamp last_used_at(std::string_view key_id) const;  // Wall{}: none is known
+  Timestamp last_used_at(std::string_view key_id) const;  // Timestamp{} if unknown
 
  private:
   static constexpr std::size_t kMinSweepThreshold = 4096;
@@ -38,10 +38,10 @@ class KeyUsageTracker {
   std::size_t sweep_threshold_ GUARDED_BY(mutex_) = kMinSweepThreshold;  // the size at which old uses are removed
 };
 
-// For each of the access keys, the last use that a node has in its memory; Wall{} for none. It blocks.
+// Returns, in the order of `key_ids`, the last use that any node has in memory, or Timestamp{} if none has. Blocks.
 std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vector<std::string>& key_ids);
 
-// For handle_peer_request().
+// Returns this node's serialized response to query_cluster_key_usage().
 std::string handle_key_usage_request(const FanOutSources& sources, const peer::KeyUsesQuery& request);
 
 }  // namespace cc::service

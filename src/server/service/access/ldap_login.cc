@@ -52,7 +52,7 @@ log::PutUser make_ldap_user_creation(const ldap::AuthResult& account) {
   return payload;
 }
 
-// Another login or the leader may change the user at the same time, so it looks again after each proposal.
+// Another login or the leader may change the user concurrently, so this rechecks after each proposal.
 Task<Result<std::string>> store_ldap_user(ServiceContext& services, const RequestContext& ctx,
                                           const ldap::AuthResult& account) {
   constexpr int kMaxProposals = 3;
@@ -81,7 +81,7 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
   std::string lockout_name = services.user_directory->find_user(name) != nullptr ? name : to_unicode_lower(trim(name));
   CO_TRYV(services.lockout.check_not_locked(lockout_name, client));
   const identity::UserDirectoryPtr users = services.user_directory;
-  // It is not cancelled with the request, which would take a server for dead.
+  // Not cancelled with the request, because that would make a healthy server look dead.
   const Deadline deadline(services.clock,
                           std::min<SteadyTime>(ctx.deadline, services.clock.now() + services.ldap->timeout()));
   bool bind_attempted = false;
@@ -104,7 +104,7 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
     } catch (const std::bad_alloc&) {
       found = fail(out_of_memory_error());
     }
-    // Without an answer, the directory may still have counted the password.
+    // Even without a response, the directory may have counted the attempt.
     if (!found && (bind_attempted || found.error().code == Code::unauthenticated))
       services.lockout.record_failure(lockout_name, client);
     return true;

@@ -1,4 +1,4 @@
-// A person whom the LDAP directory has authenticated gets a user, with the groups of the account.
+// Logs people in through LDAP, and keeps their users and groups in sync with the directory.
 #pragma once
 
 #include <optional>
@@ -14,21 +14,23 @@
 
 namespace cc::service {
 
-// Whether the directory checks the password for this name: it is set up, and no other kind of user has the name.
+// Returns true if LDAP verifies the password for this name: LDAP is configured, and no non-LDAP user has the name.
 bool uses_ldap(const ServiceContext& services, std::string_view user_name);
 
-// Returns the name of the user, who exists and is enabled. The user is found by the account, so it keeps its name when
-// the entry is renamed; the first login creates it, without a password. `client_id`: the address or device for which
-// wrong passwords are counted. Writes the reason of a failure to the audit log. The caller gets only
-// wrong_user_or_password, the errors of the lockout, or unavailable.
+// Verifies the password and returns the name of an existing, enabled user. Users are matched by account ID, so they
+// keep their name if the LDAP entry is renamed. The first login creates the user, without a password. Failures count
+// against `client_id`, an IP address or device.
+//
+// Fails only with wrong_user_or_password, a lockout error or unavailable. The real cause goes to the audit log.
 Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const RequestContext& ctx, std::string name,
                                                  std::string client_id, std::string password);
 
-// The change after which the user agrees with the active account; nothing if it does. It enables a user whom the
-// directory has disabled. The state refuses it if an administrator has deleted or disabled the user meanwhile.
+// Returns the update that brings `user` in line with its active LDAP account, or nullopt if none is needed. It
+// re-enables a user that the directory had disabled. The state rejects it if an administrator has deleted or disabled
+// the user in the meantime.
 std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::AuthResult& account);
 
-// Requires the permission `manage_users` everywhere.
+// Tests each step of an LDAP login. Requires the permission `manage_users` everywhere.
 Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services, const RequestContext& ctx,
                                                         contract::LdapCheckRequest request);
 

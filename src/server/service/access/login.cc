@@ -37,7 +37,7 @@ constexpr std::chrono::hours kEmergencyPasswordTtl{1};
 Task<Result<bool>> verify_login_password(ServiceContext& services, const RequestContext& ctx, std::string user,
                                          std::string client, std::string hash, std::string password) {
   using Outcome = identity::PasswordChecker::Outcome;
-  CO_TRYV(services.lockout.check_not_locked(user, client));  // a locked caller gets no place in the queue
+  CO_TRYV(services.lockout.check_not_locked(user, client));  // a locked-out caller takes no queue slot
   std::stop_source stop;
   auto cancelled = (co_await asio::this_coro::cancellation_state).slot();
   if (cancelled.is_connected()) cancelled.assign([stop](auto) mutable { stop.request_stop(); });

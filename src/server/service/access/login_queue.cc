@@ -49,6 +49,7 @@ void LoginQueue::run_next_lane() {
   last_was_known_ = ready_new_lanes_.empty() || (!ready_known_lanes_.empty() && !last_was_known_);
   auto& ready = last_was_known_ ? ready_known_lanes_ : ready_new_lanes_;
   Lane& lane = *ready.extract(ready.begin()).mapped();
+  // A running lane is never removed, so the reference stays valid while the mutex is released.
   lane.is_running = true;
   bool hashed = false;
   for (int count = 0; !hashed && count < kMaxLoginsPerBatch && !lane.attempt_ids.empty(); ++count) {
@@ -67,7 +68,7 @@ void LoginQueue::run_next_lane() {
   boost::asio::post(workers_, [this] { run_next_lane(); });
 }
 
-// A suspicious line may get no turn for a long time.
+// Needed because a suspicious lane may get no turn for a long time.
 void LoginQueue::drop_expired() {
   MutexLock lock(mutex_);
   while (!attempts_by_id_.empty() && attempts_by_id_.begin()->second.attempt.deadline.is_expired()) {
@@ -109,7 +110,7 @@ void LoginQueue::set_lane_bytes(Lane& lane, std::size_t bytes) {
   if (bytes > 0) lanes_by_bytes_.emplace(std::pair(bytes, lane.rank), &lane);
 }
 
-// requires: it is the first or the last of its line.
+// The attempt must be the first or last of its lane.
 LoginQueue::Attempt LoginQueue::take_attempt(std::uint64_t attempt_id) {
   QueuedAttempt taken = std::move(attempts_by_id_.extract(attempt_id).mapped());
   Lane& lane = *taken.lane;

@@ -1,12 +1,12 @@
-// The order in which passwords are checked. Logins wait here for a worker thread.
+// Schedules password checks on worker threads, so that legitimate logins still work during a distributed attack.
 //
-// Each network has a line, and a second one for users who have logged in there before. A line uses one thread at a
-// time. Its turn ends with the first hash, so remembered passwords pass quickly. Known and new users alternate, so
-// neither can starve the others. Among them, the turn goes to the least suspicious line, and among equal ones to the
-// line that has waited longest. A line is suspicious for recent failures in its network; a line of new users also for
-// other lines from neighbouring networks. So the right password works during an attack from many addresses.
+// Each client network has two lanes: one for users who have logged in from there before, and one for new users. A lane
+// uses one thread at a time. Its turn ends after one hash, so cached passwords pass quickly. Known and new lanes
+// alternate, so neither kind can starve the other. Within a kind, the least suspicious lane goes first, and ties go to
+// the one that has waited longest. Suspicion grows with recent failures in the network and, for new users, with the
+// number of lanes from neighboring networks.
 //
-// When the memory is used up, the largest line loses its latest login. Thread-safe.
+// When the memory limit is reached, the latest attempt of the largest lane is dropped. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -33,7 +33,7 @@ class LoginQueue {
   struct Attempt {
     std::string client_ip;
     bool is_known_login = false;   // see Lockout::is_known_login()
-    std::size_t memory_bytes = 0;  // of memory, while it waits; not 0
+    std::size_t memory_bytes = 0;  // memory held while queued; must not be 0
     Deadline deadline{};
     // Runs on a worker thread, and must not throw. Returns whether it has computed a hash.
     std::move_only_function<bool()> verify;
@@ -41,7 +41,8 @@ class LoginQueue {
     std::move_only_function<void(Result<>)> on_done;
   };
 
-  // Uses up to `thread_count` threads of `workers`, which must be joined before this is destroyed.
+  // Uses up to `thread_count` threads of `workers`, which must be joined before this is destroyed. `lockout` must
+  // outlive the queue.
   LoginQueue(identity::Lockout& lockout, boost::asio::any_io_executor workers, std::size_t thread_count,
              std::size_t max_bytes = std::size_t{128} << 20)
       : lockout_(lockout), workers_(std::move(workers)), thread_count_(thread_count), max_bytes_(max_bytes) {}
@@ -49,7 +50,7 @@ class LoginQueue {
   void enqueue(Attempt attempt);
 
  private:
-  using Rank = std::pair<std::size_t, std::uint64_t>;  // suspicion, and since when the line is ready
+  using Rank = std::pair<std::size_t, std::uint64_t>;  // suspicion, then the order in which lanes became ready
   struct Lane {
     std::string name, client_ip;
     std::string isp_network;  // "" for known users
@@ -85,19 +86,19 @@ class LoginQueue {
   std::map<std::uint64_t, QueuedAttempt> attempts_by_id_ GUARDED_BY(mutex_);  // the oldest first
   std::map<std::string, Lane> lanes_ GUARDED_BY(mutex_);                      // those with logins or a running turn
   std::map<std::string, std::size_t> lanes_per_isp_ GUARDED_BY(mutex_);
-  // Lines that wait for a turn.
+  // Lanes that are waiting for a turn.
   std::map<Rank, Lane*> ready_known_lanes_ GUARDED_BY(mutex_);
   std::map<Rank, Lane*> ready_new_lanes_ GUARDED_BY(mutex_);
-  std::map<std::pair<std::size_t, Rank>, Lane*> lanes_by_bytes_ GUARDED_BY(mutex_);  // lines with logins
+  std::map<std::pair<std::size_t, Rank>, Lane*> lanes_by_bytes_ GUARDED_BY(mutex_);  // non-empty lanes
   std::size_t queued_bytes_ GUARDED_BY(mutex_) = 0;
   std::size_t active_task_count_ GUARDED_BY(mutex_) = 0;  // turns that are posted or run
   bool last_was_known_ GUARDED_BY(mutex_) = false;
 };
 
-// An estimate for LoginQueue::Attempt::bytes.
+// Returns an estimate for LoginQueue::Attempt::memory_bytes.
 std::size_t estimate_login_bytes(std::string_view password);
 
-// Waits until the queue has run or refused `attempt`, whose `on_done` it sets.
+// Enqueues `attempt`, replacing its `on_done`, and waits until it has run or been rejected.
 Task<Result<>> enqueue_and_wait(LoginQueue& queue, LoginQueue::Attempt attempt);
 
 }  // namespace cc::service

@@ -1,8 +1,7 @@
-// Rate limits: requests per second on average, with bursts of up to two seconds' worth. Requests at other nodes
-// count as soon as they are known.
+// Limits the average request rate, allowing bursts of up to two seconds' worth, with the generic cell rate algorithm
+// (GCRA). Requests on other nodes count as soon as they are reported.
 //
-// The rate of a user or address is looked up once for each session. Afterwards a request costs one atomic operation and
-// no lock.
+// A session looks up its limiters once. After that, a request needs only atomic operations and no lock.
 #pragma once
 
 #include <atomic>
@@ -22,13 +21,15 @@ namespace cc::service {
 // The rate limit of one user or address, shared by all I/O threads of the node. Thread-safe, lock-free.
 class RateLimiter {
  public:
+  // `requests_per_second` must be positive. `setting_name` appears in errors, and must outlive the limiter.
   RateLimiter(std::uint64_t requests_per_second, std::string_view setting_name)
       : requests_per_second_(requests_per_second), setting_name_(setting_name) {}
 
-  // exhausted, with details {"retry_after_seconds": N}, when the limit is exceeded. Refused requests do not count.
+  // Admits one request, or fails with exhausted and the details {"retry_after_seconds": N}. Rejected requests do not
+  // count.
   Result<> try_acquire(SteadyTime now);
 
-  // Whether earlier requests no longer affect the limit.
+  // Returns true if earlier requests no longer affect the limit.
   bool is_idle(SteadyTime now) const;
 
   // For the exchange with other nodes: take_admitted_count() returns the number of requests that this node has admitted
@@ -41,8 +42,8 @@ class RateLimiter {
 
   std::uint64_t requests_per_second_;
   std::string_view setting_name_;
-  // When all admitted requests would be processed at the average rate, in ns of Mono. The difference to the current
-  // time is the size of the burst.
+  // GCRA's theoretical arrival time: the SteadyTime at which all admitted requests would be done at the average rate.
+  // Its distance from now is the size of the current burst.
   std::atomic<std::int64_t> next_free_ns_{0};
   std::atomic<std::uint64_t> admitted_count_{0};
 };
@@ -52,16 +53,17 @@ using RateLimiterPtr = std::shared_ptr<RateLimiter>;
 class RateLimiterRegistry {
  public:
   struct Limits {
-    std::uint64_t per_user_rps = 0, per_ip_rps = 0;  // requests a second; 0: unlimited
+    std::uint64_t per_user_rps = 0, per_ip_rps = 0;  // requests per second; 0 means unlimited
   };
   RateLimiterRegistry(Limits limits, const Clock& clock) : limits_(limits), clock_(clock) {}
 
-  RateLimiterPtr user_limiter(std::string_view name);  // null: unlimited
+  // These return null if there is no limit.
+  RateLimiterPtr user_limiter(std::string_view name);
   RateLimiterPtr ip_limiter(std::string_view ip);
 
-  // Calls the function for all rate limits that were used recently.
+  // Calls `visitor` for each recently used limiter, without holding the lock.
   void for_each(const std::function<void(const std::string& name, RateLimiter& limiter)>& visitor);
-  // Adds requests that other nodes have admitted since then.
+  // Adds requests that other nodes have admitted since `since`. Ignores unknown names.
   void add_remote_requests(const std::string& name, std::uint64_t count, SteadyTime since);
 
  private:

@@ -131,7 +131,7 @@ void SessionCache::refresh(const identity::UserDirectoryPtr& directory, Timestam
 
 void SessionCache::revoke_tokens(const identity::RevokedTokens& tokens, Timestamp now) {
   if (recently_revoked_.size() >= revoked_sweep_threshold_) {
-    // Expired tokens are refused anyway.
+    // Expired tokens are rejected anyway.
     std::erase_if(recently_revoked_, [&](const auto& token) { return token.second <= now; });
     revoked_sweep_threshold_ = std::max(max_entries_, 2 * recently_revoked_.size());
   }

@@ -1,5 +1,5 @@
-// Cache of verified credentials: a known one needs no HMAC and no JSON parsing. Each I/O thread has its own. Not
-// thread-safe.
+// Caches verified credentials, so that repeated requests skip signature checks and JSON parsing. Each I/O thread has
+// its own cache. Not thread-safe.
 #pragma once
 
 #include <functional>
@@ -20,30 +20,31 @@ namespace cc::service {
 
 class KeyUsageTracker;
 
-// One credential from one address. Shared by all requests that use it. The Sessions must outlive it.
+// One credential used from one IP address, shared by all such requests. The SessionCache must outlive it.
 class Session {
  public:
   Session(std::string_view authorization, std::string_view client_ip, const identity::RevokedTokens& recently_revoked)
       : authorization_(authorization), client_ip_(client_ip), recently_revoked_(recently_revoked) {}
 
-  // The caller. It is looked up again when the directory has changed or the credential has expired. Counts as
-  // a use of its access keys.
+  // Returns the caller, looking it up again if the directory has changed or the credential has expired. Counts as a use
+  // of the caller's access keys.
   const Result<identity::CallerPtr>& resolve_caller(const identity::UserDirectoryPtr& directory, Timestamp now);
 
   const std::uint64_t id = next_reader_id();
 
-  // Whose quotas its requests use.
+  // Returns the owner whose quotas the session's requests count against.
   identity::Owner owner() const;
 
-  // exhausted when the user or the address exceeds its rate limit. Call it once for each request.
+  // Fails with exhausted if the user or IP address exceeds its rate limit. Call it once per request.
   Result<> check_rate_limit(const Clock& clock) const {
     if (ip_limiter_) TRYV(ip_limiter_->try_acquire(clock.now()));
     if (user_limiter_) TRYV(user_limiter_->try_acquire(clock.now()));
     return {};
   }
 
-  // Registers a callback of a waiting request. It is called when the session ends, when its permissions change, and
-  // when the node stops. It must not destroy the waiting request or add another one: it posts.
+  // Registers a callback that runs when the session ends, its permissions change, or the node stops. `wake` must stay
+  // alive until remove_waiter(). It runs during an iteration over the waiters, so it must post any work that adds or
+  // destroys one.
   void add_waiter(const std::function<void()>& wake) { waiters_.insert(&wake); }
   void remove_waiter(const std::function<void()>& wake) { waiters_.erase(&wake); }
   std::size_t waiter_count() const { return waiters_.size(); }
@@ -58,17 +59,17 @@ class Session {
   std::string authorization_, client_ip_;
   const identity::RevokedTokens& recently_revoked_;
   std::optional<identity::Credential> credential_;  // set after it was parsed
-  // the directory in which `caller_` was found; held, so that its address is not reused
+  // The directory that `caller_` came from. Holding it prevents reuse of its address, so comparing pointers is safe.
   identity::UserDirectoryPtr directory_;
   Result<identity::CallerPtr> caller_;
-  RateLimiterPtr user_limiter_, ip_limiter_;  // null: unlimited
+  RateLimiterPtr user_limiter_, ip_limiter_;  // null if unlimited
   std::set<const std::function<void()>*> waiters_;
-  KeyUsageTracker* key_usage_ = nullptr;  // null: uses are not noted
-  Timestamp next_record_at_{};            // not before this time
+  KeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
+  Timestamp next_record_at_{};  // when to record the next use of the access keys
 };
 using SessionPtr = std::shared_ptr<Session>;
 
-// `timeout`, or the time until the caller's credential expires, if that is shorter.
+// Returns `timeout`, or the time until the caller's credential expires if that is shorter.
 SteadyTime::duration clamp_to_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout);
 
 class SessionCache {
@@ -78,29 +79,29 @@ class SessionCache {
 
   // Applies rate limits to sessions opened from now on. `limiters` must outlive this.
   void set_rate_limiters(RateLimiterRegistry& limiters) { limiters_ = &limiters; }
-  // The same for noting the uses of access keys.
+  // Records access key uses for sessions opened from now on. `tracker` must outlive this.
   void set_key_usage_tracker(KeyUsageTracker& tracker) { key_usage_ = &tracker; }
   const KeyUsageTracker* key_usage_tracker() const { return key_usage_; }
 
-  // `authorization` and `client_ip` as for UserDirectory::authenticate. Returns its error.
+  // Returns the session for the value of an Authorization header, or the authentication error.
   Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                                    std::string_view client_ip, Timestamp now);
-  // For an access key that was recognised by a signature; the key itself was not sent.
+  // Returns the session for a request that was signed with `key`. The signature must already be verified.
   Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key,
                                    std::string_view client_ip, Timestamp now);
-  // Whether this key has recently signed a request from this address.
+  // Returns true if `key` has recently signed a request from this IP address.
   bool has_signed_session(const AccessKey& key, std::string_view client_ip) const {
     return sessions_.contains(Key{key.id, client_ip, true});
   }
-  // exhausted when requests without valid credentials from this address exceed the rate limit.
+  // Counts a request without valid credentials. Fails with exhausted if its IP address exceeds the rate limit.
   Result<> check_anonymous_rate_limit(std::string_view client_ip, SteadyTime now) const;
 
-  // For a new directory: looks up all callers again, removes unused sessions, and wakes waiting requests whose session
-  // is no longer valid or whose permissions have changed.
+  // Call when the directory changes. Looks up all callers again, evicts unused sessions, and wakes waiting requests
+  // whose session is no longer valid or whose permissions have changed.
   void refresh(const identity::UserDirectoryPtr& directory, Timestamp now);
   // Ends the sessions of revoked tokens that are still valid in the directory, and wakes their waiting requests.
   void revoke_tokens(const identity::RevokedTokens& tokens, Timestamp now);
-  // After an issuer has withdrawn a key: looks up the callers of workloads again, and wakes their waiting requests.
+  // Call when a token issuer withdraws a key. Invalidates the callers of workloads and wakes their waiting requests.
   void recheck_workloads();
   void wake_all() const;  // when the node stops, or mappings of names have changed
 
@@ -109,7 +110,8 @@ class SessionCache {
  private:
   struct Key {
     std::string_view authorization, client_ip;
-    bool is_signed = false;  // then `authorization` is the ID of an access key, which is no secret
+    // If set, `authorization` is an access key ID. The ID is not secret, so a header must never match such an entry.
+    bool is_signed = false;
     bool operator==(const Key&) const = default;
   };
   struct KeyHash {
@@ -122,8 +124,8 @@ class SessionCache {
 
   std::unordered_map<Key, SessionPtr, KeyHash> sessions_;  // keys refer to strings of the values
   identity::RevokedTokens recently_revoked_;               // tokens revoked since the directory was created
-  RateLimiterRegistry* limiters_ = nullptr;                // null: no rate limits
-  KeyUsageTracker* key_usage_ = nullptr;                   // null: uses are not noted
+  RateLimiterRegistry* limiters_ = nullptr;  // null if there are no rate limits
+  KeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
   std::size_t max_entries_;
   // Number of entries at which unused ones are removed.
   std::size_t sweep_threshold_, revoked_sweep_threshold_;

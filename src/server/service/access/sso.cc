@@ -16,7 +16,7 @@
 namespace cc::service {
 namespace {
 
-// For User::account.
+// Returns the value for User::external_account.
 std::string sso_account_id(const SsoIdentity& identity) {
   return sha256_hex(identity.issuer + "\n" + identity.subject);
 }
@@ -70,7 +70,7 @@ Task<Result<CommitResult>> update_sso_user(ServiceContext& services, const Reque
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-// As User::groups has them. The state has one in each line, so a line break would make two groups of one.
+// Converts to the form of User::groups. The state stores one group per line, so a line break would split one in two.
 void normalize_sso_groups(std::vector<std::string>& groups) {
   std::erase_if(groups, [](const std::string& group) { return group.empty() || escape_unprintable(group) != group; });
   for (std::string& group : groups)

@@ -1,4 +1,4 @@
-// Single sign-on: a person whom the OpenID provider has authenticated gets a user, with their groups.
+// Single sign-on: maps people authenticated by the OpenID provider to users and groups.
 #pragma once
 
 #include <string>
@@ -20,12 +20,12 @@ struct SsoIdentity {
   std::vector<std::string> groups;
 };
 
-// Finds the user by issuer and subject: it keeps its name when the name at the provider changes. Creates the user at
-// the first login, without a password. permission_denied when the name then belongs to another user, or the user is
-// disabled. Stores the display name and the groups, if they have changed.
+// Returns the user for `identity`, updating its display name and groups. Users are matched by issuer and subject, so
+// they keep their name if it changes at the provider. The first login creates the user, without a password. Fails with
+// permission_denied if the name is then taken, or if the user is disabled.
 Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity);
 
-// provision_sso_user(), and a login of that user.
+// Calls provision_sso_user() and issues a token. Renewal cannot extend this login.
 Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx,
                                                       SsoIdentity identity);
 

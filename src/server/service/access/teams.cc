@@ -96,7 +96,7 @@ Result<> deny_team_action(ServiceContext& services, const RequestContext& ctx, A
 // A new member gets all roles of the team. Adds them to the command, so that none can be granted in between.
 Result<> authorize_member_roles(ServiceContext& services, const RequestContext& ctx, log::ChangeTeamMember& payload) {
   const Team* const team = services.user_directory->find_team(payload.team());
-  if (team == nullptr) return {};  // applying refuses the command
+  if (team == nullptr) return {};  // the state machine rejects the command
   for (const Grant& grant : team->grants) {
     if (!ctx.caller->has_permission_in_entire_scope(Permission::manage_users, grant.scope)) {
       return deny_team_action(
@@ -114,7 +114,7 @@ Result<> authorize_member_roles(ServiceContext& services, const RequestContext& 
 Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemberRequest& change) {
   if (change.user.empty() == change.group.empty()) return fail(errors::TeamMemberUserOrGroup{});
   if (change.group.empty()) return validate_user_name(change.user, limits);
-  // Groups are named by others, and can have slashes and blanks.
+  // Group names come from other systems, and can contain slashes and spaces.
   TRYV(validate_text_field(limits, change.group, "group"));
   return validate_display_text(change.group, "group");
 }

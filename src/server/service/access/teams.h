@@ -1,5 +1,6 @@
-// Teams. Visible to their members, and with the permission `inspect` for a part of their applications. Creating and
-// deleting one requires `manage_users` everywhere; other changes require the permission for its applications.
+// Manages teams. A team is visible to its members and to callers with the permission `inspect` for some of its
+// applications. Creating or deleting one requires `manage_users` everywhere; other changes require the permission for
+// the team's applications.
 #pragma once
 
 #include <string>
@@ -16,16 +17,17 @@
 
 namespace cc::service {
 
-// As authorize(), for all applications of the team. Whether the team exists does not matter. Empty `environment`: in
-// all.
+// Like authorize(), but for all applications of `team`, which need not exist. An empty `environment` means all
+// environments.
 Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx, Permission permission,
                             AuditAction action, std::string_view target, const std::string& team,
                             const std::string& environment = {});
 
-// Those teams of the user that the caller may see, sorted.
+// Returns the user's teams that the caller may see, sorted.
 std::vector<std::string> visible_teams(const ServiceContext& services, const identity::Caller& caller,
                                        const User& user);
-// The team without what the caller may not see. For the response to a change, so it checks no permission.
+// Returns the team without the parts that the caller may not see. Meant for the response to a change, so it does not
+// check access to the team itself.
 Result<contract::TeamResponse> describe_team(const ServiceContext& services, const RequestContext& ctx,
                                              const std::string& name);
 

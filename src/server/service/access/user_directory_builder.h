@@ -9,11 +9,11 @@
 
 namespace cc::service {
 
-// `previous`: the previous directory, or null. Equal parts are shared with it, which makes comparing them cheap.
+// Shares unchanged parts with `previous`, if given, so that they can be compared by pointer.
 identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, identity::AuthPolicy policy,
                                                const identity::UserDirectoryPtr& previous = nullptr);
 
-// requires: `previous` is not null, unless the update is complete.
+// Returns a new directory with `update` applied. `previous` may be null only for a full update.
 identity::UserDirectoryPtr update_user_directory(state::IdentityUpdate update, const identity::AuthPolicy& policy,
                                                  const identity::UserDirectoryPtr& previous);
 

@@ -11,11 +11,11 @@
 
 namespace cc::service {
 
-// invalid_argument also for names with a special meaning in audit records: "anonymous", "system", "restore",
-// "key:…".
+// Fails with invalid_argument if the name is malformed or has a special meaning in audit records, such as "anonymous",
+// "system", "restore" or "key:…".
 Result<> validate_user_name(const std::string& name, const SizeLimits& limits);
-// For a user that does not exist yet. Also invalid_argument if the name is not in NFC, or if readers of the audit log
-// could take it for a reserved name or for one of `users`.
+// Like validate_user_name(), but also rejects a name that is not in NFC, or that readers of the audit log could mistake
+// for a reserved name or one of `users`.
 Result<> validate_new_user_name(const std::string& name, const identity::Users& users, const SizeLimits& limits);
 
 }  // namespace cc::service

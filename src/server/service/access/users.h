@@ -1,5 +1,5 @@
-// Users and their roles. Visible with the permission `inspect` anywhere; changes require `manage_users` everywhere,
-// changes of roles within their scope.
+// Manages users and their roles. Reading requires the permission `inspect` in any scope. Changing a user requires
+// `manage_users` everywhere; changing a role requires it in the role's scope.
 #pragma once
 
 #include <string>
@@ -18,23 +18,24 @@
 namespace cc::service {
 
 Result<Page<User>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
+// Users can always read their own record.
 Result<User> read_user(ServiceContext& services, const RequestContext& ctx,
-                       const std::string& name);  // also the caller
-// The roles of this user that the caller may see: all of its own, and those that apply somewhere in what it
-// administers or audits. The others would name applications and teams.
+                       const std::string& name);
+// Returns the user's grants that the caller may see: all if they are the caller's own, otherwise those that overlap a
+// scope that it administers or audits. The others would leak application and team names.
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user);
 
-// This cannot change the caller's own password.
+// Creates or updates a user. Cannot change the caller's own password; use set_password() for that.
 Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx,
                                     contract::PutUserRequest request);
 // Resets the counts of failed logins of the user, on all nodes.
 Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 
-// Whether the caller may grant and revoke roles in this scope. Writes an audit record if not.
+// Fails, and writes an audit record, unless the caller may grant and revoke roles in `scope`.
 Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
                          std::string_view target, const Scope& scope);
-// Checks its names, and that the parts of its scope can be combined.
+// Checks that the names in the grant's scope are valid and can be combined.
 Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool revoke);
 Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
                                         Grant grant, bool revoke);

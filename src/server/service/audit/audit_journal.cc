@@ -59,7 +59,7 @@ std::string encode_frame(std::string_view bytes) {
 
 std::string make_audit_command(const std::string& file, const std::string& records, Timestamp now) {
   log::Command command;
-  // By its id, a delayed copy has no effect even when the state is at the next file.
+  // The ID makes a delayed duplicate harmless, even after the state has moved on to the next file.
   command.set_request_id(random_id());
   command.set_time_ms(now.time_since_epoch().count());
   command.set_actor("system");
@@ -179,7 +179,7 @@ void AuditJournal::wait_until_drained(std::chrono::milliseconds timeout) {
   changed_.wait_for(lock, timeout, [this]() REQUIRES(mutex_) { return frames_.empty() || proposal_failed_; });
 }
 
-// Whether the log has all that the oldest file will ever have.
+// Returns true if the oldest file is closed and all its records are committed.
 bool AuditJournal::has_finished_file() const {
   return !files_.empty() && files_.front() != open_file_ &&
          (frames_.empty() || frames_.front().file_name != files_.front());
@@ -200,7 +200,7 @@ void AuditJournal::run_proposer() {
     }
     if (frames_.empty()) return;
     const std::string file = frames_.front().file_name;
-    std::string bytes;  // encoded messages are merged when they follow each other
+    std::string bytes;  // concatenating protobuf messages merges them
     std::size_t frames = 0;
     std::uint64_t records = 0;
     for (const Frame& frame : frames_) {
@@ -223,6 +223,7 @@ void AuditJournal::run_proposer() {
       changed_.notify_all();
       if (changed_.wait_for(lock, kProposalRetryDelay, [this]() REQUIRES(mutex_) { return stopping_; })) return;
     }
+    // These are still the frames that were proposed: other threads only append.
     frames_.erase(frames_.begin(), frames_.begin() + static_cast<std::ptrdiff_t>(frames));
     record_count_ -= records;
     changed_.notify_all();

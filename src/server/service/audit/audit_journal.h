@@ -1,8 +1,8 @@
-// The audit records of this node on their way to the log. They are appended to a file, so they survive a crash and the
-// loss of the majority. A thread proposes them in order, and repeats that until the log has them.
+// A durable queue of this node's audit records. They are appended to a local file, so they survive a crash or the loss
+// of quorum. A background thread proposes them in order, and retries until they are committed.
 //
-// Each record is stored once: it has a number in its file, and the state knows the last one of each node. A file is
-// deleted before records of the next one are proposed.
+// Retries create no duplicates: records are numbered within their file, and the state remembers each node's last one.
+// That is sufficient because a file is deleted before any record of the next one is proposed.
 #pragma once
 
 #include <chrono>
@@ -23,27 +23,29 @@ namespace cc::service {
 
 struct JournalRecord {
   AuditRecord record;
-  std::string owner{};               // identity::Owner::text(); empty: the actor
-  std::string forwarded_by{};        // Call::forwarded_by
-  std::uint64_t release_number = 0;  // of the release that was revealed
+  std::string owner{};  // identity::Owner::id(); empty means the actor
+  std::string forwarded_by{};  // RequestContext::forwarded_by
+  std::uint64_t release_number = 0;  // the release that was revealed, if any
 };
 
 class AuditJournal {
  public:
-  // Begins with the records that earlier runs have left in the directory. The first append() creates the directory.
+  // Loads the records that earlier runs left in `directory`, which the first append() creates. `log` and `clock` must
+  // outlive the journal.
   AuditJournal(Path directory, consensus::Log& log, const Clock& clock);
-  ~AuditJournal();  // goes on proposing until the first failure
+  ~AuditJournal();  // blocks until the backlog is committed or a proposal fails
 
+  // What append() does with records that it cannot write to disk.
   enum class FailurePolicy : unsigned char { drop, propose_from_memory };
-  // Blocks until the records are on the disk. Without records it tests the disk. One thread at a time.
+  // Blocks until the records are on disk. An empty list just tests the disk. Calls must not overlap.
   Result<> append(std::span<const JournalRecord> records, FailurePolicy failure_policy);
 
   struct Backlog {
     std::uint64_t record_count = 0;
-    SteadyTime::duration age{};  // of the oldest one
+    SteadyTime::duration age{};  // age of the oldest record
   };
-  Backlog backlog() const;  // the records that the log does not have yet; thread-safe
-  // Waits until there is no backlog, or the log has refused a proposal. Thread-safe.
+  Backlog backlog() const;  // describes the uncommitted records; thread-safe
+  // Blocks until the backlog is empty, a proposal has failed, or `timeout` passes. Thread-safe.
   void wait_until_drained(std::chrono::milliseconds timeout);
 
  private:
@@ -68,7 +70,7 @@ class AuditJournal {
   mutable Mutex mutex_;
   CondVar changed_;
   std::deque<std::string> files_ GUARDED_BY(mutex_);  // names, oldest first
-  std::string open_file_ GUARDED_BY(mutex_);          // gets more records
+  std::string open_file_ GUARDED_BY(mutex_);  // the file being appended to
   std::deque<Frame> frames_ GUARDED_BY(mutex_);
   std::uint64_t record_count_ GUARDED_BY(mutex_) = 0;  // in frames_
   bool proposal_failed_ GUARDED_BY(mutex_) = false;    // the last proposal has failed

@@ -28,7 +28,7 @@ void strip_checksum_fields(std::string& object) {
 // always removed, since a draft may be published as a secret. Nor can an auditor confirm a guessed content.
 void hide_checksums(const ServiceContext& services, const identity::Caller& caller, AuditRecord& record) {
   const view::PackedRelease* const published = services.view.find_packed(record.target);
-  // So old a record may be that of a forgotten config, which may have been secret.
+  // A record this old may belong to a purged config, which may have been secret.
   const bool is_secret = (published != nullptr && published->secret()) ||
                          (record.revision != 0 && record.revision <= services.purged_revision);
   if (record.action.starts_with("draft.") || is_secret ||
@@ -86,7 +86,7 @@ Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& 
   // Without a slash, the target may be an environment, an application or a user.
   const std::string prefix = filter.target_prefix();
   const ConfigAddressParts scope = filter.target.contains('/') ? split_config_address(prefix) : ConfigAddressParts{};
-  // A user with the permission to publish in an application can see its audit records, including refused attempts.
+  // A user with the permission to publish in an application can see its audit records, including denied attempts.
   const bool publishes =
       !scope.application.empty() && ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(scope));
   // Whoever administers or audits a team sees its records, but not those of a user or an environment of the same name.

@@ -13,9 +13,9 @@ namespace cc::service {
 // Removes the sizes and checksums of contents, with which a short secret could be guessed.
 void remove_checksums(AuditRecord& record);
 
-// Latest first. A caller whose permission is limited to an environment or application must name a target within it:
-// "prod/", "prod/shop". With the permission to publish in an application, the records of its configs and clusters are
-// visible.
+// Lists audit records, latest first. A caller whose permission is limited to an environment or application must filter
+// by a target within it, such as "prod/" or "prod/shop". The permission to publish in an application also gives access
+// to the records of its configs and clusters.
 Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx,
                                                                 AuditFilter filter, PageRequest page);
 

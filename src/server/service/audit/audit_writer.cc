@@ -37,8 +37,8 @@ bool is_anonymous_record(const AuditRecord& record) {
   return record.actor == "anonymous";
 }
 
-// Refusals with the same text are counted in one record. All attempts with wrong credentials from one address have one
-// text, since an attacker can vary the target.
+// Rejections with the same key share one record. All attempts with invalid credentials from one IP address have the
+// same key, since an attacker can vary the target.
 std::string rejection_dedup_key(const AuditRecord& record) {
   if (is_anonymous_record(record) && record.action == AuditAction::authenticate)
     return fmt::format("{}\n{}\n{}", record.actor, identity::client_network(record.client_ip), record.action);
@@ -46,7 +46,6 @@ std::string rejection_dedup_key(const AuditRecord& record) {
                      record.target);
 }
 
-// The same for successes.
 Hash128 success_dedup_key(const JournalRecord& prototype, std::string_view target, std::uint64_t release_number) {
   const AuditRecord& record = prototype.record;
   return hash128(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, prototype.forwarded_by,
@@ -108,7 +107,7 @@ void AuditWriter::record(AuditRecord record, std::string owner, std::string forw
   if (entry.record.action == AuditAction::login) ++stats_.logins_by_outcome[entry.record.outcome];
   if (entry.record.outcome == to_string(Code::permission_denied)) ++stats_.denial_count;
   if (entry.record.outcome != "done") return add_rejection(std::move(entry));
-  // It has happened, and cannot be refused. Without its address, it is a repeat.
+  // The event has happened and cannot be rejected. Dropping its IP address lets it be merged as a repeat.
   if (!check_budget_locked(entry.owner)) entry.record.client_ip.clear();
   add_success(success_dedup_key(entry, entry.record.target, 0), entry.owner, [&] { return entry; }, successes_);
 }
@@ -310,7 +309,7 @@ void AuditWriter::run() {
     std::vector<JournalRecord> records;
     if (force || SteadyTime::clock::now() >= due) {
       records = std::exchange(successes_, {});
-      // Anybody can cause refusals. They stay here, where they are combined, and do not fill the backlog.
+      // Anyone can cause rejections. While the backlog is large they stay here, where they are merged.
       if (force || journal_.backlog().record_count <= limits_.max_backlog_records / 10) take_rejections(records);
       due = SteadyTime::clock::now() + limits_.flush_interval;
     }
@@ -319,7 +318,7 @@ void AuditWriter::run() {
   }
 }
 
-// Writes these and `reveals_`, and answers the requests that wait. Releases the mutex during both.
+// Writes `records` and `reveals_`, and completes the waiting requests. Releases the mutex during both.
 void AuditWriter::write(const std::vector<JournalRecord>& records) {
   using enum AuditJournal::FailurePolicy;
   const std::vector<JournalRecord> reveals = std::exchange(reveals_, {});

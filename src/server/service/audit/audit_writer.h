@@ -1,16 +1,16 @@
-// Makes the audit records of events that do not change the state, and passes them to the journal. It keeps one caller
-// from filling the audit log. See docs/decisions/0069-the-audit-log-cannot-be-avoided.md.
+// Creates audit records for events that do not change the state, and passes them to the journal. Keeps any one caller
+// from flooding the audit log. See docs/decisions/0069-the-audit-log-cannot-be-avoided.md.
 //
-// Reveals, logins and other successes are lasting records, and are never dropped. Each owner has a budget for them.
-// When it repeats them often, equal ones are counted in one record for ten minutes.
+// Reveals, logins and other successes are retained and never dropped, so each owner has a budget for them. Frequent
+// repeats of an event are counted in one record per ten minutes.
 //
-// Refusals are written a few times per second. Equal ones are one record with a count. After 100 records of one owner,
-// those with different targets are combined, too. Beyond AuditLimits::max_rejections_per_flush only their number is
-// kept ("… and 2300 more"). Unauthenticated clients get 1/20 of that in addition, and one record for each address with
-// wrong credentials.
+// Rejections are flushed a few times per second, and identical ones share a record with a count. After 100 records for
+// one owner, those with different targets are merged too. Beyond AuditLimits::max_rejections_per_flush only their
+// number is kept ("… and 2300 more"). Unauthenticated clients get an extra 1/20 of that limit, with one record per IP
+// address for invalid credentials.
 //
-// Records may contain untrusted text. It is escaped and shortened here. All members are thread-safe; only flush()
-// blocks.
+// Records may contain untrusted text, which is escaped and truncated here. AuditWriter is thread-safe, and flush() is
+// its only blocking method.
 #pragma once
 
 #include <chrono>
@@ -41,37 +41,39 @@
 namespace cc::service {
 
 struct AuditLimits {
-  std::chrono::milliseconds flush_interval{200};  // between two writes of records for which no request waits
-  std::size_t max_rejections_per_flush = 500;     // records in one such write
-  std::uint64_t max_backlog_records = 200'000;    // with so many records in the journal, reveals are refused
-  std::uint64_t owner_burst_records = 50'000;     // lasting records of one owner at once; then five per second
-  std::uint64_t repeat_burst_records = 1000;      // of them, for events that equal a recent one; then one per minute
+  std::chrono::milliseconds flush_interval{200};  // for records that no request is waiting for
+  std::size_t max_rejections_per_flush = 500;
+  std::uint64_t max_backlog_records = 200'000;  // reveals fail once the journal holds this many
+  std::uint64_t owner_burst_records = 50'000;  // each owner's budget; refills at five records per second
+  std::uint64_t repeat_burst_records = 1000;  // the part available for repeats; refills at one per minute
 };
 
 class AuditWriter {
  public:
-  // `directory`: of the journal.
+  // `directory` holds the journal. `log` and `clock` must outlive the writer.
   AuditWriter(Path directory, consensus::Log& log, const Clock& clock, AuditLimits limits = {});
   ~AuditWriter();  // writes the remaining records
 
-  // `owner` and `forwarded_by` as in JournalRecord.
+  // Buffers a record until the next flush. See JournalRecord for `owner` and `forwarded_by`.
   void record(AuditRecord record, std::string owner = {}, std::string forwarded_by = {});
-  // Makes a record like `prototype` for each reveal. Calls `on_done` once, on any thread: see record_reveals().
   using DoneCallback = std::move_only_function<void(Result<>)>;
+  // Writes a copy of `prototype` for each reveal. Calls `on_done` exactly once, on any thread, when they are on disk or
+  // with one of the errors of record_reveals().
   void record_durably(const JournalRecord& prototype, const std::vector<SecretReveal>& reveals, DoneCallback on_done);
 
-  // For changes, whose records the state writes. `exhausted` if the owner has used up its budget.
+  // These apply the budget to changes, whose records the state writes. check_budget() fails with exhausted if the owner
+  // has used it up.
   Result<> check_budget(const std::string& owner) const;
   void charge_budget(const std::string& owner, std::uint64_t record_count);
 
   struct Stats {
-    std::map<std::string, std::uint64_t> logins_by_outcome;  // by outcome, with the names of the audit records
+    std::map<std::string, std::uint64_t> logins_by_outcome;  // keyed by AuditRecord::outcome
     std::uint64_t denial_count = 0;                          // number of requests with permission_denied
   };
   Stats stats() const;  // since the start of this node
   struct Status {
-    std::uint64_t backlog_records = 0;  // records
-    bool is_disk_failing = false;       // or hangs
+    std::uint64_t backlog_records = 0;
+    bool is_disk_failing = false;  // a write has failed or is hanging
     bool is_log_lagging = false;        // the backlog is full, or older than a minute
   };
   Status status() const;
@@ -93,7 +95,7 @@ class AuditWriter {
   };
   struct RejectionBatch {
     std::vector<JournalRecord> records;
-    std::unordered_map<std::string, std::size_t> index;           // in `records`, by what makes refusals equal
+    std::unordered_map<std::string, std::size_t> index;  // maps deduplication keys to indexes in `records`
     std::unordered_map<std::string, std::size_t> count_by_owner;  // number of records, by known owner
     std::size_t anonymous_count = 0;                              // number of records of unauthenticated clients
     std::uint64_t dropped_count = 0, dropped_anonymous_count = 0;
@@ -120,7 +122,7 @@ class AuditWriter {
       GUARDED_BY(mutex_);                                    // for `reveals_`, and for those that are being written
   std::vector<JournalRecord> successes_ GUARDED_BY(mutex_);  // for which no request waits
   RejectionBatch rejections_ GUARDED_BY(mutex_);
-  // The recent successes, each with the record that counts its repeats, or null; and when they expire, in order.
+  // Maps each recent success to the record that counts its repeats, or null. The queue holds their expiry times.
   std::unordered_map<Hash128, std::unique_ptr<JournalRecord>, Hash128::Hasher> recent_records_ GUARDED_BY(mutex_);
   std::deque<std::pair<SteadyTime, Hash128>> expiry_queue_ GUARDED_BY(mutex_);
   TokenBuckets owner_budgets_ GUARDED_BY(mutex_);
@@ -135,11 +137,12 @@ class AuditWriter {
   std::thread thread_;
 };
 
-// The name of the budget that pays for the lasting records of a request. The emergencies of an owner have their own, so
-// that they work when the other one is empty, and still cannot fill the log.
+// Returns the name of the budget to charge for a request's records. Each owner has a separate one for emergencies, so
+// that they work when the normal budget is empty, yet cannot flood the log.
 std::string audit_budget_key(const RequestContext& ctx, bool is_emergency);
 
-// Records what `actor` did, or why it was refused. Not for changes that were made: their commands are audited.
+// Records what `actor` did, or its `rejection`, without waiting for the disk. Do not call it for successful changes:
+// applying a command audits it.
 void record_audit(const ServiceContext& services, const RequestContext& ctx, std::string_view actor, AuditAction action,
                   std::string_view target, const Error* rejection = nullptr);
 

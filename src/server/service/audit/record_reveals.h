@@ -1,4 +1,4 @@
-// The audit records of secrets that a person is about to get.
+// Audits secrets before they are sent to a user.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +15,13 @@ struct ServiceContext;
 
 struct SecretReveal {
   std::string target;                // the address of the config
-  std::uint64_t release_number = 0;  // of the release; 0: a content that is no release, such as a draft
+  std::uint64_t release_number = 0;  // 0 for content that is not a release, such as a draft
   auto operator<=>(const SecretReveal&) const = default;
 };
 
-// Resumes when the records are on the disk of this node. After an error the secrets must not be sent: `unavailable` if
-// the disk fails or too many records wait for the log, `exhausted` if the caller has made too many. `reveals` may have
-// duplicates. Returns at once for callers who are not users: reads of applications are too many to record.
+// Waits until the records are on this node's disk. On failure, the secrets must not be sent. Fails with unavailable if
+// the disk is failing or the backlog is full, and with exhausted if the caller has used up its budget. `reveals` may
+// contain duplicates. Does nothing unless the caller is a user: applications read too often to be audited.
 Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<SecretReveal> reveals);
 
 }  // namespace cc::service

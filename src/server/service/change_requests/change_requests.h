@@ -79,8 +79,8 @@ struct PublishChangeRequestOptions {
 };
 Task<Result<PublishResult>> publish_change_request(ServiceContext& services, const RequestContext& ctx,
                                                    PublishChangeRequestOptions options);
-// Starts a gray release of this name for each config, with the contents of the change request, or changes these gray
-// releases. The change request stays open; publishing it ends them. `gray`: without key, content and expected revision.
+// Starts or updates a gray release of this name for each config, with the contents of the change request. The change
+// request stays open; publishing it ends them. `gray` has no address, content or expected revision.
 Task<Result<ChangeRequestResult>> start_gray_change_request(ServiceContext& services, const RequestContext& ctx,
                                                             PublishChangeRequestOptions options, GrayChange gray);
 

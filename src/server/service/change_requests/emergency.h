@@ -1,4 +1,4 @@
-// Emergency changes, which need no approvals and ignore freeze times. RequestContext::emergency is the reason.
+// Emergency changes, which need no approvals and ignore freezes. See RequestContext::emergency_reason.
 #pragma once
 
 #include "base/result.h"

@@ -9,7 +9,7 @@
 
 namespace cc::service {
 
-// Requires the permission to edit drafts of the config. Syntax errors: only the first is reported.
+// Requires the permission to edit the config's drafts. Reports only the first syntax error.
 Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& services, const RequestContext& ctx,
                                                          contract::CheckConfigRequest request);
 

@@ -98,7 +98,8 @@ Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, c
                                                      std::string_view content, std::string_view name) {
   if (needs_no_parser(policy, format) && content.size() < kLargeContentBytes)
     co_return check_content(policy, format, content, name);
-  // A check can take milliseconds. Turns would not do: each read of another owner would wait for one.
+  // A check can take milliseconds. Queueing on this thread would not help: other owners' reads would still wait for
+  // one.
   const identity::Owner owner = ctx.owner();
   if (policy.schemas.empty() && !needs_worker_thread(content) &&
       !services.cpu_budget.is_exhausted(services.clock, owner)) {

@@ -136,8 +136,8 @@ std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, F
   return schema::Schema::validate_all(texts, format, content, !policy.is_secret, budget, policy.parsers);
 }
 
-// The problems of parsers. What the environment refuses for the common parsers is refused for every application: its
-// readers and its clients only select which other warnings are shown.
+// A warning that the environment refuses for the default parsers is refused for every application. Its configured or
+// detected parsers only select which other warnings are shown.
 std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, Format format, std::string_view content) {
   // Parsers of other formats are ignored.
   const bool named = !lint::filter_parsers(format, policy.parsers).empty();
@@ -173,7 +173,7 @@ std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, For
   return problems;
 }
 
-// If the name tells no format, the schemas would not apply to the next version of a config that becomes a text.
+// If the name implies no format, switching a config to plain text would exempt its next release from the schemas.
 std::vector<lint::Problem> find_schema_bypass(const ContentPolicy& policy, Format format) {
   const Format read_as = effective_format(policy);
   if (infer_enforced_format(policy.address.name) != Format::text || schema::supports_schema(format) ||

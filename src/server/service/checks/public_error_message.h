@@ -1,4 +1,4 @@
-// Why a change was refused, for messages to people who may not read the configs.
+// Explains a rejected change to people who may not read the configs.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace cc::service {
 
-// The message of the error if it is about rules. The checks of contents can quote values, so those are only named.
+// Returns the error's message if it is about rules. Content checks can quote values, so only their reason is returned.
 inline std::string public_error_message(const Error& error) {
   const bool is_about_rules = error.code == Code::conflict || error.code == Code::permission_denied ||
                               error.code == Code::unauthenticated || error.code == Code::not_found;

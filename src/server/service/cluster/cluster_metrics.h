@@ -20,16 +20,16 @@ namespace cc::service {
 struct RequestContext;
 
 struct ClusterMetrics {
-  // Of several nodes: combined as contract::kMetricSeries says. Their latest samples count as simultaneous.
+  // Aggregated across nodes as contract::kMetricSeries specifies. Their latest samples are treated as simultaneous.
   RecentMetrics::Window window{};
-  std::vector<NodeId> responding_nodes{}, missing_nodes{};  // those that have answered, and the others
+  std::vector<NodeId> responding_nodes{}, missing_nodes{};
 };
-// At most `max_samples` samples of `node`; empty: of all. Requires the permission `operate`. not_found if it is no
-// member.
+// Returns up to `max_samples` samples of `node`, or of all nodes if it is empty. Requires the permission `operate`.
+// Fails with not_found if `node` is not a member.
 Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId node,
                                                    std::size_t max_samples);
 
-// For handle_peer_request().
+// Returns this node's serialized response to query_cluster_metrics().
 std::string handle_metrics_request(const FanOutSources& sources, const peer::MetricsQuery& request);
 
 }  // namespace cc::service

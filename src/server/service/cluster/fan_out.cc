@@ -79,6 +79,7 @@ std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
   for (const consensus::Status::MemberStatus& server : servers) {
     std::promise<std::optional<Response>> promise;
     pending.emplace_back(server.id, promise.get_future());
+    // The callback owns the promise and does not refer to this object, so it may safely run after the timeout.
     auto on_response = [&clock = local_sources_.clock, node = server.id, site = server.site,
                         sent = local_sources_.clock.wall_time(),
                         promise = std::move(promise)](Result<std::string> bytes) mutable {

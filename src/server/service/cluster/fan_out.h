@@ -1,5 +1,5 @@
-// Asks all nodes for what each has only in its own memory: docs/decisions/0045-any-node-answers-for-the-cluster.md.
-// Questions and answers are declared in proto/peer.proto.
+// Queries all nodes for data that each keeps only in memory. The messages are declared in proto/peer.proto. See
+// docs/decisions/0045-any-node-answers-for-the-cluster.md.
 #pragma once
 
 #include <chrono>
@@ -30,30 +30,31 @@ class KeyUsageTracker;
 class RecentMetrics;
 struct ServiceContext;
 
-// The thread-safe parts of a node from which it answers.
+// The thread-safe components that a node uses to respond. The pointers are not owned and may be null.
 struct FanOutSources {
   const Clock& clock;
   RaftCluster& cluster;
-  const InstanceRegistry* instances = nullptr;  // null: it has none
-  const RecentMetrics* metrics = nullptr;       // likewise
-  const KeyUsageTracker* key_usage = nullptr;   // likewise
+  const InstanceRegistry* instances = nullptr;
+  const RecentMetrics* metrics = nullptr;
+  const KeyUsageTracker* key_usage = nullptr;
 };
-// The environments whose secrets this node knows the other one to have; get_keyring::kAllEnvironments stands for all.
-// `keyring`: null if contents are not encrypted.
+// Returns the environments whose secrets `node` is known to hold; encryption::kAllEnvironments stands for all.
+// `keyring` is null if contents are not encrypted.
 std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
                                                const encryption::Keyring* keyring);
-// The consensus::Log::QueryHandler of a node. It checks no permissions: the node that asks has done that.
-// `peer_environments`: get_peer_environments() that node.
+// Handles a query from a peer, as the node's consensus::Log::QueryHandler. Checks no permissions, because the sender
+// has done so. `peer_environments` is the result of get_peer_environments() for the sender.
 Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
                                         const std::vector<std::string>& peer_environments);
 
-// The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey, or in a job.
+// Runs one or more rounds of queries for one request. It blocks, so use it on a WorkKind::fan_out worker or in a
+// background job. Not thread-safe.
 class FanOut {
  public:
   static constexpr std::chrono::seconds kPeerTimeout{2};      // for one round
-  static constexpr std::size_t kMaxBytesPerRound = 1u << 20;  // the answers of all nodes together
+  static constexpr std::size_t kMaxBytesPerRound = 1u << 20;  // total size of all nodes' responses
 
-  // Of all members, or of `only_node` this one.
+  // Targets all members, or just `only_node` if it is set.
   FanOut(const ServiceContext& services, Deadline deadline, const NodeId& only_node = {});
   FanOut(const FanOutSources& local_sources, Deadline deadline, const NodeId& only_node = {});
 
@@ -61,19 +62,20 @@ class FanOut {
     NodeId node;
     std::string site;
     std::string payload{};
+    // Measured with this node's clock. Payloads contain ages instead of timestamps, because clocks differ.
     Timestamp sent_at{},
-        received_at{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
+        received_at{};
   };
-  // `max_bytes`: the share of this node's answer.
+  // Builds the request for `node`, whose response must fit in `max_bytes`.
   using RequestFactory = std::function<peer::Query(const NodeId& node, std::size_t max_bytes)>;
-  // Asks the remaining nodes at the same time, this one too; with `node_filter`, only some of them. A node that does
-  // not answer becomes missing.
+  // Concurrently queries the remaining nodes, including this one, that pass the optional `node_filter`. Nodes that do
+  // not respond are marked missing.
   std::vector<Response> query(const RequestFactory& make_request,
                               const std::function<bool(const NodeId&)>& node_filter = {});
 
   bool has_remaining_nodes() const { return !remaining_nodes_.empty(); }
-  void mark_missing(const NodeId& node);      // it is missing, and is not asked again
-  void skip_unreachable();                    // the same for the nodes that this one, as the leader, has not heard from
+  void mark_missing(const NodeId& node);  // excludes the node from later rounds
+  void skip_unreachable();  // on the leader, marks unreachable nodes as missing
   std::vector<NodeId> missing_nodes() const;  // sorted
 
  private:

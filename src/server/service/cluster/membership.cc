@@ -60,7 +60,6 @@ Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node)
   return fail(errors::ObserverMissingVoterKey{.node = node.text()});
 }
 
-// Whether the group is already in the requested state.
 bool is_already_applied(const consensus::Status& status, const MemberChange& change) {
   if (change.kind == Kind::transfer_leadership) return !change.node_id.empty() && status.leader_id == change.node_id;
   const auto member = std::ranges::find(status.members, change.node_id, &consensus::Status::MemberStatus::id);

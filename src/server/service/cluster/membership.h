@@ -8,9 +8,8 @@
 
 namespace cc::service {
 
-// Changes the group, and waits until the change is committed, or the new leader is elected. Writes an audit record.
-// Idempotent: no error if the group is already in the requested state. After unavailable and timeout the change may
-// still take effect.
+// Makes the change, and waits until it is committed or the new leader is elected. Writes an audit record. Succeeds if
+// the cluster is already in the requested state. After unavailable or timeout, the change may still take effect.
 Task<Result<>> change_membership(ServiceContext& services, const RequestContext& ctx,
                                  consensus::MembershipChange change);
 

@@ -1,6 +1,6 @@
-// Probes test a cluster without changing its data. A probe is an entry of the log that contains only an id. It takes
-// the way of a publish: to the leader, to the disks of a majority, through the state machine, to every I/O thread. It
-// uses no revision and makes no audit record.
+// Probes test a cluster without changing its data. A probe is a log entry that contains only an ID. It follows the path
+// of a publish: to the leader, to the disks of a majority, through the state machine, to every I/O thread. It consumes
+// no revision and is not audited.
 #pragma once
 
 #include <deque>
@@ -23,7 +23,7 @@ namespace cc::service {
 struct RequestContext;
 struct ServiceContext;
 
-// The latest probes that one I/O thread has received, and the requests that wait for one.
+// The latest probes that one I/O thread has received, and the requests that wait for one. Not thread-safe.
 class RecentProbes {
  public:
   void add(std::span<const std::string> ids);  // wakes the waiting requests
@@ -37,19 +37,19 @@ class RecentProbes {
   std::vector<std::weak_ptr<std::function<void()>>> waiters_;
 };
 
-// unauthenticated unless `signature` is identity::sign_probe() of the id.
+// Fails with unauthenticated unless `signature` was created by identity::sign_probe() for `id`.
 Result<> authorize_probe(const ServiceContext& services, std::string_view id, std::string_view signature);
 
-// Returns when the probe is committed, and all I/O threads of this node have it. requires: authorize_probe().
+// Waits until the probe is committed and all I/O threads of this node have it. Call authorize_probe() first.
 Task<Result<>> write_probe(ServiceContext& services, const RequestContext& ctx, std::string id);
 
 struct ProbeResult {
   bool found = false;
-  bool arrived_while_waiting = false;  // the probe arrived while the request waited
+  bool arrived_while_waiting = false;
   Revision revision = 0;
   std::optional<ProjectionStatus> archive_status{}, edge_copy_status{};  // absent if the node has none
 };
-// Waits for the probe until `deadline`, or until the node stops. requires: authorize_probe().
+// Waits for the probe until `deadline`, or until the node stops. Call authorize_probe() first.
 Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTime deadline);
 
 }  // namespace cc::service

@@ -17,11 +17,12 @@ namespace {
 // The log ends each wait itself, unless its thread hangs.
 constexpr std::chrono::seconds kPropagationTimeout{5};
 
-// Null if `revision` is settled. Otherwise its timer ends when it is.
+// Returns null if `revision` has propagated, or else a request whose timer completes when it does.
 std::shared_ptr<PendingLogRequest> get_propagation_waiter(ServiceContext& services, Revision revision) {
   if (revision <= propagated_revision(services)) return nullptr;
   const auto later =
       std::ranges::lower_bound(services.pending_propagations, revision, {}, &PendingPropagation::previous_revision);
+  // `later` is never the first element, whose previous_revision is propagated_revision() and so below `revision`.
   PendingPropagation& change = *std::prev(later);
   if (change.waiter) return change.waiter;
   change.waiter = std::make_shared<PendingLogRequest>(services.io, kPropagationTimeout);
@@ -35,7 +36,7 @@ std::shared_ptr<PendingLogRequest> get_propagation_waiter(ServiceContext& servic
 }  // namespace
 
 void track_propagation(ServiceContext& services) {
-  propagated_revision(services);  // drops those that are settled
+  propagated_revision(services);  // drops the entries that have propagated
   const consensus::Index index = services.log.delivered_index();
   if (index > services.log.propagated_index())
     services.pending_propagations.push_back(

@@ -1,7 +1,8 @@
-// A client is told of a change only when it is settled: all nodes of this site have it, except those that mark their
-// responses as stale. So the client reads it at whichever node it asks next (decision 0046).
+// Clients are only notified of a change once it has propagated: all nodes of this site have it, except those that mark
+// their responses as stale. So a client sees it on whichever node it reads from next (decision 0046).
 //
-// Build the response first, and then wait for the revision that it was built from: the view may change meanwhile.
+// Build the response first, then wait for the revision that it was built from, because the view may advance during the
+// wait.
 #pragma once
 
 #include <deque>
@@ -19,30 +20,31 @@
 
 namespace cc::service {
 
-// A change of the view of one I/O thread that may not be settled yet.
+// An update of one I/O thread's view that may not have propagated yet.
 struct PendingPropagation {
-  Revision previous_revision = 0;             // of the view
-  consensus::Index index = 0;                 // the change is settled when this entry is
-  std::shared_ptr<PendingLogRequest> waiter;  // shared by all who wait; null until the first
+  Revision previous_revision = 0;  // the view's revision before the update
+  consensus::Index index = 0;  // the log entry that must propagate
+  std::shared_ptr<PendingLogRequest> waiter;  // shared by all waiting requests; created on demand
 };
 using PropagationQueue = std::deque<PendingPropagation>;  // oldest first
 
-// Call it before the view gets a newer revision.
+// Must be called just before the view advances to a newer revision.
 void track_propagation(ServiceContext& services);
 
-// At most the revision of the view.
+// Returns the latest revision of the view that has propagated.
 Revision propagated_revision(ServiceContext& services);
 bool is_fully_propagated(ServiceContext& services);
 
-// These wait for about a lease at most: store/consensus/read_lease.h. requires: the view has `revision`
+// Waits until `revision`, which the view must already have, has propagated. Takes at most about one read lease (see
+// store/consensus/read_lease.h).
 Task<> await_propagation(ServiceContext& services, Revision revision);
-// Runs `callback` on this I/O thread, never before it returns.
+// The callback form of await_propagation(). Runs `callback` on this I/O thread, never synchronously.
 void run_after_propagation(ServiceContext& services, Revision revision, std::function<void()> callback);
 
-// For a client that has read these configs, and cannot ask for a minimum revision next time: it must not find an older
-// value at another node. Waits only if one of them has just changed. Ignores WatchKey::after.
+// Waits only if one of these configs has just changed. Used for clients that cannot request a minimum revision, so that
+// their next read does not find an older value on another node. Ignores WatchKey::after_revision.
 Task<> await_configs_propagated(ServiceContext& services, std::vector<view::WatchKey> watch_keys);
-// The same for one config; for all configs of these applications and of the shared one.
+// Like await_configs_propagated(), for one config, or for all configs of `applications` and the shared application.
 Task<> await_config_propagated(ServiceContext& services, const ConfigAddress& address);
 Task<> await_applications_propagated(ServiceContext& services, std::string_view environment,
                                      std::span<const std::string> applications);

@@ -1,5 +1,5 @@
-// The Raft group as the services use it: members, leader, and whether reads may be stale. In a node it is implemented
-// by the log, in tests by a fake.
+// The services' interface to the Raft cluster: members, leader, and whether reads may be stale. Tests substitute a
+// fake.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace cc::service {
 
-// Thread-safe. The functions are those of consensus::Log with the same name.
+// Thread-safe. See the methods of consensus::Log with the same names; call_peer() is Log::query_peer().
 class RaftCluster {
  public:
   virtual ~RaftCluster() = default;
@@ -24,15 +24,15 @@ class RaftCluster {
 
 std::unique_ptr<RaftCluster> make_raft_cluster(consensus::Log& log);  // `log` must outlive it
 
-// Whether this node is the leader or in contact with it, and its own log is open.
+// Returns true if this node is the leader or in contact with it, and its own log is open.
 bool has_leader(const consensus::Status& status);
 bool is_leader_stalled(const consensus::Status& status);
-// Whether this node can make changes now: it follows a leader, and the work of both finishes.
+// Returns true if this node has a leader and both are making progress.
 bool accepts_writes(const consensus::Status& status);
-// Whether clients should use other nodes, because changes do not reach this one.
+// Returns true if changes are not reaching this node, so clients should use another one.
 bool is_out_of_sync(const consensus::Status& status);
-// Whether Status::Server::reachable and `match` are known. The last status of a leader whose log thread hangs still
-// says that it leads.
+// Returns true if MemberStatus::reachable and match_index are valid. Checking the role is not enough: a leader whose
+// log thread hangs still reports that it leads.
 bool has_member_progress(const consensus::Status& status);
 
 }  // namespace cc::service

@@ -1,5 +1,5 @@
-// Read consistency. By default a read immediately returns the data of this node, which includes everything that a
-// node of its site has acknowledged or told a client of (propagation.h).
+// Stronger guarantees for reads. By default, a read immediately returns this node's data, which includes every change
+// that a node of its site has acknowledged or reported to a client (see propagation.h).
 #pragma once
 
 #include <chrono>
@@ -20,19 +20,19 @@ struct ReadConsistency {
 // A node that needs longer to catch up is too far behind to wait for.
 constexpr std::chrono::seconds kCatchUpTimeout{10};
 
-// Waits until this node has everything that any node acknowledged before the call. unavailable when no leader responded
-// in time.
+// Waits until this node has everything that any node acknowledged before the call. Fails with unavailable if no leader
+// responds in time.
 Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline,
                                   AbortPolicy abort_policy = AbortPolicy::if_stalled);
 
-// Waits until this I/O thread has the requested revision. unavailable when no leader responded in time. timeout, with
-// the node's revision, when min_revision is not reached within kCatchUpTimeout.
+// Waits until this I/O thread's view satisfies `consistency`. Fails with unavailable if no leader responds in time, and
+// with timeout, reporting the node's revision, if min_revision is not reached within kCatchUpTimeout.
 Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, SteadyTime deadline,
                                  ReadConsistency consistency);
 
-// For protocols whose clients name a revision that may come from another site, but also from another server or from
-// before a restore. Waits a moment for it, unless this node has no leader. Succeeds if the revision has arrived, or
-// does not exist; unavailable if this node is stale, and so cannot tell.
+// Waits briefly for a revision sent by a client, unless this node has no leader. It may come from another site, but
+// also from an unrelated server or from before a restore, so this succeeds even if it never arrives. In that case a
+// stale node fails with unavailable, because it cannot tell whether the revision exists.
 Task<Result<>> await_client_revision(ServiceContext& services, SessionPtr session, Revision revision);
 
 }  // namespace cc::service

@@ -1,4 +1,4 @@
-// Metrics of this node for charts of the last hour, without Prometheus. A ring buffer in memory. Thread-safe.
+// An in-memory ring buffer of this node's metrics for the last hour, for charts without Prometheus.
 #pragma once
 
 #include <array>
@@ -17,17 +17,16 @@ class RecentMetrics {
  public:
   static constexpr std::chrono::seconds kSampleInterval{10};
   static constexpr std::size_t kMaxSamples = 360;  // number of samples: one hour
-  // In the order of contract::kMetricSeries. NaN: not measured, such as the latency without requests.
+  // Values are in the order of contract::kMetricSeries. NaN means not measured, such as the latency without requests.
   using Sample = std::array<float, contract::kMetricSeries.size()>;
 
-  // The measurements of the last kSampleInterval.
+  // Appends the measurements of the last kSampleInterval.
   void add(Timestamp now, const Sample& sample);
 
   struct Window {
     Timestamp start{};            // time of the first sample; the others follow at intervals of kSampleInterval
     std::vector<Sample> samples;  // oldest first
   };
-  // The latest samples, `max_samples` at most.
   Window latest_window(std::size_t max_samples) const;
 
  private:

@@ -43,7 +43,7 @@ contract::MemberInfo member_status(const consensus::Status& raft_status,
   return member;
 }
 
-// Adds what `node` knows of the members, if it answers.
+// Adds what `node` knows about the members, if it responds.
 Task<> fetch_member_status(ServiceContext& services, NodeId node, SteadyTime deadline,
                            contract::ClusterStatus& cluster) {
   constexpr std::size_t kMaxBytes = 32u << 10;

@@ -9,7 +9,7 @@ namespace cc::service {
 
 namespace {
 
-// Only callers who may see the content get its checksums. They have sent it, or their request has opened it.
+// Only callers who may see the content get its checksums. They either sent it or have revealed it in this request.
 void hide_secret_checksums(const ServiceContext& services, const identity::Caller& caller, PublishedConfig& published) {
   const view::PackedRelease* const latest = services.view.find_packed(published.address);
   if (published.deleted || latest == nullptr || !latest->secret()) return;

@@ -26,16 +26,16 @@ namespace {
 using contract::DiffKind;
 using contract::PointInTime;
 
-// A config at one of the two places: its published release, or its tombstone.
+// A config in one of the two scopes: its published release or its tombstone.
 struct ComparedSide {
   ReleasePtr release;
   bool is_secret = false, is_hidden = false;
   bool can_see = false;  // whether the caller may see its secret contents
 };
 
-// The configs of both places that have one name; one of them may be null.
+// The configs with the same name in both scopes. One of them may be null.
 struct ConfigPair {
-  std::string_view name;  // relative to the places; a part of a key
+  std::string_view name;  // relative to the scopes; points into an address
   view::PackedReleasePtr left{}, right{};
 };
 
@@ -48,7 +48,7 @@ bool is_config_path(std::string_view scope) {
   return std::ranges::count(scope, '/') >= 3;
 }
 
-// With tombstones, in order of key. `after`: a name relative to the place, or "".
+// Includes tombstones, sorted by address. `after` is a name relative to the scope, or "".
 std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext& services, const RequestContext& ctx,
                                                            const std::string& scope, const std::string& after) {
   std::vector<view::PackedReleasePtr> found;
@@ -167,7 +167,7 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
   return compared;
 }
 
-// The values of `left` that `promoted` replaces. They are listed unasked, also in the log of a pipeline, so passwords
+// Returns the values of `left` that `promoted` replaces. They are always listed, even in pipeline logs, so passwords
 // are masked.
 std::vector<KeyDiff> diff_environment_keys(const Release& left, std::string_view content, std::string_view promoted,
                                            const PromotionRules& rules, const Deadline& deadline) {
@@ -237,8 +237,8 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   return read_cost + size();
 }
 
-// not_found for a mistyped name, because a place without configs would have no differences. A cluster or a config can
-// be missing in one of the places, which the comparison shows.
+// Fails with not_found for a mistyped name, which would otherwise show no differences. A cluster or config may be
+// missing on one side, since the comparison shows that.
 Result<> check_scope_exists(const state::Queries& queries, const std::string& scope, bool has_configs,
                             bool other_has_configs) {
   const ConfigAddress parts =

@@ -19,18 +19,20 @@ using contract::CompareSide;
 using contract::ConfigDiff;
 using contract::KeyDiff;
 
-// invalid_argument unless it is environment[/application[/cluster[/name]]].
+// Fails with invalid_argument unless `scope` has the form environment[/application[/cluster[/name]]].
 Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits);
 
-// The rows of changed_keys(). Secret values are kSecretMask. nullopt for secret XML and text, and if `deadline` passes.
+// Returns the rows of diff_keys(), with the values replaced by kSecretMask if `is_secret`. Returns nullopt for secret
+// XML or text, or if `deadline` passes.
 std::optional<std::vector<KeyDiff>> compare_keys(Format left_format, std::string_view left, Format right_format,
                                                  std::string_view right, bool is_secret, const Deadline& deadline = {});
 
-// Replaces both releases by shorter ones with the same differences, if it can. Opens them. Each may be null.
+// Replaces both releases with shorter copies that have the same diff, if possible. Counts as revealing them. Either may
+// be null.
 void strip_common_sections(const RequestContext& ctx, ReleasePtr& left, ReleasePtr& right);
 
-// Compares the configs that the caller may read. not_found if an environment or application does not exist, or if
-// a cluster or config exists in neither of the places; invalid_argument if the places are of different types.
+// Compares the configs that the caller may read. Fails with not_found if an environment or application does not exist,
+// or if a cluster or config exists on neither side. Fails with invalid_argument if the scopes are of different kinds.
 Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const RequestContext& ctx,
                                              contract::CompareRequest request);
 

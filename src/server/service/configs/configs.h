@@ -17,20 +17,21 @@
 
 namespace cc::service {
 
-// The result of a commit for one config. Checksums of a secret config only for callers with the permission `reveal`.
+// The result of a commit for one config. A secret config's checksums require the permission `reveal`.
 struct PublishedConfig {
   std::string address;
-  ReleaseNumber release_number = 0;  // 0: it is rolling out
+  ReleaseNumber release_number = 0;  // 0 while it is rolling out
   Revision revision = 0;
   std::string md5, sha256;
-  bool unchanged = false;  // not changed, because the same content was already published
+  bool unchanged = false;  // the same content was already published
   std::string format;
   bool deleted = false;
+  // The config has never existed before. After a restore, its release number can still be higher than 1.
   bool is_first_release =
-      false;  // the config has never existed before; after a restore, its version can be higher than 1
+      false;
   std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
   std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
-  std::string rollout_skip_reason{};         // why it needed no steps, although its environment requires them
+  std::string rollout_skip_reason{};  // why it was exempt from the rollout that its environment requires
 };
 
 struct PublishResult {
@@ -40,34 +41,35 @@ struct PublishResult {
   bool replayed = false;   // the result of an earlier request with the same idempotency key
   bool emergency = false;  // published despite missing approvals or a freeze time
   bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
-  std::vector<std::string> gray_group_configs{};  // for a gray release: the other configs for which the same was done
+  std::vector<std::string> gray_group_configs{};  // other configs affected by the same gray release operation
+  // In a dry run, the configs that have gray releases. Only `address` and `gray_releases` are set.
   std::vector<PublishedConfig>
-      shadowed_by_gray{};                         // for a dry run: key and gray_releases of configs with gray releases
-  std::optional<RolloutStatus> rollout{};         // also after a dry run, then without a name
+      shadowed_by_gray{};
+  std::optional<RolloutStatus> rollout{};  // has no name in a dry run
   std::vector<std::string> abandoned_rollouts{};  // names of the rollouts that it has replaced
 };
 
 struct PublishRequest {
   ConfigAddress address;
   std::string content;
-  std::optional<Format> format;  // absent: the format of the published config, otherwise by its name
-  std::optional<bool> secret;    // absent: unchanged, even if the config was deleted before
+  std::optional<Format> format;  // defaults to default_config_format()
+  std::optional<bool> secret;  // defaults to the current flag, even that of a deleted config
   std::string comment;
   std::optional<ExpectedRevision> expected_revision;
   bool force = false;                // makes a new release of the same content, so that watchers are notified again
   bool allow_empty = false;          // accepts blank content for a config that has content
-  bool via_compat_protocol = false;  // its client reads back what it wrote, so it is refused if it needs a rollout
-  std::string declared_type{}, encrypted_data_key{};  // as in log::PublishConfigs::Membership
+  bool via_compat_protocol = false;  // such clients read back their writes, so fail if a rollout is needed
+  std::string declared_type{}, encrypted_data_key{};  // see log::PublishConfigs::Item
 };
 
 struct PublishDraftRequest {
   ConfigAddress address;
-  std::optional<bool> secret;  // as above
+  std::optional<bool> secret;  // see PublishRequest
   std::string comment;
   std::optional<ExpectedRevision> expected_revision;  // of the config
   std::optional<ExpectedRevision> expected_draft_revision;
   bool force = false;  // also publishes if the config has changed since the draft was created, or has the same content
-  bool via_compat_protocol = false;  // as above
+  bool via_compat_protocol = false;  // see PublishRequest
 };
 
 // How encrypted values are returned.
@@ -75,17 +77,19 @@ enum class ValueEncryptionMode {
   decrypted,  // decrypted, if the caller may see them
   encrypted,  // encrypted, for clients that edit the config and publish it again
 };
-// The release that the caller's instance gets, or the tombstone, from this thread's memory; null if the config has
-// never existed. Secret configs are masked by show() in server/service/secrets/secret_visibility.h.
+// Returns the release that the caller's instance receives, from this thread's view. Returns a tombstone for a deleted
+// config, and null if it never existed. Secret configs pass through reveal_or_mask().
 Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                ValueEncryptionMode value_mode = ValueEncryptionMode::decrypted);
-// not_found if there is no such release.
+// Returns a release from the history, leaving encrypted values encrypted. Fails with not_found if there is none.
 Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx,
                                                    const ConfigAddress& address, ReleaseNumber release_number);
 
+// Checks the permission and the content, encrypts secrets, and commits a new release. Fails with conflict if
+// `expected_revision` does not match.
 Task<Result<PublishResult>> publish(ServiceContext& services, const RequestContext& ctx, PublishRequest request);
-// Checks the draft's content, publishes it, and removes the draft. conflict if the draft is not the expected one or was
-// saved in the meantime, or if the config has changed since the draft was created (unless `expected` is the new
+// Checks the draft, publishes it and removes it. Fails with conflict if the draft is not the expected one or is saved
+// concurrently, or if the config has changed since the draft was created (unless `expected_revision` is its new
 // revision).
 Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx,
                                           PublishDraftRequest request);
@@ -97,7 +101,8 @@ Task<Result<PublishResult>> delete_config(ServiceContext& services, const Reques
 Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,
                                                            state::ConfigFilter filter, PageRequest page);
 
-// A filter for Queries that selects the configs that the caller may see. Any thread may call it.
+// Returns a filter for state::Queries that accepts the configs for which the caller has `permission`. The filter can be
+// used on any thread.
 state::VisibilityFilter make_visibility_filter(const RequestContext& ctx, Permission permission);
 
 }  // namespace cc::service

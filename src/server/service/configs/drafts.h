@@ -19,10 +19,11 @@ namespace cc::service {
 struct SaveDraftRequest {
   ConfigAddress address;
   std::string content;
-  std::optional<Format> format;  // absent: the format of the draft, otherwise of the config, otherwise by its name
+  std::optional<Format> format;  // defaults to that of the draft, then of the config, then of the name
+  // The draft's revision. If unset, there must be no draft or only the caller's own.
   std::optional<ExpectedRevision>
-      expected_revision;                      // revision of the draft; absent: there is none, or it is the caller's own
-  std::optional<ReleaseNumber> base_release;  // the release on which the content is based; absent: the latest
+      expected_revision;
+  std::optional<ReleaseNumber> base_release;  // the release that was edited; defaults to the latest
   bool force = false;                         // also replaces another user's draft
   bool allow_empty = false;                   // accepts blank content for a config that has content
 };
@@ -30,19 +31,19 @@ struct SaveDraftRequest {
 struct DraftResult {
   std::string address, md5;
   Revision revision = 0;
-  ReleaseNumber base_release = 0;  // see Draft::base_version
+  ReleaseNumber base_release = 0;  // see Draft::base_release
   bool replayed = false;
   std::optional<Error> validation_error;  // the reason why it cannot be published; absent for a discarded draft
   std::vector<lint::Problem> warnings{};  // about its content
 };
 
-// Drafts of secret configs are masked by server/service/secrets/secret_visibility.h, also in lists.
+// Masks a secret draft unless the caller wrote it or may reveal it.
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
 Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request);
 Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
                                         const ConfigAddress& address, std::optional<ExpectedRevision> expected,
                                         bool force);
-// Lists the drafts that the caller may see, without content.
+// Lists the drafts that the caller may see, without content. Sizes and checksums of secret drafts may be masked.
 Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
                                       PageRequest page);
 

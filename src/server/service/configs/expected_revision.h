@@ -5,7 +5,7 @@
 
 namespace cc::service {
 
-// A change is refused with conflict if the current revision is different.
+// A change fails with conflict if the object's current revision differs.
 struct ExpectedRevision {
   ExpectedRevision(Revision value) : revision(value) {}
   static ExpectedRevision any_revision() {
@@ -14,7 +14,7 @@ struct ExpectedRevision {
     return expected;
   }
 
-  Revision revision;       // 0: it must not exist
+  Revision revision;  // 0 means that the object must not exist
   bool match_any = false;  // any revision, but it must exist
 };
 

@@ -30,7 +30,7 @@
 namespace cc::service {
 namespace {
 
-// Of each config. The pipeline's own last release is compared in addition.
+// Limits per config. The pipeline's own last release is compared in addition.
 constexpr std::size_t kMaxReplacedContents = 20, kMaxReleasesSincePipeline = 200;
 constexpr std::size_t kMaxListedConflicts = 100, kMaxQuotedReasonBytes = 80;
 
@@ -53,7 +53,7 @@ struct ReplacedContent {
 
 enum class EffectKind : unsigned char { added, replaced, removed };
 
-// One effect of a change on a value. Its place has no numbers of items, documents and lines, which other changes move.
+// One effect of a change on a value. Its path omits item, document and line numbers, which other changes can shift.
 struct ValueEffect {
   EffectKind kind;
   std::string path, item;
@@ -92,8 +92,8 @@ std::optional<std::vector<std::string>> tokenize_simple_value(std::string_view v
   return words;
 }
 
-// What another value must not have in common with this one, to be a correction of it. That is its words as a whole, and
-// each that `before` lacks. Of a value that is not simple, nobody knows the wrong part: it resembles any other.
+// Returns what another value must not share with this one to count as a correction: all its words together, and each
+// word that `before` lacks. In a complex value the faulty part is unknown, so it matches any value.
 std::vector<std::optional<std::string>> value_fingerprints(std::string_view value,
                                                            std::optional<std::string_view> before) {
   const auto words = tokenize_simple_value(value);
@@ -260,7 +260,7 @@ class PipelineCheck {
 
   bool is_hidden(const Release& release) const { return is_hidden_from_caller(ctx_, release); }
 
-  // nullopt for a draft that is not to be checked: that of a person, a hidden one, or one that the state will refuse.
+  // Returns nullopt for a draft that is not checked: a person's, a hidden one, or one that the state will reject.
   Result<std::optional<std::string>> load_content(const PipelineFile& file) const {
     const Release& current = *file.current;
     const auto open = [&](std::string_view stored) {
@@ -418,7 +418,7 @@ bool needs_pipeline_check(const ServiceContext& services, const RequestContext& 
 }
 
 Task<Result<>> check_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
-  // Publishes without a source look like changes by hand, so the state would refuse concurrent ones.
+  // Publishes without a source look like manual changes, so the state would reject concurrent ones.
   if (ctx.pipeline) command.set_pipeline_checked_revision(services.view.revision());
   const std::vector<PipelineFile> files = pipeline_files(services, command);
   if (files.empty()) co_return Result<>{};

@@ -9,19 +9,21 @@
 
 namespace cc::service {
 
-// ReleaseInfo::source for the contents of the call: that of the job's token, otherwise the stated one. "" for a user
-// who names no commit: such a change is one by hand.
+// Returns ReleaseInfo::source_json for this request: the source in the job's token, or else the one that the request
+// states. Returns "" for a user who names no commit, which counts as a manual change.
 std::string get_release_source(const RequestContext& ctx);
 
-// Whether the command has contents of a pipeline that does not force them. Without the header of a pipeline, an access
-// key's publish by /v1 counts too, but only rollbacks and stopped rollouts hold it up.
+// Returns true if the command carries content from a pipeline and is not forced. An access key's publish through /v1
+// counts even without the pipeline header, but only rollbacks and stopped rollouts block it.
 bool needs_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command);
 
-// Returns conflict if the command, a publish, a gray release or a change request, would bring back a value that was
-// rolled back, stopped in a rollout or replaced by hand since the pipeline last had the config. A publish must not
-// overwrite a value that was set by hand either. The error names keys, but no values, and the result confirms no guess
-// of a secret content. Otherwise marks a pipeline's command, so that the state refuses it if one of these happens
-// before it is applied. requires: the permissions were checked
+// Fails with conflict if the command (a publish, gray release or change request) would bring back a value that was
+// rolled back, stopped in a rollout or manually replaced since the pipeline last synced the config. A publish must not
+// overwrite a manually set value either. The error names keys but no values, and the result cannot confirm a guessed
+// secret.
+//
+// Stamps a pipeline's command with the checked revision, so that the state rejects it if such an intervention happens
+// before it is applied. The caller must have checked permissions.
 Task<Result<>> check_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command);
 
 }  // namespace cc::service

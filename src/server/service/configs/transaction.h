@@ -1,4 +1,4 @@
-// Makes several changes in one commit, or none.
+// Changes several configs atomically, in one commit.
 #pragma once
 
 #include <cstdint>
@@ -18,10 +18,10 @@ namespace cc::service {
 
 struct WriteOperation {
   ConfigAddress address;
-  bool is_deletion = false;  // delete it; no effect if it does not exist
+  bool is_deletion = false;  // has no effect if the config does not exist
   std::string content;
-  std::optional<Format> format;        // absent: the format of the published config, otherwise by its name
-  std::optional<std::uint64_t> flags;  // absent: unchanged
+  std::optional<Format> format;  // defaults to default_config_format()
+  std::optional<std::uint64_t> flags;  // Consul flags; unchanged if unset
   std::optional<ExpectedRevision> expected_revision;
   std::optional<Revision> draft_revision{};  // revision of a draft, which is published instead of `content`
   bool allow_empty = true;                   // accepts blank content for a config that has content
@@ -34,9 +34,9 @@ struct Transaction {
   bool via_compat_protocol = false;      // as in PublishRequest
 };
 
-// Requires the permission for each write. Unchanged configs get no new version. conflict if a config is not in the
-// expected state, if a draft was saved again, if a config has changed since its draft was created (unless
-// `expected_revision` is the new revision), or if a config in `read_set` has changed since its revision.
+// Requires the permission for each write. Unchanged configs get no new release. Fails with conflict if a config is not
+// in the expected state, a draft was saved again, a config has changed since its draft was created (unless
+// `expected_revision` is its new revision), or a config in `read_set` has changed since it was read.
 Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
                                                Transaction transaction);
 

@@ -38,7 +38,7 @@ struct GrayChange {
 Result<> prepare_steps(const ServiceContext& services, const GraySteps& before, GrayChange& change);
 // The number of slots that it will have after the change and its steps. `before`: without a name if it starts.
 std::uint32_t final_share(const GrayChange& change, const GrayRelease& before);
-// Sets all fields except key, content and expected revision.
+// Sets all fields except the address, content and expected revision.
 void to_proto(const GrayChange& change, log::PutGrayRelease& out);
 
 struct GrayChangeResult {
@@ -61,9 +61,9 @@ Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const
                                                  const ConfigAddress& address, std::string name, std::string comment,
                                                  std::optional<ExpectedRevision> expected);
 
-// For the leader, before an automatic step or promotion: checks what the node checks when a user does the same, with
-// the current permissions of GrayRelease::steps_actor. Returns the value for `schemas` of the command.
-// permission_denied only if these permissions are gone.
+// Before an automatic step or promotion, runs the checks of a manual one with the current permissions of
+// GrayRelease::steps_actor. Returns the schema revision for the command. Fails with permission_denied only if those
+// permissions are gone.
 Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string address, std::string name);
 
 // The gray releases of one config, or with `is_prefix` of all configs below `address` that the caller may read. For
@@ -77,8 +77,8 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
 Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                      std::string_view name, ValueEncryptionMode value_mode);
 
-// Whether these configs have instances, and the gray release with this name selects none of them. False also if that
-// is unknown: a node does not answer quickly, its list is still filling, or the leader chooses the first instances.
+// Returns true if these configs have instances, but the gray release `name` selects none. Returns false if that is
+// unknown: a node is slow or warming up, or the leader chooses the first instances.
 Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses,
                                std::string name);
 

@@ -12,7 +12,7 @@
 namespace cc::service {
 
 // Adds to a command what the state cannot know, for its configs in environments that require steps: which keep their
-// content, and which have no instances. If a node does not answer, all configs count as having instances.
+// content, and which have no instances. If a node does not respond, all configs count as having instances.
 Task<> add_rollout_hints(ServiceContext& services, const RequestContext& ctx, log::Command& command);
 
 // Where changes need steps, refuses a rule by which more than state::kMaxManualShare of the known instances of the

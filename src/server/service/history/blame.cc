@@ -51,7 +51,7 @@ Result<FlatConfig> flatten_release_verbatim(const RequestContext& ctx, const Rel
 // What a walk needs from the I/O thread.
 struct WalkOptions {
   bool has_archive = false;
-  Revision created = 0;  // see Release::created
+  Revision created = 0;  // see Release::create_revision
 };
 
 WalkOptions make_walk_options(const ServiceContext& services, const ConfigAddress& address) {
@@ -62,7 +62,8 @@ WalkOptions make_walk_options(const ServiceContext& services, const ConfigAddres
 // Goes back through the releases of a config. All walks of one object share a limit of work. Blocks.
 class HistoryWalker {
  public:
-  // `change` has replaced `older`. Null: all that is left belongs to `change`. Returns whether to continue.
+  // Called with a change and the release that it replaced. If `older` is null, everything that remains is attributed to
+  // `change`. Returns whether to continue.
   using Visitor = std::function<bool(const ChangeAttribution& change, const FlatConfig* older)>;
 
   HistoryWalker(const RequestContext& ctx, const HistorySource& source, WalkOptions options)
@@ -71,7 +72,7 @@ class HistoryWalker {
   // `change`: the one that made `from`. Unless `visit` ends the walk, its last call has no older release.
   Result<> walk(ReleasePtr from, ChangeAttribution change, const Visitor& visit) {
     const ConfigAddress address = from->address;
-    // A gray release has the version of its base.
+    // A gray release has the release number of its base.
     ReleaseNumber expected = change.gray_name.empty() ? from->number - 1 : from->number;
     const auto finish = [&](const char* unknown) -> Result<> {
       visit(unknown == nullptr ? change : make_unknown_change(change, unknown), nullptr);
@@ -92,7 +93,8 @@ class HistoryWalker {
         if (!older && older.error().code == Code::not_found) return finish(contract::kHistoryDeleted);
         TRYV(older);
         if (is_hidden_from_caller(ctx_, *older->value)) return finish(contract::kHistorySecret);
-        // A restore skips versions. Nodes delete the oldest releases first, so only the archive can have lost some.
+        // A restore skips release numbers. Nodes delete the oldest releases first, so only the archive can have lost
+        // some.
         if (info.number != expected && older->source != archive::ResultSource::local_node)
           return finish(contract::kHistoryDeleted);
         if (!spend(kReleaseCost + older->value->content.size())) return finish(contract::kHistoryTooLong);
@@ -161,7 +163,7 @@ class ValueTracker {
     const KeyMatching pairing(older.documents, config_.documents);
     std::vector<Value> unchanged;
     for (const Value& value : values_) {
-      // A value that is a list item gets its meaning from its place, as the branches of a flag's rule do.
+      // A list item gets its meaning from its position, as the branches of a flag's rule do.
       const KeyMatching::ListItem& item =
           *pairing.enclosing_items(KeyMatching::after, value.document, value.flat.key).back();
       const bool has_moved = item.moved && item.key == value.flat.key;

@@ -1,7 +1,7 @@
-// Finds who last changed a key or a line, by comparing the releases of a config from the latest to the oldest.
+// Finds who last changed a key or a line, by comparing a config's releases from the latest to the oldest.
 //
-// Contents are compared as they were published: encrypted values stay encrypted, so no answer depends on them. The work
-// is limited. Where the history ends too early, the answer says so (contract::ChangeAttribution::unknown).
+// Encrypted values stay encrypted, so no result depends on their plaintext. The work is bounded. If the search ends too
+// early, contract::ChangeAttribution::unknown_reason says why.
 #pragma once
 
 #include <cstddef>
@@ -16,17 +16,19 @@
 
 namespace cc::service {
 
-// Requires the permission to read; for a secret config also `reveal`.
+// Attributes each line of a release to a change. Requires the permission `read`, and `reveal` for a secret config.
 Task<Result<contract::BlameResponse>> blame_config(ServiceContext& services, const RequestContext& ctx,
                                                    contract::BlameRequest request);
 
 struct KeyBlame {
   contract::ChangeAttribution last_change{};
   std::optional<std::string> previous_value{};  // the value before that change, unless its release is secret
+  // If `last_change` is a rollback, the change that it restored.
   std::optional<contract::ChangeAttribution>
-      restored_change{};  // if `last_change` is a rollback: the change that it has restored
+      restored_change{};
 };
-// `config`: a published release or a gray release. requires: the caller may see it, and the document has the key
+// Finds the last change of `key` in a published or gray release. The document must contain the key, and the caller must
+// already be authorized to see it.
 Task<Result<KeyBlame>> blame_key(ServiceContext& services, const RequestContext& ctx, const FlatConfig& config,
                                  std::size_t document_index, const std::string& key);
 

@@ -27,7 +27,7 @@ struct IdentifiedInstance {
   InstanceIdentity identity{};
   std::optional<contract::InstanceSummary> described{};
   std::string protocol{};
-  std::set<std::string> configs{};  // the keys of those that it has got
+  std::set<std::string> configs{};  // addresses of the configs that it has received
 };
 
 // People know the name or the address of an instance, but rarely all that it sends. So its latest request is preferred.
@@ -157,7 +157,7 @@ class KeyLocator {
   FlatDocuments with_lines_;
 };
 
-// As Spring Boot compares names.
+// Normalizes a key like Spring Boot's relaxed binding.
 std::string relaxed_key_name(std::string_view key) {
   std::string name;
   for (const char c : key) {

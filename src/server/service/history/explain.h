@@ -1,5 +1,5 @@
-// Why a key has its value. The protocols select and merge the configs, with the functions that serve their clients;
-// this finds the key in them.
+// Explains why a key has its value. Each protocol selects and merges the configs with the same functions that serve its
+// clients, and this locates the key in them.
 #pragma once
 
 #include <functional>
@@ -15,22 +15,24 @@
 
 namespace cc::service {
 
-// What a client gets. The configs are those of load_config_for_display().
+// The configs that a client receives, as loaded by load_config_for_display().
 struct ClientSources {
   PropertySources sources{};
-  std::function<FlatKeyValues()> merge_keys{};  // its keys and values; called on a worker
+  std::function<FlatKeyValues()> merge_keys{};  // returns the merged keys; called on a worker
+  // The client may also receive configs of the shared application that the caller cannot read.
   bool has_hidden_shared_configs =
-      false;  // it may also get configs of the shared application, which the caller may not read
+      false;
   std::vector<std::string> omitted_config_names{};  // see apply_config_selection()
 };
-// The sources for RequestContext::instance.
+// Selects the sources for RequestContext::instance by the rules of one protocol.
 using ClientSourceSelector = Task<Result<ClientSources>> (*)(ServiceContext&, const RequestContext&,
                                                              const contract::ExplainKeyRequest&);
-// For clients of Spring Cloud Config, and of /v1/merged.
+// The selector for Spring Cloud Config and /v1/merged.
 Task<Result<ClientSources>> select_merged_sources(ServiceContext& services, const RequestContext& ctx,
                                                   const contract::ExplainKeyRequest& query);
 
-// Without a key, it lists all keys. Requires the permission to read the application. Revealed values are audited.
+// Explains query.key, or lists all keys if it is empty. Requires the permission to read the application. Revealed
+// values are audited.
 Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx,
                                                        const contract::ExplainKeyRequest& query,
                                                        ClientSourceSelector selector);

@@ -17,15 +17,17 @@
 
 namespace cc::service {
 
+// Lists a config's releases, latest first. Requires the permission to read it.
 Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx,
                                                            const ConfigAddress& address, PageRequest page);
 
-// The contents that the gray releases of a config have had, latest first; at least those that are based on `releases`,
-// a page of its history.
+// Lists the contents that a config's gray releases have had, latest first. Includes at least those based on `releases`,
+// a page from list_releases().
 Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx,
                                                               const ConfigAddress& address,
                                                               const std::vector<ReleaseInfo>& releases);
-// The content that a gray release got in this revision. Like a running one, it requires the permission to read drafts.
+// Returns the content that a gray release received in `revision`. Requires the permission to read drafts, even if it
+// has ended.
 Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
                                            const ConfigAddress& address, Revision revision);
 
@@ -33,7 +35,7 @@ Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const Reque
 struct DiffSide {
   enum class Kind { draft, published, release, gray } kind = Kind::published;
   ReleaseNumber release_number = 0;
-  Revision revision = 0;  // in which a gray release got its content
+  Revision revision = 0;  // for Kind::gray, the revision that set the content
 
   bool operator==(const DiffSide&) const = default;
   static Result<DiffSide> parse(std::string_view text);  // "draft", "published", "12", "@42"
@@ -44,8 +46,8 @@ struct DiffContents {
   std::string before, after;
 };
 
-// The contents of both sides, as the caller may see them. `published` is empty when the config is not published, so
-// that a first draft can be compared.
+// Returns both sides as the caller may see them. The published side of an unpublished config is empty, so that a first
+// draft can be compared.
 Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx,
                                               const ConfigAddress& address, DiffSide before, DiffSide after);
 
@@ -54,7 +56,8 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
                                              const ConfigAddress& address, ReleaseNumber target_release,
                                              std::string comment, std::optional<ExpectedRevision> expected);
 
-// Checks a release that will be published again. The error names the schemas, and the way out. Blocks.
+// Checks an old release against the current schemas before it is republished. The error names the schemas and how to
+// proceed. Blocks.
 Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy, const Release& release,
                                 const Deadline& deadline);
 

@@ -1,8 +1,8 @@
-// Source of the history: old releases and audit records. Combines the archive, if there is one, with the node's own
-// state.
+// Reads old releases and audit records from the node's own state and, if there is one, the archive.
 //
-//   CO_TRY(auto page, co_await query_history(context, call, WorkKind::query,
-//                                       [&](const HistorySource& source) { return source.history(key, page); }));
+//   CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+//     return source.list_releases(address, page);
+//   }));
 #pragma once
 
 #include <utility>
@@ -16,15 +16,17 @@ namespace cc::service {
 
 using archive::QueryResult;
 
-// Whether the commit with this revision and time was made by then.
+// Returns true if the commit with this revision and time happened at or before `as_of`.
 bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& as_of);
-// The same for a release or tombstone.
+// Like is_committed_as_of(), for a release or tombstone.
 bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& as_of);
 
-// not_found if `scope` may have had configs at that time that the nodes have forgotten since (history.age).
+// Fails with not_found if `scope` may have had configs at `as_of` that have since been purged (see the setting
+// history.age).
 Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope,
                                    const contract::PointInTime& as_of);
 
+// The queries block, so use this on a worker, normally through query_history().
 class HistorySource {
  public:
   // The arguments must outlive it. `archive` and `keyring` may be null.
@@ -32,25 +34,26 @@ class HistorySource {
                 const encryption::Keyring* keyring, const Deadline& deadline)
       : caller_(caller), local_queries_(local_queries), archive_(archive), keyring_(keyring), deadline_(deadline) {}
 
-  // Like state::Queries, with contents decrypted. A content is also secret if its config is secret now.
-  // Imported releases need a role: the other product showed its history to nobody without a login.
+  // Like state::Queries, but contents are decrypted, and marked secret if their config is secret now. Loading an
+  // imported release requires a role, because the source product did not show its history without a login.
   Result<QueryResult<Page<ReleaseInfo>>> list_releases(const ConfigAddress& address, const PageRequest& page) const;
   Result<QueryResult<ReleasePtr>> load_release(const ConfigAddress& address, ReleaseNumber release_number) const;
   Result<QueryResult<Page<AuditRecord>>> list_audit_records(const AuditFilter& filter, const PageRequest& page) const;
 
-  // The version that the config had then; 0: it did not exist. not_found if the history does not reach back so far.
-  // `reject`: also if a later restore has dropped versions, of which one may have been published then, or if
-  // an imported history begins after that time.
   enum class GapPolicy : unsigned char { ignore, reject };
+  // Returns the release that was published at `as_of`, or 0 if the config did not exist. Fails with not_found if the
+  // history does not reach back that far. With GapPolicy::reject, also fails if a later restore may have dropped that
+  // release, or if an imported history starts after `as_of`.
   Result<ReleaseNumber> release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
                                           GapPolicy gap_policy = GapPolicy::ignore) const;
 
-  // The content that a gray release got in this revision. not_found if there is none, or if it is no longer kept.
+  // Returns the content that a gray release received in `revision`. Fails with not_found if there is none or it was
+  // purged.
   Result<ReleasePtr> load_gray_content(const ConfigAddress& address, Revision revision) const;
-  // Latest first. At least those that are based on the releases `first_release` to `last_release`.
+  // Returns, latest first, at least the contents based on the releases from `first_release` to `last_release`.
   Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address, ReleaseNumber first_release,
                                                           ReleaseNumber last_release) const;
-  // See open_draft().
+  // Loads the draft and passes it through reveal_draft().
   Result<Draft> load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const;
 
   const state::Queries& local_queries() const { return local_queries_; }
@@ -66,8 +69,8 @@ class HistorySource {
   const Deadline& deadline_;
 };
 
-// `kind`: type of work when there is no archive. With one, the query uses separate threads, so that a slow database
-// does not block queries of the node's own state. Long work stays in its pool, so that it does not take those threads.
+// Runs `query` on a worker of type `kind`. With an archive, it uses WorkKind::archive_query instead, so that a slow
+// database cannot block local queries. Scans stay in their own pool, so that they do not tie up those threads.
 template <class Query>
 Task<std::invoke_result_t<Query&, const HistorySource&>> query_history(ServiceContext& services,
                                                                        const RequestContext& ctx, WorkKind kind,

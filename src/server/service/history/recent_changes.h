@@ -12,11 +12,11 @@ namespace cc::service {
 Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& services, const RequestContext& ctx,
                                                                contract::RecentChangesQuery query);
 
-// Sets the difference and the first keys for two decrypted contents of a config. Masks all values if it is secret, and
-// both values of a key if one is encrypted. Blocks. requires: the caller may see both contents
+// Fills `out` with the kind of diff and the first `max_keys` changed keys of two decrypted releases. Masks all values
+// if `is_secret`, and both values of a key if either is encrypted. The caller must be allowed to see both. Blocks.
 void summarize_key_changes(const RequestContext& ctx, const Release& before, const Release& after, bool is_secret,
                            std::size_t max_keys, contract::ConfigDiffSummary& out);
-// A summary without keys. Version 0: the config does not exist.
+// Returns a summary without keys. Release number 0 means that the config does not exist on that side.
 contract::ConfigDiffSummary make_config_summary(std::string address, ReleaseNumber before, ReleaseNumber after,
                                                 bool is_hidden);
 

@@ -13,16 +13,18 @@
 
 namespace cc::service {
 
-// Returns only configs that the caller may read. not_found when the commit changed none, or its releases were deleted.
+// Lists the changed configs that the caller may read. Fails with not_found if there are none, or their releases were
+// purged.
 Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services,
                                                                      const RequestContext& ctx, Revision revision);
 
-// The same with the contents that gray releases got in the commit. not_found if there is neither.
+// Like list_revision_changes(), but also includes the gray release contents of the commit. Fails with not_found if it
+// has neither.
 Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
                                                           contract::ReadRevisionRequest request);
 
-// Restores each config that the commit changed: publishes the previous release, or deletes the config. All in one
-// commit or none. conflict when one of them has changed since then.
+// Atomically restores each config that the commit changed, by publishing its previous release or deleting it. Fails
+// with conflict if one has changed since, unless the request is forced.
 Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx,
                                                contract::RollBackRevisionRequest request);
 

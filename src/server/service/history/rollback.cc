@@ -73,7 +73,7 @@ bool targets_single_config(const RollbackTarget& target) {
   return std::ranges::count(target.scope, '/') >= 3;
 }
 
-// Of the keys in the place; for a config its key.
+// Returns the address prefix of the scope, or the full address of a single config.
 std::string rollback_prefix(const RollbackTarget& target) {
   return target.scope.empty() || targets_single_config(target) ? target.scope : target.scope + '/';
 }
@@ -82,7 +82,7 @@ bool is_in_rollback_scope(const RollbackTarget& target, std::string_view address
   return targets_single_config(target) ? address == target.scope : address.starts_with(rollback_prefix(target));
 }
 
-// With tombstones.
+// Returns the config's release or tombstone, as a list of at most one.
 std::vector<view::PackedReleasePtr> find_latest_release(const ServiceContext& services, const std::string& address) {
   auto found = services.view.list_by_prefix(address, "", 1, view::TombstonePolicy::include);
   std::erase_if(found, [&](const view::PackedReleasePtr& entry) { return entry->address() != address; });
@@ -93,7 +93,7 @@ Result<std::vector<GrayRelease>> running_gray_releases(const state::Queries& que
   return queries.list_gray_releases("", true, {});
 }
 
-// requires: `running` is sorted by key
+// `running` must be sorted by address.
 auto config_gray_releases(const std::vector<GrayRelease>& running, const std::string& address) {
   return std::ranges::equal_range(running, address, {}, &GrayRelease::address);
 }
@@ -185,7 +185,7 @@ bool is_undone_with_revision(const identity::Caller& caller, const RollbackTarge
          can_end_group(caller, running, gray);
 }
 
-// A rollback does not start them again.
+// Warns about the gray releases that `change` abandoned, since a rollback does not restart them.
 Result<> warn_abandoned_grays(const state::Queries& queries, const state::ConfigChange& change, RollbackPlan& plan) {
   TRY(const auto periods, queries.list_gray_periods(change.release.address_text));
   for (const state::GrayPeriod& entry : periods) {
@@ -242,7 +242,7 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
     for (std::size_t i = 0; i < changes.size(); ++i) {
       const ReleaseInfo& after = changes[i].release;
       RollbackItem item{.current = latest[i]->unpack(), .restored = nullptr};
-      // A restore has replaced the version with the previous number, which only the archive can have.
+      // A restore has replaced the release with the previous number, which only the archive can have.
       ReleaseNumber release_number = changes[i].previous_release;
       if (after.author != "restore") {
         TRY(release_number, source.release_number_at(item.current->address, Revision{target.revision - 1}));
@@ -259,7 +259,7 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
   co_return plan;
 }
 
-// With tombstones.
+// Includes tombstones.
 std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const RollbackTarget& target) {
   if (targets_single_config(target)) return find_latest_release(services, target.scope);
   return services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
@@ -311,8 +311,8 @@ void add_same_name_configs(const ServiceContext& services, const identity::Calle
   }
 }
 
-// The other places whose configs the instances of this one get: the default cluster, and the shared application. For
-// one config, those of its name in them.
+// The other scopes whose configs this scope's instances receive: the default cluster and the shared application. For a
+// single config, only those with its name.
 std::vector<std::string> inherited_scopes(const ServiceContext& services, const identity::Caller& caller,
                                           const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
@@ -595,7 +595,7 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
   return {};
 }
 
-// With the other members of their groups, as far as the caller may read them.
+// Includes the other members of their groups, as far as the caller may read them.
 std::vector<contract::GrayReleaseRef> list_ended_grays(const identity::Caller& caller, const RollbackPlan& plan) {
   std::set<std::pair<std::string, std::string>> alone;
   std::set<std::pair<std::uint64_t, std::string>> groups;
@@ -643,8 +643,8 @@ Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& quer
   return scheduled;
 }
 
-// Names the scheduled publishes in the place; without a place, in the applications of the rollback. A request cannot be
-// published once one of its configs has a newer release, so these are left out.
+// Warns about scheduled publishes in the scope or, without one, in the affected applications. Skips requests that can
+// no longer be published because one of their configs has a newer release.
 void warn_scheduled_requests(const ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target,
                              const RollbackPlan& plan, const std::vector<ChangeRequest>& scheduled,
                              contract::RollbackPreview& preview) {
@@ -759,7 +759,8 @@ Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services
                                                                               .remove = !restored,
                                                                               .expected_revision = item.expected,
                                                                               .allow_empty = true});
-    // The mark lets it pass without steps. A deletion has no earlier version, so it names the one that it undoes.
+    // Marking it as a rollback exempts it from a rollout. A deletion restores no release, so it names the one that it
+    // undoes.
     config.rolled_back_from = restored ? restored->number : item.current->number;
     for (const GrayRelease& gray : item.abandoned_grays) {
       // Each rollback ends a rollout.

@@ -1,5 +1,6 @@
-// Rolls back several configs in one commit: those of a revision, or all of a place to how they were at a time. The
-// preview, the rollback and its change request are made of the same plan.
+// Rolls back several configs in one commit: either those of a revision, or a whole scope to a point in time. The
+// preview, the rollback and the change request share one planner. All three fail with not_found if history that they
+// need is missing.
 #pragma once
 
 #include "base/async/task.h"
@@ -10,12 +11,13 @@
 
 namespace cc::service {
 
-// All three return not_found if a part of the history that they need is missing.
+// Reports what a rollback would do, and whether it would be rejected. Uses a strong read.
 Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx,
                                                          contract::RollbackTarget target);
-// conflict if a config has changed since the preview, or without `force` since the revision.
+// Fails with conflict if a config has changed since the preview or, without `force`, since the target revision.
 Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
                                               contract::RollbackRequest request);
+// Opens a change request with the rollback instead of publishing it.
 Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
                                                         contract::RollbackProposal request);
 

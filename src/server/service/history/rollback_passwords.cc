@@ -53,7 +53,7 @@ struct OldPassword {
   };
   Kind kind;
   LocatedValue old;
-  // Of the first two kinds: the value with the current password. In a text, what replaces TextValue::raw_value.
+  // For the first two kinds, the value with the current password. In plain text, it replaces TextValue::raw_value.
   std::string replacement{};
 };
 using OldPasswords = std::vector<OldPassword>;
@@ -89,7 +89,7 @@ std::string replace_parts(std::string_view text, std::vector<std::pair<std::stri
   return result.append(from, text.data() + text.size());
 }
 
-// requires: they are of a text without flat keys
+// `passwords` must come from a format that cannot be flattened.
 std::string substitute_passwords(std::string_view target, const OldPasswords& passwords) {
   std::vector<std::pair<std::string_view, std::string>> parts;
   for (const OldPassword& entry : passwords) {

@@ -1,5 +1,5 @@
-// The passwords that a rollback would put back. Encrypted values are compared as they are stored, so that no result
-// confirms a guess. Both functions block, and take decrypted releases of one config.
+// Finds old passwords that a rollback would restore. Encrypted values are compared as ciphertext, so that no result can
+// confirm a guess. Both functions block, and take decrypted releases of the same config.
 #pragma once
 
 #include <vector>
@@ -12,11 +12,11 @@ namespace cc::service {
 
 struct RequestContext;
 
-// Warnings that name the keys, without values. requires: the caller may see both contents
+// Returns warnings that name the affected keys, but no values. The caller must be allowed to see both releases.
 std::vector<Error> find_old_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target);
 
-// `target` with the passwords of `latest`. Those that `latest` does not have stay. conflict if it is not known which is
-// which, or if they cannot be written there.
+// Returns `target` with its passwords replaced by those of `latest`. Passwords without a counterpart are left as they
+// are. Fails with conflict if the pairing is ambiguous or a value cannot be rewritten.
 Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest, const ReleasePtr& target,
                                           const Deadline& deadline);
 

@@ -11,7 +11,7 @@ namespace {
 using WireRecord = peer::InstancesResponse::Record;
 
 constexpr std::size_t kMessageHeaderBytes = 4;  // the tag and the length of a field, at most
-// Not 0, because a request can be noted while the answer is made.
+// Keeps ages positive for requests that are recorded while the response is being built.
 constexpr std::chrono::milliseconds kAgeOffset{1000};
 
 class InstanceRecordDecoder {

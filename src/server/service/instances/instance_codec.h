@@ -1,4 +1,4 @@
-// InstanceRecord in the answer to another node: InstancesResponse of proto/peer.proto.
+// Converts InstanceRecords to and from InstancesResponse in proto/peer.proto.
 #pragma once
 
 #include <cstddef>
@@ -18,18 +18,20 @@ class InstancesResponse;
 
 namespace cc::service {
 
-// A time travels as its age. 0 stands for a time that is not set.
+// Timestamps are sent as ages in milliseconds, plus a fixed offset, because clocks differ. 0 means unset.
 std::uint64_t encode_age(Timestamp time, Timestamp now);
 Timestamp decode_age(std::uint64_t age, Timestamp now);
 
 class InstanceRecordEncoder {
  public:
-  // `omit_details`: it leaves out what neither content nor state depend on.
+  // Appends to `out`, which must outlive the encoder. `omit_details` drops the fields that affect neither an instance's
+  // content nor its state.
   InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool omit_details)
       : out_(out), now_(now), omit_details_(omit_details) {}
 
+  // Records must be added in ascending order of their keys, which are prefix-compressed.
   void add(const InstanceRecord& record);
-  std::size_t encoded_bytes() const { return encoded_bytes_; }  // of all that it has added, or a little more
+  std::size_t encoded_bytes() const { return encoded_bytes_; }  // may slightly overestimate
 
  private:
   std::uint32_t intern(const DeliveredContentPtr& content);
@@ -39,11 +41,11 @@ class InstanceRecordEncoder {
   const Timestamp now_;
   const bool omit_details_;
   std::size_t encoded_bytes_ = 0;
-  std::string previous_key_, previous_owner_;                          // the position without its owner, and that
-  std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // of the shared parts that were added
+  std::string previous_key_, previous_owner_;  // the last record key, split before its owner
+  std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // shared contents and traits added so far
 };
 
-// Nothing if the answer is invalid. `now`: when it was made, by the clock of this node.
+// Returns nullopt if the response is invalid. `now` is the time at which it was created, by this node's clock.
 std::optional<std::vector<InstanceRecord>> decode_instance_records(const peer::InstancesResponse& in, Timestamp now);
 
 }  // namespace cc::service

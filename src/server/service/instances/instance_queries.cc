@@ -20,14 +20,14 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::size_t kCursorReserveBytes = 4096;  // each answer has the position after which the node has more
+constexpr std::size_t kCursorReserveBytes = 4096;  // space for the cursor in each response
 constexpr milliseconds kJobFanOutTimeout{1000};
 
 // Merges the sorted records of all nodes, a part at a time.
 class InstanceScanner {
  public:
   struct Query {
-    std::vector<std::string> prefixes;  // of the positions; sorted
+    std::vector<std::string> prefixes;  // record key prefixes, sorted
     std::string after{};
     ScopeSet scopes{{"", ""}};
     std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
@@ -36,7 +36,7 @@ class InstanceScanner {
 
   InstanceScanner(FanOut& fan_out, const Clock& clock) : fan_out_(fan_out), clock_(clock) {}
 
-  // Calls `visitor` for each instance, in the order of their positions, until it returns false.
+  // Calls `visitor` for each instance in record key order, until it returns false.
   void run(const Query& query, const std::function<bool(MergedInstance&)>& visitor) {
     fetch(query, [&](const std::vector<Group>& groups) {
       const std::map<std::string, Group> linked = fetch_linked(groups);
@@ -64,7 +64,7 @@ class InstanceScanner {
   }
 
  private:
-  using Group = std::vector<InstanceRecord>;  // those of one position
+  using Group = std::vector<InstanceRecord>;  // records with the same key
   struct Cursor {
     std::string after;
     bool is_done = false;
@@ -96,11 +96,12 @@ class InstanceScanner {
     return static_cast<std::uint16_t>(number);
   }
 
-  // False if the answer is invalid.
+  // Returns false if the response is invalid.
   bool receive(const FanOut::Response& response, Cursor& cursor) {
     const auto parsed = consensus::parse_proto<peer::InstancesResponse>(response.payload);
     if (!parsed || (!parsed->next_cursor().empty() && parsed->next_cursor() <= cursor.after)) return false;
-    // The answer was made between question and receipt. If its clock agrees, the times of all nodes compare exactly.
+    // The response was created between sending and receiving. If the peer's clock agrees, the times of all nodes
+    // compare exactly.
     const Timestamp created_at = std::clamp(Timestamp(milliseconds(parsed->now_ms())),
                                             std::min(response.sent_at, response.received_at), response.received_at);
     auto records = decode_instance_records(*parsed, created_at);
@@ -117,7 +118,7 @@ class InstanceScanner {
     return true;
   }
 
-  // Takes the records up to the position to which all nodes have sent theirs.
+  // Takes the records up to the key that all nodes have reached, so that no group is missing a later arrival.
   static std::vector<Group> take_complete_groups(Cursors& cursors) {
     std::vector<Group> groups;
     for (;;) {
@@ -159,7 +160,7 @@ class InstanceScanner {
     } while (std::ranges::any_of(cursors, [](const auto& entry) { return !entry.second.is_done; }));
   }
 
-  // By position.
+  // Returns the linked records by their key.
   std::map<std::string, Group> fetch_linked(const std::vector<Group>& groups) {
     constexpr std::size_t kMaxRequestBytes = consensus::PeerQuery::kMaxBytes / 4;
     std::map<std::string, std::size_t> positions;  // with the number of instances that name it
@@ -185,14 +186,14 @@ class InstanceScanner {
 
   FanOut& fan_out_;
   const Clock& clock_;
-  std::vector<std::pair<NodeId, std::string>> nodes_;  // with their sites, by InstanceRecord::source
+  std::vector<std::pair<NodeId, std::string>> nodes_;  // with their sites, by InstanceRecord::node_index
   bool is_warming_up_ = false;
   Timestamp last_start_{};
 };
 
 // --- what only the view knows ---
 
-// `held`: anything with a version and the name of a gray release.
+// `held` is anything with a release_number and a gray_name.
 template <class Held>
 void follow_promotion(const ServiceContext& services, const std::string& address, Revision content, Held& held) {
   if (held.gray_name.empty()) return;
@@ -227,7 +228,7 @@ void prepare_for_caller(const ServiceContext& services, const RequestContext& ct
 }
 
 struct RawInstanceCounts {
-  // By key, version, gray release and Instance::content.
+  // Keyed by address, release number, gray release and Instance::content_id.
   std::map<std::tuple<std::string, ReleaseNumber, std::string, Revision>, InstanceStateCounts, std::less<>>
       by_content{};
   std::map<std::string, InstanceStateCounts> by_application{};
@@ -393,7 +394,7 @@ std::string handle_instances_request(const FanOutSources& sources, const peer::I
   out.set_started_at(encode_age(sources.instances->started_at(), now));
   out.set_is_warming_up(sources.instances->is_warming_up(now));
   InstanceRecordEncoder encoder(out, now, request.is_brief());
-  // The node that asks checks can_see_reason() for its caller, but an observer is not trusted with that.
+  // The querying node checks can_see_reason() for its caller, but an observer is not trusted with that.
   const auto withholds_reason = [&](const InstanceRecord& record) {
     if (!record.reports || record.reports->refusal_reason.empty()) return false;
     const DeliveredContentPtr& refused = record.reports->refused_content;

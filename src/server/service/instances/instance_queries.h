@@ -1,5 +1,5 @@
-// The instances of all nodes. An instance that has used several nodes appears once: instance_record.h merges what they
-// know.
+// Queries the instances of all nodes. An instance that has used several nodes appears once, with its records merged as
+// in instance_record.h.
 #pragma once
 
 #include <cstddef>
@@ -27,10 +27,10 @@ struct RequestContext;
 
 // --- for requests ---
 //
-// An instance whose gray release was promoted is not notified, and appears with the published version at once. One that
-// has ended long after it got its content does not appear: it was replaced, and says nothing about that content.
+// An instance whose gray release was promoted is not notified, and immediately appears with the published release. One
+// that stopped long after receiving its content is omitted: it was replaced, which says nothing about that content.
 
-// Why an answer may lack instances.
+// Explains why a result may be missing instances.
 struct InstanceCoverage {
   std::vector<NodeId> missing_nodes{};  // their instances may be absent, or appear with an older content
   bool is_warming_up = false;           // see InstanceRegistry::start()
@@ -38,23 +38,23 @@ struct InstanceCoverage {
   bool is_incomplete() const { return is_warming_up || !missing_nodes.empty(); }
 };
 
-// A part of the list of instances.
+// Selects the instances to list.
 struct InstanceRange {
-  std::string address;  // of one config, or a prefix
+  std::string address;  // a config address or a prefix
   bool is_prefix = false;
   std::string cursor{};  // InstancePage::next_cursor of the previous page
 };
 
 struct InstancePage : InstanceCoverage {
-  std::vector<MergedInstance> items{};  // each is a cc::Instance; sorted by key and name_or_ip()
-  std::string next_cursor{};            // `cursor` of the next page; empty: this is the last one
+  std::vector<MergedInstance> items{};  // sorted by config address, then name_or_ip()
+  std::string next_cursor{};  // empty on the last page
 };
-// At most `limit` instances of the range, for the configs that the caller may read. A refusal has its reason only if
-// the caller may see the refused content. requires: limit > 0
+// Returns up to `limit` instances of the configs that the caller may read. `limit` must be positive. The reason for a
+// refusal can quote the content, so it is only included if the caller may see that.
 Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceRange range,
                                           std::size_t limit);
 
-// The instances of one config that have got the same content last.
+// Counts the instances of one config that last received the same content.
 struct ReleaseInstanceCounts {
   std::string address;
   ReleaseNumber release_number = 0;
@@ -63,42 +63,45 @@ struct ReleaseInstanceCounts {
   bool operator==(const ReleaseInstanceCounts&) const = default;
 };
 struct CountInstancesResult : InstanceCoverage {
-  std::vector<ReleaseInstanceCounts> items{};                   // sorted by key, version and gray release
-  std::map<std::string, InstanceStateCounts> by_application{};  // of all the configs together; "": it is not known
+  std::vector<ReleaseInstanceCounts> items{};  // sorted by address, release number and gray release
+  // totals over all configs; "" if the application is unknown
+  std::map<std::string, InstanceStateCounts> by_application{};
 };
-// Counts for those of the configs that the caller may read.
+// Skips the configs that the caller may not read.
 Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx,
                                                    std::vector<std::string> addresses);
 
-// Those of the configs for which FleetSnapshot::is_known_empty() holds; none if the nodes do not answer briefly. It
-// checks no permissions, because a caller may publish without the permission to read.
+// Returns the addresses that are known to have no instances, as in FleetSnapshot::is_known_empty(). Gives up if the
+// nodes do not respond quickly. Checks no permissions, because a caller may publish without being allowed to read.
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
                                                            std::vector<std::string> addresses);
 
-// For the response to a change, which is already made: the same call, but it waits only briefly for other nodes.
+// Returns a copy of `ctx` that waits only briefly for other nodes. Used to add details to the response of a change that
+// is already committed.
 RequestContext with_short_deadline(const ServiceContext& services, RequestContext ctx);
 
 // --- for the jobs of the leader ---
 //
 // They block for about a second at most, on any thread, and check no permissions.
 
+// The instances of one config on all nodes.
 struct FleetSnapshot {
-  // Each that has ended stays for kLostInstanceTtl, however long it had its content. Instance::release_number and gray
-  // are those of the request: compare Instance::content.
+  // Stopped instances remain for kLostInstanceTtl, however long they had their content. Their release_number and
+  // gray_name do not reflect a later promotion, so compare Instance::content_id instead.
   std::vector<cc::Instance> instances{};
   bool has_missing_nodes = false;
   bool is_warming_up = false;
-  bool is_truncated = false;  // a missing node has answered at first: it may have more records than the time allows
+  bool is_truncated = false;  // a node sent only part of its records, perhaps for lack of time
 
-  // Whether it is certain that the config has no instance. One that has ended still counts: it may only be cut off by
-  // a proxy, and Apollo's client then waits for up to two minutes before it tries again.
+  // Returns true if the config certainly has no instances. A stopped one still counts: a proxy may only have
+  // disconnected it, and Apollo's client then waits up to two minutes before retrying.
   bool is_known_empty() const { return instances.empty() && !has_missing_nodes && !is_warming_up; }
 };
 FleetSnapshot query_fleet(const FanOutSources& sources, const std::string& address);
 
-// The keys of the configs of which a waiting or reporting instance has got another content than it had, or has
-// reported a new refusal, within InstanceRegistry::kRecentChangeWindow. Sorted. Its cost does not depend on the number
-// of instances.
+// Returns the sorted addresses of the configs for which a watching or reporting instance received different content, or
+// reported a new refusal, within InstanceRegistry::kRecentChangeWindow. The cost does not depend on the number of
+// instances.
 std::vector<std::string> query_changed_configs(const FanOutSources& sources);
 
 // --- for handle_peer_request() ---

@@ -13,7 +13,7 @@ namespace {
 
 using RecordSpan = std::span<const InstanceRecord>;
 
-// A node notes a repeated read only once in this time.
+// A node records a repeated read only once in this interval.
 constexpr std::chrono::seconds kReadResolution{1};
 // A reporter repeats its report each minute. After this time it is no longer expected to report on a new content.
 constexpr std::chrono::minutes kReporterTimeout{3};
@@ -181,8 +181,8 @@ struct WaitHistory {
   }
 };
 
-// A starting program can read several times, so the reads after one break are one restart. Only a program that reads
-// again and again, and has not come back for longer than its pause, ends each time before it can wait.
+// A starting program can read several times, so all reads after one disconnect are one restart. But if it keeps reading
+// and has been silent for longer than its poll gap, it is crashing each time before it can wait.
 std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& waits, bool is_silent) {
   constexpr std::size_t kCrashLoopReads = 3, kMaxRestarts = 4;
   std::vector<Timestamp> reads, restarts, since_last_wait;
@@ -318,7 +318,7 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   } else if (waits.watching_since == Timestamp{} &&
              linked_waits.open_waits <= 1) {  // several waits cannot be told apart
     waits.add(linked);
-    // Not since when they are known: the waits from that address may have been those of another instance.
+    // Leave the first-seen times alone: earlier waits from that IP address may have been another instance's.
     for (const InstanceRecord& record : linked)
       instance.last_seen_at = std::max(instance.last_seen_at, record.last_seen_at);
   }

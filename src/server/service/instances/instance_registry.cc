@@ -18,7 +18,7 @@ namespace {
 namespace intrusive = boost::intrusive;
 using RecordDetail = InstanceRecord::DetailLevel;
 
-// The scope of a key: "prod/shop" for "prod/shop/default/a.yaml".
+// Returns "prod/shop" for "prod/shop/default/a.yaml".
 std::string_view application_prefix(std::string_view address) {
   return address.substr(0, address.find('/', address.find('/') + 1));
 }
@@ -78,12 +78,12 @@ struct InstanceRegistry::Entry {
   InstanceRecord record;
   intrusive::set_member_hook<intrusive::optimize_size<true>> by_key{};
   intrusive::list_member_hook<> by_age{}, by_owner{};
-  Owner* owner = nullptr;  // null: it was evicted, and lives only for its holds
-  // Of kAnyDirectory: see canary_config_address().
+  Owner* owner = nullptr;  // null if it was evicted, and only handles keep it alive
+  // Only set for kAnyDirectory. See canary_config_address().
   std::unique_ptr<Canary> canary{};
   Timestamp marked_proxy_at{};  // when InstanceRecord::is_proxy was last set
   std::uint32_t handle_count = 0;
-  // Fresh reads of the same content during its present wait. Such a program reads all the time, not only at its start.
+  // Cold reads of the same content during the current wait. Such a program reads all the time, not only at startup.
   std::uint8_t redundant_reads = 0;
 };
 
@@ -119,18 +119,18 @@ struct InstanceRegistry::Table {
   Mutex mutex;
   Timestamp started_at GUARDED_BY(mutex){};
   Timestamp warm_up_ends_at GUARDED_BY(mutex){};
-  std::size_t evicted GUARDED_BY(mutex) = 0;  // entries that live only for their holds
+  std::size_t evicted GUARDED_BY(mutex) = 0;  // entries that only handles keep alive
   // It owns the entries.
   intrusive::set<Entry, intrusive::member_hook<Entry, decltype(Entry::by_key), &Entry::by_key>,
                  intrusive::key_of_value<GetRecordKey>>
       entries GUARDED_BY(mutex);
-  // Those without a hold, least recently seen first.
+  // Entries without a handle, least recently seen first.
   intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle
       GUARDED_BY(mutex);
   std::map<std::string, Entry::Owner, std::less<>> owners GUARDED_BY(mutex);
   std::set<std::pair<std::size_t, std::string_view>> shares GUARDED_BY(mutex);  // number of entries, and their owner
   std::array<DeliveredContentPtr, 256> contents GUARDED_BY(mutex);              // recent ones, for sharing
-  std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);      // by key
+  std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);  // by address
   std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes
       GUARDED_BY(mutex);  // last seen, by application_prefix()
 };
@@ -174,7 +174,7 @@ void InstanceRegistry::Table::evict(Entry& entry) {
   const std::unique_ptr<Entry> last(&entry);
 }
 
-// Not only the largest owner is refused: two of them could take turns.
+// Rejecting only the largest owner would not be enough, because two owners could alternate.
 bool InstanceRegistry::Table::has_capacity(std::string_view owner_name) const {
   if (evicted < max_records) return true;
   const auto owner = owners.find(owner_name);
@@ -422,7 +422,7 @@ void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const
 }
 
 std::string_view InstanceRegistry::config_address(Handle handle) {
-  return handle.entry->record.address();  // the position never changes
+  return handle.entry->record.address();  // needs no lock, because the key never changes
 }
 
 void InstanceRegistry::record_delivery(Handle handle, const view::PackedRelease& release, Timestamp now) {
@@ -517,12 +517,13 @@ std::string InstanceRegistry::visit_records(std::string_view prefix, std::string
                                          "/\xff");  // skips the application
         continue;
       }
-      // The readers that its waits belong to are forgotten, so it must stand for them.
+      // The readers that its waits belong to have expired, so it must stand for them.
       if (record.is_proxy && it->marked_proxy_at < now - kIdleTtl) it->record.is_proxy = false;
       if ((it->handle_count != 0 || record.last_seen_at >= now - kIdleTtl) && !visitor(record))
         return record.record_key;
       ++it;
     }
+    // Resume by key, because the iterator may become invalid once the lock is released.
     from = it->record.record_key;
   }
 }

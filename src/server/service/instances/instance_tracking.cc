@@ -28,7 +28,7 @@ std::string credential_application(const identity::Caller& caller) {
   return std::ranges::all_of(caller.key_callers, matches) ? application : std::string();
 }
 
-// Without those that the key has, so that the records of an instance can share their traits.
+// Drops the names that the address already contains, so that an instance's records can share their traits.
 RequestedNames keep_mapped_names(const NameMappings& mappings, RequestedNames names) {
   const auto clear_unmapped = [&](MappingKind kind, std::string& name) {
     if (mappings.resolve(kind, name) == name) name = {};
@@ -83,7 +83,7 @@ RequestStamp request_stamp(const ServiceContext& services) {
   return {.time = services.clock.wall_time(), .revision = services.view.revision()};
 }
 
-// The output of a program: line breaks become blanks, and other control characters become visible.
+// Reasons are program output. Replaces line breaks with spaces, and escapes other control characters.
 std::string sanitize_reason(std::string_view reason) {
   constexpr std::size_t kMax = contract::InstanceReport::kMaxReasonBytes;
   std::string line(trim(reason).substr(0, 2 * kMax));
@@ -161,7 +161,7 @@ struct InstanceWait::State {
   ~State() {
     const Timestamp now = services.clock.wall_time();
     const bool aborted = is_pending && !services.stopping;
-    // It does not use the view then: when the node ends, that may be on another thread.
+    // Avoid the view in these cases: at shutdown, the destructor may run on another thread.
     const bool may_have_changed = !is_pending && !services.stopping && services.view.revision() != start_revision;
     for (const InstanceRegistry::Handle handle : handles) {
       const view::PackedRelease* const release =
@@ -188,7 +188,7 @@ void InstanceWait::acquire_handle(ServiceContext& services, const InstanceDescri
   auto& handles = state_->handles;
   if (handles.size() >= kMaxConfigsPerWait) return;
   if (handles.size() == handles.capacity())
-    handles.reserve(2 * handles.size());  // so that no hold is lost without memory
+    handles.reserve(2 * handles.size());  // so that a failed allocation cannot leak the handle
   const InstanceRegistry::Handle handle =
       services.instances->record_poll(descriptor, release, poll, request_stamp(services));
   if (handle.entry != nullptr) handles.push_back(handle);

@@ -8,7 +8,7 @@
 
 namespace cc::service {
 
-// `prefix`: of their positions.
+// Returns the instances whose record keys start with `prefix`.
 inline std::vector<MergedInstance> list_local_instances(const InstanceRegistry& instances, const std::string& prefix,
                                                         Timestamp now) {
   std::vector<MergedInstance> result;

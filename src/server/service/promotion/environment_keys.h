@@ -15,14 +15,14 @@ namespace cc::service {
 
 using contract::EnvironmentKeysResponse;
 
-// Contains only applications that the caller may read.
+// Omits the applications that the caller may not read.
 Task<Result<EnvironmentKeysResponse>> read_environment_keys(ServiceContext& services, const RequestContext& ctx);
 // Returns all patterns after the change.
 Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services,
                                                                       const RequestContext& ctx,
                                                                       contract::PutEnvironmentKeysRequest request);
 
-// The patterns that apply to an application: those for all applications come first.
+// Returns the global patterns, followed by those of `application`.
 std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries,
                                                   const std::string& application);
 

@@ -8,9 +8,9 @@
 
 namespace cc::service {
 
-// Sets `changed_in_target` of the keys whose last change in the target is later than their last change in the source,
-// or of the config if it has no keys. Looks at the last releases only, and skips what it cannot read. `budget_bytes`:
-// the bytes of contents that may still be read, which it reduces. Blocks.
+// Sets `changed_in_target` on each key that changed more recently in the target than in the source, or on the config if
+// it has no keys. This is best effort: it examines only recent releases and skips unreadable ones. Subtracts the
+// content that it reads from `budget_bytes`, and stops when that runs out. Blocks.
 void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& history, const PromotionJob& job,
                                PromotedConfig& config, std::uint64_t& budget_bytes);
 

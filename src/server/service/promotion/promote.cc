@@ -57,7 +57,7 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
   return command;
 }
 
-// Of the releases and patterns that a promotion is computed from. Contents are left out, because they may be secret.
+// Hashes the release numbers and patterns that a promotion is computed from. Omits contents, which may be secret.
 std::string promotion_fingerprint(const PromotionResult& promotion, const std::vector<EnvironmentKeyPatterns>& keys) {
   std::string inputs;
   for (const PromotedConfig& config : promotion.configs) {

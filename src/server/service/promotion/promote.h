@@ -28,25 +28,26 @@ struct PlannedContent {
   ReleaseNumber source_release = 0;
   Format format = Format::text;
   std::string content;
-  ReleaseNumber base_release = 0;  // the version in the target on which the content is based; 0: none
+  ReleaseNumber base_release = 0;  // the target release that the content is based on, or 0
   bool is_secret = false;
-  Revision draft_revision = 0;  // revision of the existing draft; 0: none
+  Revision draft_revision = 0;  // the revision of the existing draft, or 0
 };
 
 struct PromotionResult : contract::PromotionResponse {
-  std::vector<PlannedContent> contents{};  // contents that change, and have all values
+  std::vector<PlannedContent> contents{};  // the changed contents that have no missing values
   bool replayed = false;
 };
 
-// Calculates the result of a promotion. not_found if an environment, an application, a config or a key does not exist.
+// Computes a promotion without saving it. Fails with not_found if an environment, application, config or key does not
+// exist.
 Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx,
                                              const PromotionRequest& request);
-// The same, and saves drafts of all changes in one commit, or none. invalid_argument, with the keys in details
-// {"missing":[{"config","key"}]}, if the target lacks values; conflict if another user has a draft. With
-// RequestContext::dry_run it saves nothing, and returns the promotion with these two errors as `refusal`.
+// Plans a promotion and atomically saves all changes as drafts. Fails with invalid_argument and the details
+// {"missing":[{"config","key"}]} if the target is missing values, and with conflict if another user has a draft. A dry
+// run saves nothing, and returns these two errors in `rejection`.
 //
-// With PromotionRequest::change_request, no drafts are saved if the change request would be refused. Without any config
-// in it, no change request is opened.
+// If PromotionRequest::change_request is set, it is checked before any draft is saved, and opened in a second commit
+// unless it would be empty.
 Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,
                                               PromotionRequest request);
 

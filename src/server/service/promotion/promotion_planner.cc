@@ -258,7 +258,7 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
   std::string content = reveal_content(ctx_, source);
   if (keyring_ != nullptr && !hide_values && encryption::has_encrypted_values(content) &&
       try_reveal_secret(ctx_, source.address_text, source.number)) {
-    // The answer tells whether the values of the target are equal.
+    // The response shows whether the target's values are equal, so it reveals them too.
     if (target && target->revealed_copy) try_reveal_secret(ctx_, target->address_text, target->number);
     content = encryption::reencrypt_values_for_target(*keyring_, job.source_address, content, job.target_address,
                                                       target_text.content.value_or(""));

@@ -19,11 +19,11 @@
 
 namespace cc::service {
 
-// Reads the content of the draft, which belongs to the caller. It may have been discarded since it was listed.
+// Loads the caller's own draft into job.draft, or clears that if it was discarded since it was listed. Blocks.
 Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
                         PromotionJob& job);
 
-// Blocks; any thread. The arguments must outlive it.
+// Plans one promotion. It blocks, so use it on a worker. Not thread-safe. The constructor's arguments must outlive it.
 class PromotionPlanner {
  public:
   PromotionPlanner(const RequestContext& ctx, const PromotionRequest& request, const encryption::Keyring* keyring,
@@ -37,9 +37,9 @@ class PromotionPlanner {
 
   // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
   void set_environment_patterns(const std::vector<std::string>& patterns) { environment_keys_ = KeyPatterns(patterns); }
-  // Adds the config to the promotion. Returns timeout after the deadline.
+  // Adds the job's config to `promotion`. Fails with timeout after the deadline.
   Result<> plan(const PromotionJob& job, PromotionResult& promotion);
-  // Must be called after all jobs. Returns not_found if no config has a key or a value of the request.
+  // Call after all jobs. Fails with not_found if a key or value in the request matched no config.
   Result<> check_all_keys_matched() const;
 
  private:
@@ -53,7 +53,7 @@ class PromotionPlanner {
   // Whether the config has one of the selected keys, in the source or in the target.
   bool has_selected_key(const Release& source, const ReleasePtr& target);
   Result<TargetText> load_target_text(const PromotionJob& job, const ReleasePtr& target) const;
-  // nullopt if the user has omitted the config.
+  // Returns nullopt if the user has omitted the config.
   Result<std::optional<PlannedContent>> plan_text(const PromotionJob& job, const Release& source,
                                                   const ReleasePtr& target, bool hide_values, PromotedConfig& config,
                                                   PromotionResult& promotion);
@@ -71,7 +71,7 @@ class PromotionPlanner {
   const Deadline& deadline_;
   std::set<std::size_t> matched_keys_;           // indexes of the request's keys that were found
   std::set<std::string> used_values_;            // names of its values that were used
-  std::set<std::string> matched_keep_patterns_;  // its patterns of `keep` that have selected a key
+  std::set<std::string> matched_keep_patterns_;  // the patterns in its `keep_keys` that matched a key
   bool has_hidden_configs_ = false;              // a config was left out, because the caller may not see it
 };
 

@@ -16,10 +16,10 @@
 
 namespace cc::service {
 
-// One config, before its content is read.
+// One config to promote, before its content is read.
 struct PromotionJob {
   ConfigAddress source_address, target_address;
-  view::PackedReleasePtr source, target;  // published release; null: none
+  view::PackedReleasePtr source, target;  // the published releases; either may be null
   bool can_reveal_source = false, can_reveal_target = false;
   ContentPolicy policy{};
   std::optional<Draft> draft{};  // the draft in the target; if it belongs to the caller, with decrypted content
@@ -28,29 +28,28 @@ struct PromotionJob {
   bool is_secret_in_target() const { return policy.is_secret || (draft && draft->secret); }
 };
 
-// "staging", "staging/shop", "staging/shop/default" or a config key.
+// The parsed form of "staging", "staging/shop", "staging/shop/default" or a config address.
 struct PromotionScope {
-  ConfigAddress partial_address;  // empty application, cluster or name: all
-  std::string prefix;             // prefix of the keys
+  ConfigAddress partial_address;  // an empty application, cluster or name matches all
+  std::string prefix;  // the common prefix of the addresses
 };
 Result<PromotionScope> parse_promotion_scope(const std::string& scope, const SizeLimits& limits);
-// The key in the other environment.
 std::string replace_environment(const std::string& environment, std::string_view address);
 
-// The published configs whose keys begin with `prefix`, by key.
+// Returns the published configs under `prefix`, sorted by address. Checks no permissions.
 std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext& services, const std::string& prefix);
 
-// Data of both environments from the state.
+// The inputs of a promotion that are not in the view.
 struct PromotionTargetState {
   std::vector<EnvironmentKeyPatterns> environment_keys;
-  std::map<std::string, Draft> drafts;  // by key; without content
+  std::map<std::string, Draft> drafts;  // by address; without content
 };
-// not_found if an environment or application does not exist.
+// Fails with not_found if an environment or application does not exist. Blocks.
 Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& source_scope,
                                                const std::string& target_environment);
 
-// By key in the target. not_found if the source has no matching config; exhausted if they are too large for one
-// request.
+// Returns the jobs by target address. Fails with not_found if the source has no matching config, and with exhausted if
+// their total size exceeds the transfer limit.
 Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services,
                                                                   const RequestContext& ctx,
                                                                   const PromotionScope& source_scope,

@@ -14,16 +14,15 @@ namespace cc::service {
 
 inline constexpr std::string_view kDefaultCluster = "default";
 
-// The clusters to search, in order: those in `requested_clusters`, without duplicates, then `default`.
+// Returns `requested_clusters` followed by `default`, without duplicates or empty names.
 std::vector<std::string> cluster_search_order(std::span<const std::string_view> requested_clusters);
 
-// The release that `instance` gets; null if there is no such config, or if it was deleted. A name from a client may
-// contain
-// '/': configs of another application found that way are not returned.
+// Returns the release that `instance` receives, or null if the config does not exist or was deleted. It is safe to pass
+// names from clients: a '/' in them cannot reach another application's configs.
 ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
                        std::string_view cluster, std::string_view name, const InstanceIdentity& instance);
 
-// The first published config among `names`, in the first cluster that has one of them. Null when there is none.
+// Returns the first published config among `names` in the first cluster that has any of them, or null.
 ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
                        std::span<const std::string> clusters, std::span<const std::string> names,
                        const InstanceIdentity& instance);

@@ -8,7 +8,7 @@
 namespace cc::service {
 namespace {
 
-constexpr std::chrono::seconds kBaseSearchTimeout{1};  // then the whole content is the faster answer
+constexpr std::chrono::seconds kBaseSearchTimeout{1};  // beyond this, sending the full content is faster
 
 bool is_base(const DeltaBaseQuery& query, const ReleasePtr& release) {
   return release && !release->deleted && !release->secret && query.predicate(*release);

@@ -1,7 +1,7 @@
-// Finds the release that a client has, the base, so that it can be sent only the difference (decision 0043).
+// Finds the release that a client already has, the base, so that only a delta needs to be sent (decision 0043).
 //
-// A difference confirms that the client has named the base correctly, and its size shows how similar two contents are.
-// So no secret takes part in one, and the base is a content of the same config that every reader of it may read.
+// A delta confirms that the client identified the base correctly, and its size shows how similar the contents are. So
+// deltas never involve secrets, and the base is content of the same config that all its readers may read.
 #pragma once
 
 #include <cstddef>
@@ -12,29 +12,28 @@
 
 namespace cc::service {
 
-// A smaller content is sent whole: it needs only a few packets. In bytes.
+// Smaller content is sent in full, since it needs only a few packets.
 inline constexpr std::size_t kMinDeltaContentBytes = 4u << 10;
-// Whether a difference is worth sending. Sizes in bytes.
 constexpr bool is_delta_worthwhile(std::size_t delta_bytes, std::size_t full_bytes) {
   return delta_bytes <= full_bytes / 2;
 }
 
-// Whether this release, in the form that the caller gets, may be sent as a difference.
+// Returns true if `release`, in the form that the caller receives, may be sent as a delta.
 bool allows_delta(const ServiceContext& services, const Release& release);
 
-// How the client names its base. requires: the caller may read the config, and allows_delta().
+// Identifies a client's base. The caller must be allowed to read the config, and allows_delta() must hold.
 struct DeltaBaseQuery {
   ConfigAddress address;
   ReleaseNumber release_number = 0;
   std::function<bool(const Release&)> predicate;
 };
 
-// Looks at the published release, at what the instance gets, and at what it got before the last change of a gray
-// release. Null if none matches.
+// Tries the published release, the instance's release, and the one that it had before a gray release last changed.
+// Returns null if none matches.
 ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance,
                                    const DeltaBaseQuery& query);
-// Looks at that version in the history of this node. Null if it does not match, or cannot be read within a second.
-// Blocks: only for workers.
+// Tries query.release_number in this node's history. Returns null if it does not match or cannot be read within a
+// second. Blocks, so call it on a worker.
 ReleasePtr find_delta_base_in_history(const SharedDependencies& dependencies, const DeltaBaseQuery& query);
 
 }  // namespace cc::service

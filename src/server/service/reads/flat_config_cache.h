@@ -1,5 +1,5 @@
-// Cache of configs as flat keys, for protocols that serve keys. A release is parsed at its first request. One cache for
-// each I/O thread.
+// An LRU cache of flattened configs, for protocols that serve individual keys. A release is parsed when it is first
+// requested. Each I/O thread has its own cache. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,7 @@ struct ServiceContext;
 struct FlatConfig {
   ReleasePtr release;
   FlatDocuments documents;
-  std::size_t memory_bytes = 0;  // in memory
+  std::size_t memory_bytes = 0;  // includes the release's content
 };
 using FlatConfigPtr = std::shared_ptr<const FlatConfig>;
 
@@ -35,9 +35,11 @@ class FlatConfigCache {
 
   explicit FlatConfigCache(std::size_t max_bytes = kDefaultMaxBytes) : configs_(max_bytes) {}
 
-  // Parses the config on a worker of type `work_kind`, unless that is quick. With WorkKind::read, it does so once for
-  // all concurrent requests; these never wait for other types. exhausted when its keys are too large: see flatten().
-  // requires: the release is published, and the caller may read it.
+  // Returns the flattened release, parsing it on a `work_kind` worker unless that is cheap. Concurrent requests with
+  // WorkKind::read share one parse, and never wait for other kinds. Fails with exhausted if the keys are too large (see
+  // flatten_config()).
+  //
+  // The release must be published and readable by the caller. Secret access is checked on every call, even on a hit.
   Task<Result<FlatConfigPtr>> get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
                                            WorkKind work_kind = WorkKind::read);
 
@@ -54,7 +56,7 @@ class FlatConfigCache {
   Task<Result<>> parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
                             const ReleasePtr& release, const std::function<void()>& parse, ParseResultPtr& result);
 
-  LruCache<Entry> configs_;  // by key; the latest requested release of each config, and each gray release
+  LruCache<Entry> configs_;  // the latest requested release of each config, and each gray release
   std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> in_flight_;  // cancelled when parsing is done
 };
 

@@ -1,5 +1,5 @@
-// The configs below a prefix as one caller gets them. The view is searched once after each change in the application;
-// further requests take no time that depends on the number of configs.
+// Lists the configs under a prefix as one caller sees them. The view is searched once after each change in the
+// application. The cost of later requests does not depend on the number of configs.
 #pragma once
 
 #include <cstddef>
@@ -15,33 +15,34 @@
 
 namespace cc::service {
 
-// In order of key; with gray releases and decrypted values, and without secret configs that the caller may not see.
+// Sorted by address, with gray releases selected and values decrypted. Omits secret configs that the caller may not
+// see.
 using ListedReleases = std::shared_ptr<const std::vector<view::PackedReleasePtr>>;
 
 struct ConfigListing {
-  ResponseCacheKey cache_key;  // of the prefix and the releases
+  ResponseCacheKey cache_key;  // covers the prefix and the releases
   std::size_t config_count = 0;
   std::uint64_t content_bytes = 0, max_content_bytes = 0;
-  bool is_filtered_by_permissions = false;  // the caller may not see all that is, or could be, below the prefix
+  bool is_filtered_by_permissions = false;  // the caller cannot see everything that is, or could be, under the prefix
 
   // The other members are for the functions below.
   bool is_truncated = false;                 // the search was not finished, and no other member is set
-  std::vector<std::string> gray_addresses;   // the keys of the configs with gray releases
-  std::vector<ConfigAddress> secret_scopes;  // a key of each application that has secrets
+  std::vector<std::string> gray_addresses;  // the configs that have gray releases
+  std::vector<ConfigAddress> secret_scopes;  // one address from each application that may have secrets
   std::vector<SecretReveal> secret_reveals;  // the listed releases that are secret or decrypted
   std::map<std::string, std::uint64_t, std::less<>> count_by_environment;  // numbers of listed configs
-  std::string caller_variant_key;              // what the caller gets of `gray_addresses` and `secret_scopes`
-  mutable ListedReleases::weak_type releases;  // exist while a request needs them
+  std::string caller_variant_key;  // which variants of `gray_addresses` and `secret_scopes` the caller gets
+  mutable ListedReleases::weak_type releases;  // alive only while a request uses them
 };
 using ConfigListingPtr = std::shared_ptr<const ConfigListing>;
 
-// Whether get_listing() would search too long for an I/O thread: see http::Request::try_defer_to_background().
+// Returns true if get_listing() would take too long for an I/O thread. See http::Request::try_defer_to_background().
 bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
 ConfigListingPtr get_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
-// requires: get_listing() has returned `listing` for these arguments, and the view has not changed since.
+// `listing` must come from get_listing() with the same arguments, and the view must not have changed since.
 ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
                                    const ConfigListing& listing);
-// Call it when the contents are sent: it opens the secrets, and counts for the metrics.
+// Must be called when the contents are sent. Records the reveal of their secrets, and updates the metrics.
 void record_listing_read(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing);
 
 }  // namespace cc::service

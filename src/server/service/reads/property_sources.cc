@@ -30,7 +30,7 @@ namespace cc::service {
 // What is the same for all instances of an application in one cluster.
 struct ApplicationConfigs {
   ConfigInventory without_gray;
-  std::vector<std::string> with_gray;  // keys: what an instance gets of these depends on the instance
+  std::vector<std::string> with_gray;  // addresses whose content depends on the instance
 };
 
 namespace {
@@ -116,11 +116,11 @@ Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const Requ
 
 using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const RequestContext&, ReleasePtr);
 
-// One search for the sources of a request. A config can name further ones, and parsing may need a worker. So the
-// selection is repeated until it asks for no config that is not loaded.
+// One search for the sources of a request. A config can import others, and parsing may need a worker, so the selection
+// is repeated until every config that it needs is loaded.
 //
-// A worker may not use the view. There the selection takes an unknown config as absent and notes its key; it is also
-// repeated if one of these exists.
+// A worker must not use the view. It treats unknown configs as absent and records their addresses, and the selection is
+// repeated if any of them exists.
 class SourceSearch {
  public:
   SourceSearch(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request,
@@ -140,7 +140,7 @@ class SourceSearch {
     }
   }
 
-  // In `ticket` for an application; null for a person.
+  // `ticket` is set for an application's request, and null for a user's.
   Task<Result<SelectedSourcesPtr>> run_on_workers(ResponseQueueTicket* ticket) {
     const auto cached_lookup = [this](const std::string& address) {
       const auto [it, is_new] = lookups_.try_emplace(address);

@@ -1,5 +1,5 @@
-// The configs of an application in Spring Boot's order of precedence (documents/merge/source_selection.h), as the
-// caller may read them: from the application's cluster or otherwise from `default`.
+// Selects an application's configs in Spring Boot's order of precedence (see documents/merge/source_selection.h), as
+// the caller may read them. Each comes from the requested cluster, or else from `default`.
 #pragma once
 
 #include <cstdint>
@@ -25,32 +25,33 @@ inline const std::vector<std::string> kDefaultProfiles{"default"};
 
 struct PropertySourcesRequest {
   std::string environment;
-  // the last one wins; the shared application is added with the lowest precedence
+  // The last one wins. The shared application is added with the lowest precedence.
   std::vector<std::string> applications;
-  std::string cluster;                                   // "": `default`
+  std::string cluster;  // empty means `default`
   std::vector<std::string> profiles = kDefaultProfiles;  // the last one wins
   std::vector<std::string> config_stems{"application"};  // without profile and extension; the last one wins
   std::vector<std::string> config_names{};               // see SourceQuery
 };
 
-// The names in "dev, eu". A repeated name counts once, at its first place.
+// Splits a list such as "dev, eu". Keeps only the first occurrence of each name.
 std::vector<std::string> parse_name_list(std::string_view list);
 
 // The configs that the caller's instance gets from the last application of a request, in its cluster and in `default`.
 struct ConfigInventory {
-  std::vector<std::string> names;  // of those with keys
-  Revision latest_revision = 0;    // the latest change of any config there, also a deletion
-  bool is_complete = true;         // false: there are too many to list
+  std::vector<std::string> names;  // only configs that can be flattened
+  Revision latest_revision = 0;  // the latest change of any config there, including deletions
+  bool is_complete = true;  // false if there are too many to list
 };
-// Empty for a request that authorize_sources() refuses for its profiles or for that application.
+// Safe to call before authorize_sources(): the result is empty if the caller may not read the application, or there are
+// too many profiles.
 ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx,
                                      const PropertySourcesRequest& request);
-// PropertySourcesRequest::names for all of them.
+// Returns the PropertySourcesRequest::config_names that select the whole inventory.
 std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory,
                                                 const PropertySourcesRequest& request);
 
-// Sets the configs of a request from a person's list: stems as for Spring, or whole names. Without a list it keeps
-// `application`, unless the application has only other configs. Returns the names that it leaves out by itself.
+// Sets the configs of `request` from a user's list of Spring-style stems or full names. Without a list, keeps the stem
+// `application`, unless the application has only other configs. Returns the names that this default omits.
 std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
                                                 const std::optional<std::string>& config_list,
                                                 PropertySourcesRequest& request);
@@ -58,25 +59,26 @@ std::vector<std::string> apply_config_selection(ServiceContext& services, const 
 // One document of a config.
 struct PropertySource {
   FlatConfigPtr config;
-  const FlatDocument* document = nullptr;
+  const FlatDocument* document = nullptr;  // points into `config`
   // "prod/shop/default/application-dev.yml", with " (document #1)" when there are several. Unique within a list.
   std::string name;
 };
 using PropertySources = std::vector<PropertySource>;  // the first wins
 
-// Whether resolve_sources() could search too long for an I/O thread: see http::Request::try_defer_to_background(). That
-// also depends on what the configs import, so it is true for each new search of an owner whose CpuBudget is used up.
+// Returns true if resolve_sources() could take too long for an I/O thread (see
+// http::Request::try_defer_to_background()). The cost also depends on imports, so any uncached selection counts as
+// expensive once the owner's CpuBudget is exhausted.
 bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
 
-// "" if there is none, or if the caller may not read it.
+// Returns the name of the shared application, or "" if there is none or the caller may not read it.
 std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
                                              std::string_view environment);
-// A number that increases with each change of a config that the request could select, and sometimes with others.
+// Returns a number that increases whenever a config that the request could select changes, and sometimes for other
+// changes.
 std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx,
                                  const PropertySourcesRequest& request);
 
-// Requires the permission to read all of the applications; a refusal is audited. Also refuses invalid names, and more
-// names than allowed in one request.
+// Checks the permission to read all the applications, and audits a denial. Also rejects invalid or too many names.
 Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
 
 struct SelectedSources {
@@ -86,40 +88,41 @@ struct SelectedSources {
   std::vector<ConfigPrecedence> config_ranks;
   // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
   std::vector<ReleasePtr> releases;
-  ResponseCacheKey cache_key;      // of `sources` and `config_ranks`
-  std::uint64_t parsed_bytes = 0;  // of the parsed configs
+  ResponseCacheKey cache_key;  // covers `sources` and `config_ranks`
+  std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
   bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseBytes or more
-  // The configs that the selection has looked at and that differ between callers, with the release that it has used.
+  // The examined configs that differ between callers, with the release used for each. A cached selection is only reused
+  // for callers that get the same releases.
   std::vector<std::pair<std::string, ReleasePtr>> caller_specific_releases;
 };
 using SelectedSourcesPtr = std::shared_ptr<const SelectedSources>;
-// Fails if the caller may not see a secret config among them, because an application must not start without it.
-// requires: authorize_sources()
+// Selects and parses the sources, or returns them from the cache. Fails if one is a secret that the caller may not see,
+// because an application must not start without it. Call authorize_sources() first.
 Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx,
                                                  const PropertySourcesRequest& request);
 
-// A release as keys, for a person who looks at what a client gets. It is not recorded as a read, and encrypted values
-// stay encrypted. A secret config that the caller may not see is masked (is_masked()), and has one empty document.
-// requires: the caller may read the config
+// Flattens a release for a user who is inspecting what a client receives. Does not count as a read, and leaves values
+// encrypted. A secret config that the caller may not see is masked (see is_masked()) and has one empty document. The
+// caller must be allowed to read the config.
 Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
                                                     ReleasePtr release);
-// The sources of resolve_sources(), as load_config_for_display() returns them. requires: authorize_sources()
+// Like resolve_sources(), but loads the configs with load_config_for_display(). Call authorize_sources() first.
 Task<Result<PropertySources>> load_sources_for_display(ServiceContext& services, const RequestContext& ctx,
                                                        const PropertySourcesRequest& request);
 
-// The work of merging the sources, for get_or_build_response(). `expand_placeholders`: placeholders will be replaced.
+// Estimates the cost of merging the sources, for get_or_build_response().
 std::uint64_t estimate_merge_bytes(const SelectedSources& selected, bool expand_placeholders);
 // See merge_documents().
 FlatKeyValues merge_sources(std::span<const PropertySource> sources);
-// `keys`, the result of merge_sources(), after resolve_placeholders().
+// Applies resolve_placeholders() to `keys`, the result of merge_sources().
 Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& keys);
-// For render_merged_document(). Valid as long as the sources are.
+// Returns the input for render_merged_document(). It points into `sources`.
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
-// Whether one of them is a secret config, or has decrypted values.
+// Returns true if any source is a secret config or has decrypted values.
 bool has_secrets(const PropertySources& sources);
-// Those of `names` that are not among the sources: a config can import others.
+// Removes the names that are among `sources`, for example because another config imports them.
 std::vector<std::string> remove_selected_names(std::vector<std::string> names, const PropertySources& sources);
-// The latest revision among them; 0 when there is none.
+// Returns 0 if there are no sources.
 Revision max_source_revision(const PropertySources& sources);
 
 }  // namespace cc::service

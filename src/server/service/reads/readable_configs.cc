@@ -10,7 +10,7 @@
 namespace cc::service {
 namespace {
 
-// The applications that are open, or that grants name directly or by their team, each followed by '/'. In order of key.
+// Returns the applications that are public, or granted directly or through their team, each followed by '/'.
 std::set<std::string> granted_application_prefixes(const identity::Caller& caller) {
   std::set<std::string> directories;
   for (const Grant& grant : caller.grants) {
@@ -42,7 +42,7 @@ std::vector<std::string> readable_prefixes(const view::ConfigView& view, const i
     const auto first = view.list_by_prefix(prefix, after, 1, view::TombstonePolicy::include);
     if (first.empty()) return prefixes;
     const std::string environment = std::string(split_config_address(first.front()->address()).environment) + '/';
-    after = environment + '\xff';  // follows all keys of the environment: UTF-8 does not have this byte
+    after = environment + '\xff';  // sorts after all its addresses, since UTF-8 never has this byte
     if (can_read_prefix(caller, environment)) {
       prefixes.push_back(environment);  // `prefix` is shorter, or the first check would have been true
       continue;

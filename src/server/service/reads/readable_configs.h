@@ -14,23 +14,25 @@
 
 namespace cc::service {
 
-// Where the caller may read, or has that other permission.
+// Returns the scopes in which the caller has `permission`. Applications that are open for anonymous reads are included
+// for any `permission`.
 ScopeSet readable_scopes(const identity::Caller& caller, Permission permission = Permission::read);
 
-// Whether the caller may read every key that begins with `prefix`. "dev/shop" also matches the application "shops".
+// Returns true if the caller may read every address that starts with `prefix`. Note that "dev/shop" also matches the
+// application "shops".
 bool can_read_prefix(const identity::Caller& caller, std::string_view prefix);
 
-// The configs with the prefix that the caller may read, also secret ones, in order of key. Other configs are not
-// visited, so the time does not depend on them.
+// Returns the readable configs under `prefix`, including secret ones, sorted by address. Other configs are not visited,
+// so they do not affect the running time.
 std::vector<view::PackedReleasePtr> list_readable_configs(
     const view::ConfigView& view, const identity::Caller& caller, std::string_view prefix,
     view::TombstonePolicy tombstones = view::TombstonePolicy::omit);
-// The first `limit` of these whose keys follow `after`.
+// As above, but returns only the first `limit` configs whose addresses follow `after`.
 std::vector<view::PackedReleasePtr> list_readable_configs(
     const view::ConfigView& view, const identity::Caller& caller, std::string_view prefix, std::string_view after,
     std::size_t limit, view::TombstonePolicy tombstones = view::TombstonePolicy::omit);
 
-// Prefixes of exactly those keys below `prefix` that the caller may read. In order of key; they do not overlap.
+// Returns sorted, non-overlapping prefixes that cover exactly the readable addresses under `prefix`.
 std::vector<std::string> readable_prefixes(const view::ConfigView& view, const identity::Caller& caller,
                                            std::string_view prefix);
 

@@ -174,7 +174,8 @@ Result<> record_snapshot_report(ServiceContext& services, const RequestContext& 
       parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
   const std::vector<ReleasePtr>& releases = snapshot.selection->releases;
   const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
-  // A program that refuses a snapshot without any new release misses a deleted config. Its own others show that.
+  // A program that refuses a snapshot with no new release must be missing a deleted config. Report that on its
+  // remaining ones.
   const bool misses_config = !received.empty() && std::ranges::includes(in_use, received);
   // A program that is stuck at a config of its own says nothing about a shared config that changes later.
   Revision stuck_since = std::numeric_limits<Revision>::max();

@@ -1,7 +1,8 @@
-// The configs of an application at one revision, for client libraries: docs/reference/client-protocol.md.
+// Serves the merged configs of an application at one revision to client libraries. See
+// docs/reference/client-protocol.md.
 //
-// A node keeps nothing about a library but its records as an instance. All else is in the cursors that the library
-// sends.
+// Apart from instance records, a node keeps no state for a library. Everything else is in the cursors that it sends
+// back.
 #pragma once
 
 #include <optional>
@@ -16,41 +17,41 @@
 namespace cc::service {
 
 struct SnapshotCursor {
-  Revision revision = 0;         // a node that has it also has all that the snapshot has, and each deletion before it
+  Revision revision = 0;  // a node at this revision has the whole snapshot and all earlier deletions
   std::string release_hashes{};  // a short hash of each release in the snapshot
   std::string timeline{};
 
   std::string to_string() const;
 };
-// Nothing if the text says nothing about this node's history: it is empty, corrupt, of another timeline, or of a
-// revision that the node lacks.
+// Returns nullopt if the cursor is empty, corrupt, from another timeline, or ahead of this node.
 std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& services, std::string_view text);
 
 struct ConfigSnapshot {
   SelectedSourcesPtr selection;
   SnapshotCursor cursor;
-  Revision view_revision = 0;  // the revision of the view
+  Revision view_revision = 0;  // when the snapshot was taken
 };
 
-// For is_selection_expensive().
+// Returns the request that take_snapshot() would resolve, for is_selection_expensive().
 PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx,
                                             const contract::SnapshotRequest& request);
-// Requires the permission to read the application. not_found if it has no config with keys, or lacks a named one.
+// Requires the permission to read the application. Fails with not_found if it has no config with keys, or a requested
+// config is missing. Starts over if a config changes during parsing, so the result never mixes revisions.
 Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx,
                                            const contract::SnapshotRequest& request);
-// The response, as JSON. Can take long.
+// Returns the response body. Can be slow for large snapshots.
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
                                          bool expand_placeholders);
 
-// The keys of the configs of which the reader of the snapshot is an instance.
+// Returns the configs for which the snapshot's reader is tracked as an instance.
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot);
-// What can change the next snapshot.
+// Returns watch keys that cover every change that could affect the next snapshot.
 std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
                                                 const contract::SnapshotRequest& request,
                                                 const ConfigSnapshot& snapshot);
 
-// Notes the report in a request for the configs of `snapshot`, which is the present one. A refusal is about the
-// releases that the applied snapshot lacks. A release that the program has not received yet gets no report.
+// Turns the report in `request` into reports on the configs of `snapshot`, which must be current. A refusal applies to
+// the releases that are not in the applied snapshot. Releases that the client has not received yet get no report.
 Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                                 const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot);
 

@@ -109,7 +109,7 @@ Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const Reque
   if (format_from_extension(request.pattern.name) == Format::xml) co_return fail(errors::SchemaNotForXml{});
   PutSchemaResponse saved{.pattern = pattern};
   const auto configs = published_configs(services, ctx, pattern);
-  const auto directory = services.user_directory;  // the context is not for workers
+  const auto directory = services.user_directory;  // copied, since it may be replaced while the worker runs
   CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
     TRY(const schema::Schema parsed, schema::Schema::parse(request.content));
     saved.warnings = contract::to_warnings(schema::find_ignored_keywords(request.content));
@@ -195,7 +195,7 @@ Task<Result<std::string>> generate_schema(ServiceContext& services, const Reques
   if (configs.size() > kMaxSamples) {
     co_return fail(errors::SchemaTooManySamples{.count = configs.size(), .limit = kMaxSamples});
   }
-  const auto directory = services.user_directory;  // the context is not for workers
+  const auto directory = services.user_directory;  // copied, since it may be replaced while the worker runs
   co_return co_await run_on_worker(
       services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<std::string> {
         std::vector<ReleasePtr> releases;

@@ -1,5 +1,5 @@
-// JSON Schemas that published configs must satisfy (documents/schema/schema.h). Each one applies to a pattern of config
-// keys, such as */shop/*/application.yaml. A config must satisfy all schemas whose patterns match its key.
+// Manages the JSON Schemas that published configs must satisfy (see documents/schema/schema.h). Each applies to an
+// address pattern, such as */shop/*/application.yaml. A config must satisfy all schemas that match its address.
 #pragma once
 
 #include <optional>
@@ -26,8 +26,8 @@ struct PutSchemaRequest {
 using contract::PutSchemaResponse;
 using contract::SchemaInfo;
 
-// Returns invalid_argument if the content is not a valid schema. Requires `manage_applications` for everything that the
-// pattern covers. With RequestContext::dry_run it checks the published configs without saving the schema.
+// Saves a schema and reports the published configs that violate it; a dry run only reports. Fails with invalid_argument
+// if the schema is invalid. Requires `manage_applications` for everything that the pattern covers.
 Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx,
                                            PutSchemaRequest request);
 Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx,
@@ -45,7 +45,7 @@ struct EffectiveSchema {
 Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx,
                                               const ConfigAddress& address);
 
-// Generates a schema that all published configs with matching keys satisfy. Returns not_found if a pattern matches no
+// Infers a schema that all published configs matching `patterns` satisfy. Fails with not_found if a pattern matches no
 // config that the caller may read.
 Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx,
                                           std::vector<std::string> patterns);

@@ -55,7 +55,7 @@ class MappingSimulator {
  public:
   MappingSimulator(ServiceContext& services, const RequestContext& ctx) : services_(services), ctx_(ctx) {}
 
-  // The key of the config that the instance gets in the place of its own; "" if it gets none.
+  // Returns the address that the instance would receive under `mappings`, or "" if none.
   Task<std::string> resolve(const MergedInstance& instance, const NameMappings& mappings) {
     const RequestedNames& sent = instance.requested_names;
     ConfigAddress address = ConfigAddress::from_parts(split_config_address(instance.config_address));

@@ -16,18 +16,18 @@ namespace cc::service {
 // Omits the mappings to environments and applications in which the caller may read nothing.
 Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const RequestContext& ctx);
 
-// Both need an administrator of all environments. If clients would get other configs of an environment that needs
-// approvals or is frozen, they also need RequestContext::emergency.
+// Both require an administrator of all environments. If clients would get different configs in an environment that
+// needs approvals or is frozen, they also require RequestContext::emergency_reason.
 Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping);
 Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind,
                                           std::string name);
 
-// The instances that would no longer get a config with the mapping `mapping`; an empty target deletes it.
-// requires: the caller may make this change
+// Returns the instances that would lose a config if `mapping` were saved, or deleted if its target is empty. The caller
+// must already be authorized for that change.
 Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
                                                        Mapping mapping);
 
-// Whether a Spring client of these applications gets an answer if its label leads to this cluster.
+// Returns true if a Spring client of `applications` would be served when its label maps to `cluster`.
 Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                              const std::vector<std::string>& applications, const std::string& cluster);
 

@@ -1,5 +1,5 @@
-// Environments, applications and clusters. Visible to callers who may read anything in them; changes need the
-// permission to manage them. Absent fields of a change stay as they are.
+// Manages environments, applications and clusters. They are visible to callers who may read anything in them, and
+// changes require the permission to manage them. An update leaves unset fields unchanged.
 #pragma once
 
 #include <optional>
@@ -23,10 +23,10 @@ using contract::PutApplicationRequest;
 // Checks the approvals, freeze times and steps, and looks up the offsets of time zones.
 Result<> validate_and_resolve_rules(ServiceContext& services, EnvironmentUpdate& change);
 
-// Sorted by `order`, then by name.
+// Sorted by `sort_order`, then by name.
 Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx,
                                                   PageRequest page);
-// For the applications that the caller may read.
+// Lists the team rules of the applications that the caller may read.
 Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx);
 Task<Result<Environment>> read_environment(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx,
@@ -34,14 +34,15 @@ Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, c
 struct CopyEnvironmentResult : contract::CopyEnvironmentResponse {
   bool replayed = false;
 };
-// Creates the environment with the published configs of another one, in one commit. Refused unless the caller may see
-// all of them, also the secret ones.
+// Creates an environment with the published configs of another, in one commit. Fails unless the caller may see all of
+// them, including secrets.
 Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx,
                                                      contract::CopyEnvironmentRequest request);
+// Fails with conflict if the environment is not empty.
 Task<Result<CommitResult>> delete_environment(ServiceContext& services, const RequestContext& ctx,
-                                              std::string name);  // conflict if it is not empty
+                                              std::string name);
 
-// A page may be shorter than its limit, because items that the caller may not see are removed from it.
+// Lists only the applications that the caller may see.
 Task<Result<Page<Application>>> list_applications(ServiceContext& services, const RequestContext& ctx,
                                                   PageRequest page);
 Task<Result<Application>> read_application(ServiceContext& services, const RequestContext& ctx, std::string name);
@@ -50,11 +51,11 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
 struct DeleteApplicationResult : contract::DeleteApplicationResponse {
   bool replayed = false;
 };
-// The rules of the environments apply to its configs. With RequestContext::dry_run, the result is the preview.
+// Deleting its configs is subject to the rules of their environments. A dry run returns a preview.
 Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& services, const RequestContext& ctx,
                                                          contract::DeleteApplicationRequest request);
 
-// Empty environment or application: any.
+// An empty `environment` or `application` matches all.
 Task<Result<Page<Cluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
                                           std::string application, PageRequest page);
 Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster,

@@ -37,7 +37,7 @@ void enable_skip_unchanged(const ServiceContext& services, const RequestContext&
     const ConfigAddress config{key.environment(), key.application(), key.cluster(), key.name()};
     if (!can_skip_unchanged(services, ctx, config)) {
       item.set_force_release(true);
-    } else if (item.same_content_revision() != 0 && is_secret(services, config)) {  // the answer confirms a guess
+    } else if (item.same_content_revision() != 0 && is_secret(services, config)) {  // the response confirms a guess
       const std::string text = config.to_string();
       try_reveal_secret(ctx, text, services.view.find_packed(text)->number());
     }

@@ -79,7 +79,7 @@ Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContex
   const encryption::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return contract::EncryptionStatus{};
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
-  // The rest of the time is for the answer, if the archive is too large to be counted.
+  // Leave time to respond, in case the archive is too large to count.
   const SteadyTime end = ctx.deadline - (ctx.deadline - services.clock.now()) / 4;
   CO_TRY(contract::EncryptionStatus status, co_await run_on_worker(services, ctx, WorkKind::scan, [&](const Deadline&) {
            return count_key_usage(services, *keyring, Deadline(services.clock, end));
@@ -88,7 +88,7 @@ Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContex
   co_return status;
 }
 
-// Those that could not decrypt a keyring that only this node's encryption key wraps.
+// Returns the nodes that could not decrypt a keyring wrapped only by this node's encryption key.
 std::vector<std::string> nodes_with_other_key(const ServiceContext& services, const encryption::Keyring& keyring) {
   const std::string local_key = encryption::derive_public_key(services.encryption_key);
   std::vector<std::string> nodes;
@@ -121,7 +121,7 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
   const encryption::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return fail(encryption_not_ready_error());
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
-  // An older keyring than the stored one would lose a key. For a newer one, the log refuses the command.
+  // A keyring older than the stored one would lose a key. With a newer one, the state rejects the command.
   if (!keyring_key_ids(stored.wrapped_keyring).ends_with(keyring->latest_key_id()))
     co_return fail(errors::KeyringChangedMeanwhile{});
   if (keyring->key_count() >= encryption::Keyring::kMaxKeys)

@@ -12,7 +12,8 @@
 
 namespace cc::service {
 
-// unavailable. After a restore with another encryption key, there is no keyring until the leader has created one.
+// Returns the unavailable error for a missing keyring. After a restore with another encryption key, there is none until
+// the leader creates one.
 Error encryption_not_ready_error();
 
 // Both require the permission `operate`.
@@ -22,8 +23,8 @@ Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& 
 Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services,
                                                                           const RequestContext& ctx);
 
-// The hash of a password or the text of an access key, as it is stored. `scope`: see model/encrypted_content.h. Without
-// a keyring it stays as it is, and the log refuses it.
+// Encrypts a password hash or an access key for storage. See model/encrypted_content.h for `scope`. Without a keyring
+// it returns the plaintext, which the state rejects if the cluster has one.
 std::string encrypt_credential(const ServiceContext& services, std::string_view scope, std::string_view plaintext);
 
 }  // namespace cc::service

@@ -24,7 +24,7 @@ struct SecretAccessLog {
   std::set<SecretReveal> revealed{};       // by a user; for other callers no records are written
   std::vector<SecretReveal> unrecorded{};  // those of `revealed` that are not on a disk yet
   std::string validating{};                // the hidden config that is being checked; "": none
-  std::string denied{};                    // a hidden config that was opened; "": none
+  std::string denied{};  // a hidden config that the request tried to reveal, if any
   std::optional<Error> decryption_error{};
   bool is_closed = false;
 };
@@ -34,7 +34,7 @@ const std::string& mask_text() {
   return kText;
 }
 
-// Null if nothing is noted.
+// Returns null if nothing has been recorded.
 SecretAccessLog* find_access_log(const RequestContext& ctx) {
   return std::any_cast<SecretAccessLog>(ctx.secret_accesses);
 }
@@ -185,7 +185,7 @@ Task<Result<>> flush_secret_audit(ServiceContext& services, const RequestContext
   if (access_log->decryption_error) co_return fail(Error(*access_log->decryption_error));
   if (!access_log->denied.empty()) co_return fail(errors::SecretNotOpened{.key = access_log->denied});
   if (access_log->unrecorded.empty()) co_return Result<>{};
-  // They stay after a failure: a handler could ignore it.
+  // Keep the entries after a failure. If a handler ignores the error, finish_secret_audit() still sees them.
   CO_TRYV(co_await record_reveals(services, ctx, access_log->unrecorded));
   access_log->unrecorded.clear();
   co_return Result<>{};

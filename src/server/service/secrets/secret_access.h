@@ -1,9 +1,11 @@
-// The only way from a secret to an answer (decision 0068). Opening a content checks the permission `reveal`, and notes
-// the access on the request. After the handler of any protocol, finish_secret_audit() reads that note.
+// The only path from a secret to a response (decision 0068). Revealing content checks the permission `reveal`, and
+// records the access in RequestContext::secret_accesses. After the handler of any protocol, finish_secret_audit()
+// audits these accesses. So a handler that omits a check fails instead of leaking.
 //
-//   const std::string& text = reveal_content(call, *release);
+//   const std::string& text = reveal_content(ctx, *release);
 //
-// Any thread may open contents, but only one at a time for one request. A content that is not secret costs one branch.
+// Any thread may reveal content, but only one at a time per request. Content that is not secret costs one branch.
+// Returned references are valid as long as the release.
 #pragma once
 
 #include <any>
@@ -22,57 +24,58 @@ struct ContentPolicy;
 struct ServiceContext;
 
 inline constexpr std::string_view kSecretMask = "***";
-// Whether the release is a masked copy: see mask_unless_permitted().
+// Returns true if `release` is a masked copy. See mask_unless_permitted().
 bool is_masked(const Release& release);
-// get_keyring::not_served() if this node is an observer that cannot decrypt the content. Such a content opens as a
-// hidden one.
+// Fails with encryption::secret_not_served_error() on an observer that cannot decrypt the content. reveal_content()
+// treats such content like hidden content.
 Result<> check_decryptable(const Release& release);
-// Whether the caller may not see the content.
 bool is_hidden_from_caller(const RequestContext& ctx, const Release& release);
 
-// The bytes. If they are hidden from the caller, it returns kSecretMask, and the request fails: it gets no answer from
-// its handler and makes no change. To answer such a caller, ask is_hidden_from_caller() first. A masked copy opens as
-// kSecretMask for all.
+// Returns the content. If it is hidden from the caller, returns kSecretMask and fails the request: its response is
+// discarded and it cannot make changes. To serve such callers, check is_hidden_from_caller() first. A masked copy
+// yields kSecretMask without failing.
 const std::string& reveal_content(const RequestContext& ctx, const Release& release);
-// The bytes if the request with this note has opened them, or if they are not secret; otherwise kSecretMask. For the
-// work on an answer that other requests share, or that goes on after the note was closed.
+// Returns the content if it is not secret or was revealed in `secret_accesses`, and kSecretMask otherwise. Used to
+// build responses that other requests share, or that continue after finish_secret_audit().
 const std::string& content_if_revealed(const std::any& secret_accesses, const Release& release);
-// The bytes if they are not secret; otherwise kSecretMask.
+// Returns the content if it is not secret, and kSecretMask otherwise.
 const std::string& content_if_public(const Release& release);
-// is_blank_text() of the content, also of a secret one: a blank content is no secret.
+// Applies is_blank_text() without an access check, since blank content is no secret.
 bool has_blank_content(const Release& release);
 
-// Like reveal_content(), but also for a caller who may not see the bytes: to check them, or to publish them again.
-// Until end_secret_validation(), such a caller gets no warnings, and one fixed error for whatever is invalid.
+// Like reveal_content(), but also returns hidden content, so that it can be checked or republished. To prevent leaks, a
+// caller who may not see it gets no warnings and only a generic validation error until end_secret_validation().
 const std::string& read_for_validation(const RequestContext& ctx, const Release& release);
-// Call it when no error or warning can tell about the content any more.
+// Call once no further error or warning can disclose the content.
 void end_secret_validation(const RequestContext& ctx);
 bool is_validating_hidden_content(const RequestContext& ctx);
-// read_for_validation() for checks with `policy`, which then hides the errors itself: also those that become a part of
-// a successful answer. Needs no end_secret_validation().
+// Like read_for_validation(), but makes `policy` redact the errors, including those embedded in a successful response.
+// Does not need end_secret_validation().
 const std::string& read_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy);
 
-// For a secret that is not the content of a Release: a checksum, a comment, a cached answer. Returns whether the caller
-// may see the secrets of `address`, and notes the access if so. `release_number`: 0 if it is of no release.
+// Returns true, and records the access, if the caller may see the secrets of `address`. Use it for secrets other than a
+// Release's content, such as a checksum, comment or cached response. `release_number` is 0 if no release is involved.
 bool try_reveal_secret(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
-// The same for the encrypted values of an application, outside of a config.
+// Like try_reveal_secret(), for an application's encrypted values outside of any config.
 bool try_reveal_values(const RequestContext& ctx, std::string_view environment, std::string_view application);
-// Like try_reveal_secret(), for work that goes on if it returns false: see read_for_validation().
+// Like try_reveal_secret(), but for work that continues without the permission. See read_for_validation().
 void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
-// The answer has a secret that needs no record, such as the caller's own draft. It must not be cached or compressed.
+// Prevents caching and compression of a response with a secret that needs no audit record, such as the caller's own
+// draft.
 void mark_response_private(const RequestContext& ctx);
-// The configs, sorted, that a user's request has opened with version 0: for drafts, proposed contents or gray releases.
+// Returns the sorted addresses that a user's request has revealed with release number 0: drafts, proposed contents and
+// gray releases.
 std::vector<std::string> list_unpublished_reveals(const RequestContext& ctx);
 
-// A content that the request needs cannot be decrypted. The request fails with this error.
+// Makes the request fail with `error`, because content that it needs cannot be decrypted.
 void set_decryption_error(const RequestContext& ctx, Error error);
 
-// Waits until the accesses of a user so far are on a disk. Fails if that is not possible (record_reveals()), or if the
-// request has opened a hidden content. A change needs it first, because it can copy a secret.
+// Waits until a user's reveals so far are on disk. Fails if record_reveals() does, or if the request has tried to
+// reveal hidden content. Must precede any change, because a change can copy a secret.
 Task<Result<>> flush_secret_audit(ServiceContext& services, const RequestContext& ctx);
-// The last step of a request with a note. An error must be sent instead of its answer. Afterwards the request can open
-// no further secret. `sent_release`: the release that is the body; may be null. `is_validation_error`: the answer
-// refuses a content or another argument.
+// The last step of a request that has accessed secrets. If it fails, send the error instead of the response. The
+// request cannot reveal further secrets afterwards. `sent_release` is the response body, or null. `is_validation_error`
+// means that the response rejects content or another argument.
 Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
                                    bool is_validation_error);
 

@@ -10,10 +10,10 @@
 
 namespace cc::service {
 
-// Requires a login. This and the functions below return not_found when the node has no archive.
+// Requires a login. This and the functions below fail with not_found if the node has no archive.
 Task<Result<ProjectionStatus>> read_archive_status(ServiceContext& services, const RequestContext& ctx);
 
-// Requires the permission `operate`. Verifies one part, beginning at a position.
+// Verifies one batch of the archive, starting after `after`. Requires the permission `operate`.
 Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& services, const RequestContext& ctx,
                                                             state::FeedPosition after);
 

@@ -9,7 +9,7 @@ namespace cc::service {
 class BackupCatalog {
  public:
   virtual ~BackupCatalog() = default;
-  // Any thread. Blocks while it reads the storage.
+  // Blocks while it reads the storage. May be called from any thread.
   virtual Result<contract::ListBackupsResponse> list_backups() = 0;
 };
 

@@ -7,7 +7,7 @@
 
 namespace cc::service {
 
-// Requires a login or an access key. not_found when this node has no Redis.
+// Requires a login or an access key. Fails with not_found if this node has no Redis.
 Result<ProjectionStatus> read_edge_copy_status(ServiceContext& services, const RequestContext& ctx);
 
 }  // namespace cc::service

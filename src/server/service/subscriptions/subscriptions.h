@@ -17,29 +17,31 @@
 
 namespace cc::service {
 
-// Sorted by name; only those that the caller may manage.
+// Lists the subscriptions that the caller may manage, sorted by name.
 Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services,
                                                                       const RequestContext& ctx, PageRequest page);
 Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx,
                                                                std::string name);
 
-// With RequestContext::dry_run the result is empty.
+// Creates or updates a subscription. The signing secret is only returned on creation. A dry run returns an empty
+// result.
 Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services,
                                                                             const RequestContext& ctx,
                                                                             contract::PutSubscriptionRequest request);
 Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
-// Sends a test message immediately, from this node. If the receiver accepts it, a message that it has not accepted
-// before is sent again at once.
+// Sends a test message from this node. If the receiver accepts it, the delivery that is currently failing is retried
+// immediately.
 Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx,
                                                                    std::string name);
 
-// Latest first.
+// Lists a subscription's deliveries, latest first.
 Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx,
                                                          std::string name,
                                                          std::optional<NotificationDelivery::State> state,
                                                          PageRequest page);
-// Schedules a retry of these deliveries; without any, of all failed ones and of the one that is failing now.
+// Schedules a retry of `delivery_ids`. If that is empty, retries all failed deliveries and the one that is currently
+// failing.
 Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
                                             std::vector<std::uint64_t> delivery_ids);
 

@@ -15,17 +15,18 @@
 
 namespace cc::service {
 
-// Produces the zip in pieces, so that memory use does not depend on its size.
+// Produces the zip in chunks, so that it is never held in memory as a whole. Not thread-safe.
 class ExportStream {
  public:
-  // `prefix`: "dev/", "dev/shop/". All `releases` are below it. `secret_accesses`: of the request that has opened them.
+  // All `releases` must be under `prefix`, such as "dev/" or "dev/shop/". Secrets are masked unless they were revealed
+  // in `secret_accesses`.
   ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix,
                const std::string& cluster_id);
 
-  // The next piece, `min_bytes` bytes or slightly more; the last one may be shorter. Blocks.
+  // Returns the next chunk, which has at least `min_bytes` unless it is the last. Blocks.
   Result<std::string> next_chunk(std::size_t min_bytes);
   bool is_finished() const { return finished_; }
-  std::uint64_t max_config_bytes() const;  // size of the largest config
+  std::uint64_t max_config_bytes() const;  // only valid before the first next_chunk()
 
  private:
   Result<> add(const Release& release);
@@ -40,12 +41,13 @@ class ExportStream {
 };
 using ExportStreamPtr = std::shared_ptr<ExportStream>;
 
-// Exports the published configs that the caller may read, with secrets masked, as <app>/<cluster>/<name>, or for one
-// application as <cluster>/<name>, and kManifestFile with format and revision of each. not_found when the environment
-// or application does not exist; exhausted when the total size exceeds limits.transfer.
+// Exports the published configs that the caller may read, masking secrets that it may not see. Files are named
+// <app>/<cluster>/<name>, or <cluster>/<name> for a single application. kManifestFile lists their formats and
+// revisions. Fails with not_found if the environment or application does not exist, and with exhausted if the total
+// size exceeds limits.transfer.
 Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx,
                                              const std::string& environment, const std::string& application);
-// ExportStream::next_chunk() on a worker thread.
+// Runs ExportStream::next_chunk() on a worker thread.
 Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream,
                                             std::size_t min_bytes);
 

@@ -38,7 +38,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t kMaxListedErrors = 100;
-constexpr std::size_t kMaxQuotedCommentBytes = 80;  // bytes
+constexpr std::size_t kMaxQuotedCommentBytes = 80;
 // For one I/O thread. Each import may hold SizeLimits::max_transfer_bytes in memory until it is committed.
 constexpr unsigned kMaxConcurrentImports = 2;
 
@@ -48,16 +48,16 @@ struct ImportFile {
   std::string name;  // in the zip
   std::string content{};
   Format format = Format::text;
-  bool secret = false;     // marked as secret in the listing; otherwise the same as the published config
+  bool secret = false;  // as marked in the manifest; see is_secret()
   ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
-  // 0: it did not exist at the time of the export; absent: unknown, or exported from another place. In a migration:
-  // the revision that was compared.
+  // 0 if the config did not exist at the time of the export. Unset if unknown or exported from another scope. In a
+  // migration, the revision that was compared.
   std::optional<Revision> exported_revision{};
   ContentPolicy policy{};
   ContentCheckResult check_result{};
   bool removed = false;                               // not in the zip: the config will be deleted
-  std::string declared_type{}, encrypted_data_key{};  // of the listing
-  log::PublishConfigs::Item history{};                // only `origin` and `earlier`
+  std::string declared_type{}, encrypted_data_key{};  // from the manifest
+  log::PublishConfigs::Item history{};  // only `origin` and `history` are set
 
   bool exists() const { return published && !published->deleted; }
   bool is_secret() const { return secret || (published && published->secret); }
@@ -105,7 +105,7 @@ class ImportErrors {
   Error first_;
 };
 
-// Converts file names to config keys. Invalid names are errors.
+// Converts file names to config addresses. Invalid names are errors.
 std::vector<ImportFile> to_import_files(std::vector<ZipEntry> entries, const std::string& prefix,
                                         ImportErrors& file_errors) {
   std::vector<ImportFile> files;
@@ -125,8 +125,8 @@ std::vector<ImportFile> to_import_files(std::vector<ZipEntry> entries, const std
   return files;
 }
 
-// Adds the configs that the listing marks as removed. Those that are deleted already stay so: they are only added
-// because a repeated request must be equal to the first one.
+// Adds the configs that the manifest marks as removed. Includes those already deleted, because a retry must produce the
+// same request.
 void add_removed(const ServiceContext& services, const std::string& prefix, const ExportManifest& manifest,
                  std::vector<ImportFile>& files) {
   for (const auto& [name, config] : manifest.configs) {
@@ -293,8 +293,8 @@ Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyr
 
 // --- the checks and the command ---
 
-// Refuses an import that would overwrite changes made since the export, or replace content with a blank file. In a
-// migration, a blank content is what the other product serves.
+// Rejects an import that would overwrite changes made since the export, or replace content with a blank file. A
+// migration may do the latter, since that is what the other product serves.
 Result<> check_data_loss(const identity::Caller& caller, bool is_migration, const std::vector<ImportFile>& files) {
   ImportErrors newer, blank;
   for (const ImportFile& file : files) {
@@ -330,8 +330,8 @@ void treat_jsonc_as_text(std::vector<ImportFile>& files, const ExportManifest& m
   }
 }
 
-// Content that is already published is not checked against schemas that were saved later, so that they do not prevent
-// the import of a whole directory. If the config changes before the commit, the log refuses the unchecked content.
+// Published content is not checked against schemas that were saved later, so that they do not block the import of a
+// whole directory. If the config changes before the commit, the state rejects the unchecked content.
 ContentPolicy import_file_policy(const ImportFile& file, const identity::Caller& caller) {
   ContentPolicy policy = file.policy;
   if (!policy.schemas.empty() && !is_hidden_from(caller, file) && file.exists() &&
@@ -376,8 +376,8 @@ Result<> validate_import_files(const SizeLimits& limits, const encryption::Keyri
   return {};
 }
 
-// In the first megabytes only, so that a hint does not make a large import fail at its deadline. requires:
-// validate_import_files()
+// Scans only the first few megabytes, so that a hint cannot make a large import time out. Call validate_import_files()
+// first.
 void find_plain_secrets(const std::vector<ImportFile>& files, ImportResult& result) {
   std::size_t remaining_bytes = 4u << 20;
   for (const ImportFile& file : files) {
@@ -486,8 +486,8 @@ log::Command make_import_command(const ServiceContext& services, const RequestCo
   return command;
 }
 
-// Whether this import, which would overwrite changes, is a repeated request that has made them itself: then the log has
-// its result. The log refuses any other request, because its expected revisions are outdated.
+// Returns true if this import is a retry that made the conflicting changes itself, so the state has its result. Any
+// other request fails the dry run, because its expected revisions are outdated.
 Task<bool> is_replayed_import(ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
   if (ctx.idempotency_key.empty()) co_return false;
   RequestContext dry = ctx;
@@ -495,7 +495,7 @@ Task<bool> is_replayed_import(ServiceContext& services, const RequestContext& ct
   co_return (co_await propose(services, dry, command)).has_value();
 }
 
-// Adds the refusal or the rollout to the forecast. requires: call.dry_run
+// Adds the rejection or the rollout to the preview. ctx.dry_run must be set.
 Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx, ImportParams& params,
                             std::vector<ImportFile>& files, ImportResult& result) {
   for (const ImportFile& file : files) {
@@ -592,7 +592,7 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
     if (result.revisions_compared) file.exported_revision = listed != nullptr ? listed->revision : 0;
   }
   const std::vector<PublishedConfig> masked = take_masked(files);
-  // The answer tells a caller who may see a secret whether the file has the same checksum.
+  // The response shows whether a file matches the secret, which counts as revealing it.
   for (const ImportFile& file : files) {
     if (!file.removed && file.exists() && file.published->secret)
       try_reveal_secret(ctx, file.published->address_text, file.published->number);

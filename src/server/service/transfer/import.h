@@ -19,34 +19,35 @@ namespace cc::service {
 using contract::ImportParams;
 
 struct ImportResult : PublishResult {
-  std::vector<std::string> deleted_addresses;  // keys of configs that the listing marks as removed
-  std::vector<std::string> ignored_files;      // ignored files of operating systems, such as .DS_Store
-  std::vector<std::string> imported_as_text;   // keys of JSON files with comments, which are published as text
+  std::vector<std::string> deleted_addresses;  // configs that the manifest marks as removed
+  std::vector<std::string> ignored_files;  // operating system files, such as .DS_Store
+  std::vector<std::string> imported_as_text;  // addresses of JSON files with comments
+  // Configs that a migration skipped because they have only changed locally.
   std::vector<std::string>
-      skipped_addresses;            // keys of configs that a migration has skipped, because they changed only here
+      skipped_addresses;
   bool revisions_compared = false;  // whether the revisions of the export were compared
-  // For a dry run: the reason why the import would be refused, by the caller's permissions or by the rules of the
-  // environment. A user who may only edit drafts, or needs approvals, can open a change request with the result.
+  // In a dry run, why the caller's permissions or the environment's rules would reject the import. A user who may only
+  // edit drafts, or needs approvals, can open a change request with the result.
   std::optional<Error> rejection{};
-  std::map<std::string, std::vector<contract::PlaintextSecret>> plaintext_secrets{};  // by the key of the config
-  std::vector<contract::ImportConflict> conflicts{};  // these and the next: as in contract::ImportResult
+  std::map<std::string, std::vector<contract::PlaintextSecret>> plaintext_secrets{};  // by config address
+  // See contract::ImportResponse for the remaining fields.
+  std::vector<contract::ImportConflict> conflicts{};
   std::set<std::string> other_sources{};
   std::uint64_t imported_history_count = 0, omitted_history_count = 0;
 };
 
-// Imports everything in one commit or nothing, including the removals in kManifestFile. With RequestContext::dry_run it
-// only reports what would change. Format: from kManifestFile, otherwise that of the published config, otherwise by the
-// name. A config is secret if the listing or the published config marks it as secret. Unchanged configs, and secret
-// configs whose file contains kSecretMask, are not changed.
+// Imports all files, and the removals in kManifestFile, in one atomic commit. A dry run only reports what would change.
+// A file's format comes from the manifest, the published config or its name, in that order. It is secret if the
+// manifest or the published config says so. Unchanged configs, and secret ones whose file is just kSecretMask, are left
+// alone.
 //
-// If the zip was exported from the same place, it is compared with the current state: conflict if a config that the
-// import would change has changed since the export. Zips without revisions, or from another place or cluster, are not
-// compared. The error message contains the name of the first invalid file; details
-// {"count","errors":[{"name","message",…}]} contain the number of errors and the first hundred.
+// If the zip was exported from the same scope and cluster and has revisions, the import fails with conflict rather than
+// overwrite a config that has changed since. An error message names the first invalid file. The details
+// {"count","errors":[{"name","message",…}]} hold the number of errors and the first hundred.
 //
-// A migration is compared with the last migration of each config, whoever has made it. It skips configs that have
-// changed only here. It returns conflict if one has changed on both sides, came from another source, or differs and
-// was never migrated. It deletes only what its source has brought.
+// A migration is compared with each config's last migration, by any user. It skips configs that have only changed
+// locally. It fails with conflict if one has changed on both sides, came from another source, or differs and was never
+// migrated. It deletes only configs that came from its own source.
 Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& ctx, ImportParams params);
 
 }  // namespace cc::service

@@ -24,7 +24,7 @@ namespace {
 constexpr std::size_t kMaxImportSource = 256;
 constexpr std::size_t kMaxImportMarks = 1000, kMaxMarkName = 1024, kMaxMarkValue = 128;
 
-// An old comment cannot be corrected, so it is no reason to refuse an import.
+// An old comment cannot be corrected, so it is no reason to reject an import.
 std::string imported_comment(const SizeLimits& limits, const std::string& comment) {
   return validate_text_field(limits, comment, "comment") ? comment
                                                          : escape_unprintable(comment, limits.max_comment_bytes / 5);

@@ -1,4 +1,4 @@
-// The history that an import from another product brings, and what the cluster remembers of such imports.
+// Imports release history from other products, and tracks what has been migrated.
 #pragma once
 
 #include <cstdint>
@@ -23,19 +23,19 @@ struct HistoryImport {
   std::string_view source;
   const ConfigAddress& address;
   const ManifestEntry& manifest_entry;
-  const Release* published;  // or the tombstone; null: none
+  const Release* published;  // may be a tombstone or null
   bool is_secret;
 };
-// Sets `origin` and `earlier`. Authors and times decide what a rollback to a time does, so callers who do not
-// administer the application set only the comment. Returns the number of earlier releases that are missing here,
-// including those that it leaves out. Blocks.
+// Fills in `origin` and `history` of `out`. Authors and times determine what a point-in-time rollback does, so callers
+// who do not administer the application can only set the comment. Returns the number of earlier releases that this
+// cluster does not have yet, including any that are omitted. Blocks.
 Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encryption::Keyring* keyring,
                                            const identity::Caller& caller, const HistoryImport& history,
                                            const Deadline& deadline, log::PublishConfigs::Item& out);
 
 Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& services, const RequestContext& ctx,
                                                          contract::ListMigratedConfigsRequest filter);
-// Marks name users and applications, so they are only for administrators of everything.
+// Import marks name users and applications, so both functions require `manage_users` everywhere.
 Task<Result<Page<ImportMark>>> list_import_marks(ServiceContext& services, const RequestContext& ctx,
                                                  contract::ListImportMarksRequest filter);
 Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx,

@@ -1,4 +1,4 @@
-// The scope of an import or export: a whole environment, or one application of it ("": all).
+// The scope of an import or export: one application, or the whole environment if `application` is empty.
 #pragma once
 
 #include <algorithm>
@@ -10,12 +10,12 @@
 
 namespace cc::service {
 
-// The prefix of the keys: "dev/", "dev/shop/".
+// Returns the address prefix, such as "dev/" or "dev/shop/".
 inline std::string transfer_prefix(const std::string& environment, const std::string& application) {
   return application.empty() ? environment + '/' : environment + '/' + application + '/';
 }
 
-// not_found when the environment or application does not exist.
+// Fails with not_found if the environment or application does not exist. Blocks.
 inline Result<> check_transfer_scope_exists(const state::Queries& queries, const std::string& environment,
                                             const std::string& application) {
   TRY(const auto environments, queries.list_environments());

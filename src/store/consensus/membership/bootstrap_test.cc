@@ -1,4 +1,4 @@
-// Tests when a node without a log forms a group, and when it must not.
+// Tests when a node without a log forms a cluster, and when it must not.
 #include "store/consensus/membership/bootstrap.h"
 
 #include <gmock/gmock.h>

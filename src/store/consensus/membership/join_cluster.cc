@@ -1,5 +1,5 @@
-// How a node joins the group: the node without a log waits for a group, or forms a new one; the leader adds it, and
-// gives it a vote when it has caught up.
+// How a node joins: without a log, it waits for a cluster or forms a new one. The leader adds it, and gives it a vote
+// once it has caught up.
 #include <algorithm>
 
 #include "store/consensus/logger.h"
@@ -11,8 +11,8 @@
 namespace cc::consensus {
 namespace {
 
-// If this node belonged to a group before it lost its directory, that group connects within this time: nodes try each
-// second.
+// If this node belonged to a cluster before losing its directory, that cluster connects within this time, because nodes
+// redial every second.
 constexpr std::chrono::milliseconds kBootstrapGracePeriod{2500};
 
 constexpr Index kMaxPromotionLag = 1024;  // maximum number of missing entries of a node that becomes a voter
@@ -58,7 +58,7 @@ void RaftNode::reconcile_voters() {
       pending_change_index_ = cc_raft_change(raft_.get(), &add_learner, 1, to_ffi_bytes(members_.encode()));
       return process_ready();
     }
-    // A longer log is not of this group: the node was restored alone.
+    // A log longer than ours is not from this cluster: that node was restored on its own.
     const bool caught_up = is_recently_active(member.id) && !progress.snapshot && progress.match <= status_.last &&
                            progress.match + kMaxPromotionLag >= status_.last;
     if (member.type != MemberType::joining || member.id == self_ || !caught_up || !status_.reads) continue;

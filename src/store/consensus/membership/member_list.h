@@ -1,4 +1,4 @@
-// The list of members, as in one entry of the log.
+// The cluster's member list, as stored in a log entry.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@
 
 namespace cc::consensus {
 
-// The id of a node whose data directory is not known yet, because it was added or the group was restored. The id of its
-// directory replaces it at the first connection. The same for the same `seed`.
+// Derives an ID from `seed` for an added or restored node whose data directory is not known yet. The directory's ID
+// replaces it when the node first connects.
 MemberId make_placeholder_member_id(std::uint64_t seed);
 bool is_placeholder_member_id(MemberId id);
 
@@ -20,13 +20,14 @@ struct Member {
   std::string address;
   MemberType type = MemberType::voter;
   NodeId node_id;
-  std::string site{};  // as the node has last reported it to a leader
+  std::string site{};  // The site that the node last reported to a leader.
   friend bool operator==(const Member&, const Member&) = default;
 };
 
 struct MemberList {
   std::vector<Member> items;
 
+  // Both return null if there is no such member.
   const Member* find(MemberId id) const;
   const Member* find_by_node_id(const NodeId& node) const;
   bool is_voter(MemberId id) const;
@@ -35,16 +36,16 @@ struct MemberList {
   bool empty() const { return items.empty(); }
   friend bool operator==(const MemberList&, const MemberList&) = default;
 
-  // The list after a change. `id`: that of the data directory of an added node. Errors for impossible changes:
-  // invalid_argument, not_found, already_exists.
+  // Returns a copy with `change` applied. `id` is the member ID for an added node. An impossible change fails with
+  // `invalid_argument`, `not_found` or `already_exists`.
   Result<MemberList> with_change(const MembershipChange& change, MemberId id) const;
-  // The list after a node came back with a new data directory: it becomes a voter again when it has caught up.
-  // invalid_argument if no voter would be left, or if the id is 0 or in use.
+  // Returns a copy for a node that came back with a new data directory. A voter loses its vote until it has caught up.
+  // Fails with `invalid_argument` if no voter would remain, or if `id` is 0 or in use.
   Result<MemberList> with_new_member_id(const NodeId& node, MemberId id) const;
 
-  // A multiple of eight bytes, so that it can be an entry of the log.
+  // The result is padded to a multiple of eight bytes, as log entries require.
   std::string encode() const;
-  // corruption when it is not what encode() made.
+  // Fails with `corruption` if `bytes` is malformed.
   static Result<MemberList> decode(std::string_view bytes);
 };
 

@@ -65,12 +65,12 @@ Result<Index> RaftNode::propose_members(const MemberList& new_members) {
   return index;
 }
 
-// One of two voters has lost its data directory. Nothing was committed without this node, so it has everything, and
-// continues with the members `new_members`. raft-rs would wait for a majority of both voters. So the list is written
-// like that of a recovered group (Log::recover), and the group is opened again.
+// One of two voters has lost its data directory. Continuing alone is safe because a majority of two is both, so this
+// node has every committed entry. raft-rs would wait for that majority forever, so `new_members` is written directly,
+// as in Log::force_new_cluster(), and the log is reopened.
 //
-// Exception: this node's log has an uncommitted membership change. The other node may have known that it was committed,
-// and continued with other voters. So that change is applied first.
+// The exception is an uncommitted membership change in our log. The other node may have known it to be committed, and
+// continued with other voters. So that change is applied first.
 Result<> RaftNode::continue_as_sole_voter(const MemberList& new_members) {
   if (persisting_count_ > 0 || !unpersisted_readies_.empty() || storage_.is_appending() ||
       storage_.is_saving_snapshot())
@@ -81,7 +81,7 @@ Result<> RaftNode::continue_as_sole_voter(const MemberList& new_members) {
     fail_on_error(std::unexpected(error));
     return std::unexpected(error);
   }
-  const Term term = status_.term + 1;  // no other node can lead in it
+  const Term term = status_.term + 1;  // No other node can lead in this term: it would need our vote.
   TRYV(storage_.save_vote(term, self_));
   const auto list = std::make_shared<const std::string>(new_members.encode());
   error_after_write_ = Error(errors::OtherVoterLostData{});

@@ -84,7 +84,7 @@ void PeerDiscovery::reconcile_members(RaftNode& raft) {
   }
 }
 
-// Only the leader does: followers may not know the new directory yet.
+// Only the leader rejects, because a follower may not know about the new directory yet.
 void PeerDiscovery::reject_replaced_members(Network& network, const RaftNode& raft) {
   if (raft.role() != Role::leader || raft.has_pending_membership_change()) return replaced_at_.clear();
   const SteadyTime now = clock_.now();
@@ -135,7 +135,7 @@ void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
                                   .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
     survivors.push_back(local_info(&raft));
   }
-  // Also those that are not connected now: while the best one restarts, an older log must not be named.
+  // Include disconnected survivors: an older log must not be recommended while the best one restarts.
   for (const auto& [node, info] : known_peers_) {
     if (info.survivor_info) survivors.push_back(info);
   }

@@ -1,5 +1,5 @@
-// The other nodes: what they report about themselves, which connections this node keeps, and how it joins or forms a
-// group. Log thread only.
+// Tracks what other nodes report about themselves, chooses which of them to connect to, and forms or joins a cluster.
+// Log thread only.
 #pragma once
 
 #include <map>
@@ -20,6 +20,7 @@ namespace cc::consensus {
 
 class PeerDiscovery {
  public:
+  // All references must outlive this object.
   PeerDiscovery(const Clock& clock, const Options& options, const StateMachine& state_machine, MemberId self)
       : clock_(clock),
         options_(options),
@@ -31,42 +32,46 @@ class PeerDiscovery {
   // Returns an error if the node must be rejected, with the reason.
   Result<> on_hello(const NodeInfo& info);
   void on_disconnected(const NodeId& node) { disconnected_nodes_.insert(node); }
-  void record_contact(const NodeId& node) { rejections_.record_contact(node); }  // a message between members arrived
-  // Whether most members reject this node, so that it should stop. `raft` null: the group is not open.
+  void record_contact(const NodeId& node) { rejections_.record_contact(node); }  // Call for each Raft message.
+  // Records a rejection, and returns true if this node should stop because most members reject it. `raft` is null while
+  // the log is closed.
   bool on_rejected(const Peer& peer, const Error& error, const RaftNode* raft);
 
-  // --- in each tick, while the group is open ---
-  // Forms a group with the other initial members, or alone when no other node connects, or waits until an existing
-  // group adds this node. requires: raft.empty()
+  // --- called on every tick while the log is open ---
+  // Forms a cluster with the other initial members, or alone if no other node connects. Does nothing while they are not
+  // ready, or if a cluster already exists and has to add this node.
+  // requires: raft.is_log_empty()
   Result<> bootstrap_or_join(RaftNode& raft);
-  // On the leader: updates the log for a node with a new address, site or data directory. Node ids are permanent.
+  // On the leader, proposes a membership change for a node with a new address, site or data directory. Node IDs never
+  // change.
   void reconcile_members(RaftNode& raft);
-  // Rejects a data directory that was replaced and comes back: the group has continued without what it had
-  // acknowledged.
+  // On the leader, rejects a node that returns with a data directory that has since been replaced. The cluster has
+  // moved on without what that directory acknowledged.
   void reject_replaced_members(Network& network, const RaftNode& raft);
-  // On the leader: tells removed nodes that they were removed.
+  // On the leader, notifies removed nodes of their removal.
   void reject_removed_members(Network& network, const RaftNode& raft);
   // Updates quorum_loss(), and logs it.
   void detect_quorum_loss(const RaftNode& raft);
   // Keeps connections to all members, and reports this node's state to them.
   void update_connections(Network& network, const RaftNode& raft);
 
-  // The data that this node reports to the others. `raft` null: the group is not open.
+  // Returns what this node reports to its peers. `raft` is null while the log is closed.
   NodeInfo local_info(const RaftNode* raft);
-  // The last report of that node; null when there was none.
+  // Returns the node's last report, or null if there was none.
   const NodeInfo* find_peer_info(const NodeId& node) const;
-  // Whether this node and the voters that it is connected to are a majority.
+  // Returns true if the connected voters, including this node if it votes, form a majority.
   bool can_reach_quorum(const MemberList& members) const;
-  NodeId find_node_id(MemberId member) const;
+  NodeId find_node_id(MemberId member) const;  // Empty if no peer has reported this ID.
   bool can_reach_voter(const MemberList& members) const;  // whether another voter is connected
-  // Status::max_common_command_version. `local_version`: the latest version that this node knows.
+  // Computes Status::max_common_command_version. `local_version` is the latest version that this node supports.
   std::uint64_t max_common_command_version(const MemberList& members, std::uint64_t local_version) const;
-  std::string_view find_encryption_public_key(const NodeId& node) const;  // Status::Server::encryption_public_key
+  std::string_view find_encryption_public_key(const NodeId& node) const;  // Empty if the node is disconnected.
   const std::string& wait_reason() const { return wait_reason_; }         // Status::wait_reason
-  bool is_removed() const { return removed_; }                            // Status::is_removed
+  bool is_removed() const { return removed_; }  // Status::removed
   std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;  // Status::join_requests
-  const std::optional<Error>& quorum_loss() const { return quorum_loss_error_; }    // Status::quorum_loss
-  bool can_restore() const { return can_restore_; }  // LogCallbacks::can_restore, as of the last bootstrap_or_join()
+  const std::optional<Error>& quorum_loss() const { return quorum_loss_error_; }  // Status::quorum_loss_error
+  // Returns true if the last bootstrap_or_join() found that LogCallbacks::on_restore_allowed is due.
+  bool can_restore() const { return can_restore_; }
   void clear_wait_reason() { wait_reason_.clear(); }
 
  private:
@@ -77,7 +82,7 @@ class PeerDiscovery {
   const Clock& clock_;
   const Options& options_;
   const StateMachine& state_machine_;
-  const MemberId self_;  // of this node's directory
+  const MemberId self_;
   const SteadyTime started_at_ = clock_.now();
   std::map<NodeId, NodeInfo> known_peers_;    // the last report of each node since this process started
   std::set<NodeId> disconnected_nodes_;       // those that are not connected now

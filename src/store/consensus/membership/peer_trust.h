@@ -1,5 +1,5 @@
-// Which nodes may act as voters: campaign, lead, and speak for the cluster (decision 0047). It is only of use if the
-// names of nodes are proven by certificates.
+// Decides which nodes may act as voters: campaign, lead, and speak for the cluster (decision 0047). This protects the
+// cluster only if certificates prove the node names. Log thread only.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace cc::consensus {
 
-// The members that vote or are about to, as of one entry of the log.
+// The voters and joining members as of log entry `members_index`.
 struct VoterList {
   Index members_index = 0;
   std::vector<NodeId> nodes;
@@ -20,18 +20,18 @@ VoterList make_voter_list(const MemberList& members, Index members_index);
 
 class PeerTrust {
  public:
-  // `options` must stay valid. `self`: the id of this node's directory.
+  // `options` must outlive this object. `self` is this node's member ID.
   PeerTrust(const Options& options, MemberId self) : options_(options), self_(self) {}
 
-  // `observer_only`: NodeInfo::observer_only. It holds until the next hello of the node.
+  // Records NodeInfo::observer_only, which holds until the node's next hello.
   void record_certificate(const NodeId& node, bool observer_only);
   bool can_vote(const NodeId& node) const { return !observer_only_nodes_.contains(node); }
 
   void on_voter_list(const NodeId& from, VoterList list) { voter_list_by_reporter_[from] = std::move(list); }
 
-  // `members`, `members_index`: the list that this node has applied. It may be old, so a newer list of one of its
-  // voters also counts. Until the list has this node, raft.peers takes its place; without that setting all nodes are
-  // trusted.
+  // Returns true if `node` may act as a voter. `members` is the list that this node applied at `members_index`. It may
+  // be outdated, so a newer list from one of its voters also counts. Until it includes this node, Options::peers is
+  // used instead; if that names no other node, all nodes are trusted.
   bool is_voter(const NodeId& node, const MemberList& members, Index members_index) const;
 
  private:

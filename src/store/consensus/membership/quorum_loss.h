@@ -1,4 +1,4 @@
-// Notices that a group has lost its majority for good, and chooses the node with which it can continue.
+// Detects the permanent loss of a majority, and chooses the node to recover from.
 #pragma once
 
 #include <map>
@@ -11,15 +11,16 @@
 
 namespace cc::consensus {
 
-// Whether so many voters have reported an empty data directory that the others cannot elect a leader. Voters that are
-// only absent do not count: they may return with their data. `known_peers`: the last report of each other node.
+// Returns true if so many voters have reported an empty data directory that the rest cannot elect a leader. Voters that
+// are merely down do not count, because they may return with their data. `known_peers` holds each peer's last report.
 bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>& known_peers);
 
-// Status::quorum_loss. It names the voter with the latest log, or an observer if no voter is left. If another node
-// has a newer log, it names that one, too. requires: not empty; all have a `survivor`
+// Builds Status::quorum_loss_error. It recommends the voter with the latest log, or an observer if no voter is left,
+// and also mentions another node if that has a newer log.
+// requires: `survivors` is not empty, and each has `survivor_info`
 Error quorum_loss_error(const std::vector<NodeInfo>& survivors);
 
-// Log::read_recovery_code(): "node-c:7:1042:9f3a61c2"
+// Formats the result of Log::read_recovery_code(), such as "node-c:7:1042:9f3a61c2".
 std::string make_recovery_code(const NodeId& node, MemberId member_id, const Log::EntryId& last_entry);
 
 }  // namespace cc::consensus

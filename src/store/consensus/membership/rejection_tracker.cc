@@ -15,7 +15,7 @@ void RejectionTracker::set_peers(std::vector<Peer> peers, const NodeId& self) {
 void RejectionTracker::record_rejection(const Peer& peer, const Error& error) {
   if (std::ranges::find(peers_, peer) == peers_.end()) return;
   if (error.code == Code::conflict) ++rejection_counts_[peer.id];
-  // An old answer of DNS can lead to another node. That says nothing about this one.
+  // A stale DNS record can lead to the wrong node, which says nothing about this one.
   if (error.code == Code::not_found && !error.is<errors::OtherNodeAtAddress>()) ++leader_rejection_count_;
 }
 

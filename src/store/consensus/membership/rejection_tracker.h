@@ -1,11 +1,11 @@
-// Counts how often other nodes reject this one. A node that most of them reject, for a reason that it cannot fix by
-// itself, should stop.
+// Counts how often peers reject this node. It should stop if most of them do so for a reason that it cannot fix.
 //
-// A single rejection does not count: that node may be wrong, or may still remember an earlier process of this node.
-// Only the given nodes count, by id and address, so that another node with the secret cannot stop this one. Only
-// messages from authenticated nodes count: `conflict`, and `not_found` from the leader, which speaks for the majority,
-// when this data directory belongs to no member any more. Any other error could be caused by an attacker on the
-// network.
+// One rejection is not enough: the peer may be mistaken, or remember an earlier process of this node. Only known peers
+// count, matched by ID and address, so that a stranger with the secret cannot stop this node. Only two errors count,
+// both from authenticated peers: `conflict`, and `not_found`, with which the leader reports on behalf of the majority
+// that this data directory is no longer a member. A network attacker could cause any other error.
+//
+// Log thread only.
 #pragma once
 
 #include <map>
@@ -18,15 +18,15 @@ namespace cc::consensus {
 
 class RejectionTracker {
  public:
-  // The nodes that count from now on. `self` may be among them, and is ignored.
+  // Sets the peers whose rejections count. `self` is ignored if it is among them.
   void set_peers(std::vector<Peer> peers, const NodeId& self);
   void record_rejection(const Peer& peer, const Error& error);
-  // A message between members arrived: the node accepts this one. A new connection alone does not count: the node may
-  // reject this one right after it.
+  // Resets the peer's count. Call for a Raft message, which proves that it accepts this node. A new connection does
+  // not, because a rejection may follow.
   void record_contact(const NodeId& node) { rejection_counts_.erase(node); }
 
-  // True after two rejections by the leader, or after two by each of a majority since they were last heard: a majority
-  // of the other nodes if this node has no log, else a majority of all nodes.
+  // Returns true if the leader has rejected this node twice, or a majority have each done so twice since their last
+  // contact. If `log_is_empty`, a majority of the other nodes is enough; otherwise it takes a majority of all nodes.
   bool is_rejected_by_majority(bool log_is_empty) const;
 
  private:

@@ -1,8 +1,8 @@
-// Remembers the data directories of restored nodes.
+// Detects a node that was restored from a backup a second time while the others kept running.
 //
-// Nodes that begin with the same backup derive their member ids from it (initial_members_from_backup). A node that is
-// restored a second time, while the others continue, has its old id but not what it had acknowledged. So each restored
-// directory also has a random number, and nodes that know the first number reject the second.
+// Restored nodes derive their member IDs from the backup (initial_members_from_backup), so such a node has its old ID
+// but has lost what it acknowledged. Each restored directory therefore also gets a random restore ID, and peers that
+// know the first one reject the second.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,17 @@
 
 namespace cc::consensus {
 
-// Kept in the directory of the log. Log thread only.
+// Stored in a file in the log directory. Log thread only; methods may block on disk I/O.
 class RestoreRegistry {
  public:
   explicit RestoreRegistry(const Path& directory) : file_(directory / "restored") {}
 
-  // For a log that begins with a backup: generates the number of its directory.
+  // Generates and stores the restore ID of this node's newly restored directory.
   Result<> generate_restore_id(MemberId self);
-  // 0: the member's directory was not restored, or its number is not known.
+  // Returns 0 if the member was not restored, or its restore ID is unknown.
   std::uint64_t find_restore_id(MemberId member);
-  // Stores the first number of each member on disk. conflict when the member comes with another number later; an I/O
-  // error when the number cannot be stored.
+  // Stores the first restore ID seen for each member. Fails with `conflict` if the member later presents a different
+  // one, or with an I/O error.
   Result<> register_peer(const NodeInfo& peer);
 
  private:

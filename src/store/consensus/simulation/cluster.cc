@@ -115,7 +115,7 @@ void Cluster::send(Node& from, Node& to, std::string bytes) {
   }
 }
 
-// Returns the step at which the last byte leaves. On a thin link, the receiver sees the parts of a long message arrive.
+// Returns the step at which the last byte leaves. On a slow link, the receiver sees the parts of a long message arrive.
 std::uint64_t Cluster::transmit(Node& from, Node& to, std::size_t bytes) {
   if (faults.bytes_per_step == 0) return from.clock.step();
   double& busy_until_step = links_[{from.number, to.number}].busy_until_step;
@@ -173,10 +173,11 @@ void Cluster::record_client_observation(const Node& node, Index index) {
                                   ClientObservation{.by_observer = node.raft()->is_observer(), .index = index});
 }
 
-// A node that does not call itself stale has what was applied anywhere a few leases ago, whatever has happened. It also
-// has what clients were told in its site, except in the gaps of that promise, which all need a fault of the network.
+// Whatever the faults, a node that does not report itself stale must have everything applied anywhere a few leases ago.
+// It must also have everything that clients of its site have seen, except around network faults, where that guarantee
+// has known gaps.
 void Cluster::check_staleness() {
-  // The longest lease, after one of the leader itself, and what the clocks may differ.
+  // The longest lease, plus the leader's own lease, plus clock drift.
   constexpr std::uint64_t kLeaseSteps = 5 * kStepsPerElectionTimeout / 2;
   if (faults != NetworkFaults() || !blocked_links_.empty()) record_network_fault();
   const bool is_stable = world.step > last_network_fault_step_ + kLeaseSteps;

@@ -20,34 +20,35 @@ namespace cc::consensus::simulation {
 
 class Cluster {
  public:
-  // `base_options`: of all nodes.
+  // All nodes start from `base_options`. The references must outlive the cluster.
   Cluster(World& shared_world, History& shared_history, Options base_options)
       : world(shared_world), history(shared_history), base_options_(std::move(base_options)) {}
 
   void bootstrap(std::uint64_t node_count);  // starts the first nodes, and runs until each has a log
-  void run(std::uint64_t steps);             // after each step it checks what the nodes say of their staleness
-  Node& add_node();                          // it runs, and waits until the group adds it
+  void run(std::uint64_t steps);  // Checks the nodes' reported staleness after each step.
+  Node& add_node();  // Starts a node that waits for the cluster to add it.
   Node& node(const NodeId& id) { return *nodes[std::strtoul(id.text().c_str() + 1, nullptr, 10) - 1]; }
-  Node& random_node();  // not a retired one
-  Node* leader();       // of the latest term; null: none
+  Node& random_node();  // Never returns a retired node.
+  Node* leader();  // Returns the leader with the highest term, or null.
 
   void block_link(const Node& from, const Node& to);
   void unblock_all_links();
-  void clear_faults();  // of the network and the disks. A disk that hangs does so until its time is over
+  void clear_faults();  // Clears network and disk faults. A disk hang in progress runs its course.
 
   World& world;
   History& history;
-  std::vector<std::unique_ptr<Node>> nodes;  // by number, from 1
+  std::vector<std::unique_ptr<Node>> nodes;  // Node N is at index N - 1.
 
   struct NetworkFaults {
     double loss_probability = 0;
     std::uint64_t max_delay_steps = 3;
-    std::uint64_t bytes_per_step = 0;  // of each link; 0: no limit
+    std::uint64_t bytes_per_step = 0;  // The bandwidth of each link; 0 means unlimited.
     friend bool operator==(const NetworkFaults&, const NetworkFaults&) = default;
   } faults;
+  // The chance that a message is held back until much later, or until the receiver is writing a snapshot.
   double hold_probability =
-      0.03;  // messages that arrive much later, or at a bad time: while the receiver writes a snapshot
-  // Messages of raft-rs do not overtake each other, as on a connection that stays open.
+      0.03;
+  // If true, Raft messages are never reordered, as on a connection that stays open.
   bool preserve_order = false;
 
  private:
@@ -55,13 +56,13 @@ class Cluster {
   struct Packet {
     Node* from = nullptr;
     Node* to = nullptr;
-    std::string bytes;                                  // empty: a part of a long message
-    std::optional<std::uint64_t> receiver_incarnation;  // not a message of raft-rs: Node::starts_ of the receiver
+    std::string bytes;  // Empty for a fragment of a long message.
+    std::optional<std::uint64_t> receiver_incarnation;  // Set only for messages other than Raft's.
     bool is_held = false;
   };
   struct Link {
     double busy_until_step = 0;           // the step at which all earlier bytes have left
-    std::uint64_t last_arrival_step = 0;  // of the messages that stay in order
+    std::uint64_t last_arrival_step = 0;  // Counts only messages that stay in order.
   };
 
   void send(Node& from, Node& to, std::string bytes);
@@ -79,14 +80,14 @@ class Cluster {
   std::set<std::pair<int, int>> blocked_links_;  // from, to
   std::map<std::pair<int, int>, Link> links_;
   bool connections_changed_ = true;
-  std::multimap<std::uint64_t, Packet> packets_by_arrival_step_;  // by the step of their arrival
+  std::multimap<std::uint64_t, Packet> packets_by_arrival_step_;
 
   struct ClientObservation {
     bool by_observer = false;  // observers are a site of their own
     Index index = 0;
   };
   std::multimap<std::uint64_t, ClientObservation>
-      pending_observations_;                   // by step: a blocked machine is ahead of the world
+      pending_observations_;  // Keyed by step, because a blocked node runs ahead of the world.
   std::array<Index, 2> observed_index_{};      // by ClientObservation::by_observer
   std::uint64_t last_network_fault_step_ = 0;  // the last step with a fault of the network, or a change of it
 };

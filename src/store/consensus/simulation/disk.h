@@ -1,4 +1,4 @@
-// The data directory of a simulated node, and the three users of it: the log, the snapshots and the state machine.
+// The data directory of a simulated node, and the log storage, snapshot store and state machine built on it.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@
 
 namespace cc::consensus::simulation {
 
-// What survives a crash.
+// The data that survives a crash.
 struct Disk {
   NodeId node;
   MemberId member_id = 0;
@@ -26,21 +26,21 @@ struct Disk {
   Index commit_index = 0;
   bool log_compacted = false;                     // the latest snapshot has removed entries
   std::map<std::string, AppliedState> snapshots;  // by the name of the file
-  AppliedState state, synced_state;               // the machine's own file: a power failure leaves either
+  AppliedState state, synced_state;  // The state machine's file. A power failure leaves either one.
 
   struct Faults {
-    std::uint64_t slowdown_factor = 1;  // of the random part of each write
-    std::uint64_t sync_steps = 0;       // added to each write of the log
-    std::uint64_t commit_steps = 0;     // of each transaction of the state machine
-    bool fail_next_write = false;       // the next write of entries
-    bool fail_all_writes = false;       // all writes of the log
+    std::uint64_t slowdown_factor = 1;  // Multiplies the random part of each write's duration.
+    std::uint64_t sync_steps = 0;  // Added to each log write.
+    std::uint64_t commit_steps = 0;  // The duration of each state machine commit.
+    bool fail_next_write = false;  // Fails the next append.
+    bool fail_all_writes = false;  // Fails all log writes.
   } faults;
   std::uint64_t hangs_until_step = 0;  // no write of the log ends before this step
 
   Index last_index() const { return log.first_index + log.entries.size() - 1; }
 };
 
-// Work that ends at a later step.
+// Jobs scheduled to run at a later step.
 class JobQueue {
  public:
   void add(std::uint64_t step, std::move_only_function<void()> job);
@@ -53,7 +53,7 @@ class JobQueue {
   std::uint64_t next_due_step_ = UINT64_MAX;
 };
 
-// Behaves like FileLogStorage, and checks what LogStorage requires of its caller.
+// Behaves like FileLogStorage, and throws InvariantViolation if the caller breaks LogStorage's preconditions.
 class SimulatedLog final : public LogStorage {
  public:
   // `instance_slot` points to this object while it exists.
@@ -81,7 +81,7 @@ class SimulatedLog final : public LogStorage {
   Result<> probe_disk() const override { return {}; }
   void poll() override;
 
-  // Any part of the writes in progress may reach the disk.
+  // Simulates a crash, in which a random part of the pending writes reaches the disk.
   void crash();
   bool is_replacing_log() const { return snapshot_ && snapshot_->trailing_entries == 0; }
 
@@ -110,10 +110,10 @@ class SimulatedLog final : public LogStorage {
   std::optional<Index> truncate_from_;
   std::vector<Entry> entries_;
   std::optional<PendingSnapshot> snapshot_;
-  std::optional<std::pair<Term, MemberId>> unsynced_vote_;  // only if DurabilityOptions::syncs_vote is broken
+  std::optional<std::pair<Term, MemberId>> unsynced_vote_;  // Used only if DurabilityOptions::syncs_vote is false.
 };
 
-// Has room for every snapshot, and tries again at once after a failure.
+// Never runs out of space, and has no backoff after a failure.
 class SimulatedSnapshots final : public SnapshotStore {
  public:
   explicit SimulatedSnapshots(Disk& disk) : disk_(disk) {}
@@ -143,7 +143,7 @@ class SimulatedSnapshots final : public SnapshotStore {
 // A command that begins with this takes one to three election timeouts to apply, and up to twice as long on some nodes.
 inline constexpr std::string_view kSlowCommand = "long";
 
-// Answers each command with result_of().
+// Responds to each command with expected_result().
 class SimulatedStateMachine final : public StateMachine {
  public:
   SimulatedStateMachine(World& world, SimulatedClock& clock, History& history, Disk& disk)
@@ -171,7 +171,7 @@ class SimulatedStateMachine final : public StateMachine {
   SimulatedClock& clock_;
   History& history_;
   Disk& disk_;
-  AppliedState state_;  // with the open transaction
+  AppliedState state_;  // Includes the open transaction.
   Index visible_index_;
 };
 

@@ -1,4 +1,5 @@
-// What the nodes of one cluster have done. Each call throws a Violation if it contradicts an earlier one.
+// Records what the nodes of a cluster do. Each record_*() call throws InvariantViolation if it contradicts an earlier
+// one.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ inline std::string expected_result(Index index, std::string_view command) {
 struct EventCounts {
   std::uint64_t commands = 0, responses = 0, reads = 0, elections = 0, snapshots = 0, membership_changes = 0,
                 lost_directories = 0, lost_states = 0, leadership_transfers = 0, reopens = 0;
-  std::uint64_t lagging_steps = 0;  // steps in which a node lacked what was settled in its site, and had to know it
+  std::uint64_t lagging_steps = 0;  // Steps in which a node lacked a propagated entry, and so had to report stale.
   friend bool operator==(const EventCounts&, const EventCounts&) = default;
 };
 
@@ -38,22 +39,22 @@ class History {
   void record_leader(const NodeId& node, Term term);
   void record_members(const NodeId& node, Index index, const MemberList& members);
 
-  // `visible_index`: the last command that the node has delivered. Returns the index of an acknowledged command,
-  // otherwise 0.
+  // Returns the command's index if it was acknowledged, and otherwise 0. `visible_index` is the last command that the
+  // node has delivered.
   Index record_response(const NodeId& node, const std::string& command, const Result<std::string>& response,
                         Index visible_index);
-  // `start_index`: latest_index() when the read began.
+  // Checks that a completed read is linearizable. `start_index` is latest_index() as of its start.
   void record_read(const NodeId& node, Index start_index, Index visible_index);
 
   Index latest_index() const { return latest_index_; }  // the last command that any node has applied
-  Index latest_index_at(std::uint64_t step) const;      // the same, at that step
+  Index latest_index_at(std::uint64_t step) const;
 
   EventCounts& counters;
 
  private:
   struct Command {
     std::string text;
-    std::uint64_t hash = 0;  // of the state after it
+    std::uint64_t hash = 0;  // The state's hash after this command.
   };
   std::map<Index, Command> commands_;
   Index latest_index_ = 0;

@@ -29,7 +29,7 @@ void Node::start() {
   state_machine_.emplace(world, clock, cluster_.history, disk);
   snapshots_.emplace(disk);
   Replica::Disk& replica_disk = *this;
-  // Small limits, so that entries are split into several messages, and the leader has to wait for answers.
+  // Small limits, so that entries are split across messages and the leader has to wait for responses.
   const RaftEngineOptions engine{
       .max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random(UINT32_MAX)};
   replica_ = std::make_unique<Replica>(

@@ -1,5 +1,5 @@
-// A simulated machine: its data directory, its clock, its end of the network, and the shipped Replica while its process
-// runs.
+// A simulated machine: a data directory, a clock, a network endpoint and, while its process runs, the production
+// Replica.
 #pragma once
 
 #include <cstdint>
@@ -22,32 +22,34 @@ class Node final : Network, Replica::Disk {
  public:
   Node(Cluster& cluster, int node_number);
 
-  void start();  // no effect if it runs, or is retired
-  void crash();  // no effect unless it runs
+  void start();  // No effect if the node is running or retired.
+  void crash();  // No effect unless the node is running.
   // These three stop the process.
   void lose_data_directory();
   void lose_state();
-  void restore_lost_state();  // the latest file that was lost
+  void restore_lost_state();  // Puts back the most recent state that was lost.
 
-  // Requests of clients; History checks the answers. They have no effect unless it runs.
-  using AckFlag = std::shared_ptr<const bool>;  // becomes true with the answer
+  // Client requests, whose responses History checks. They are ignored unless the node is running.
+  using AckFlag = std::shared_ptr<const bool>;  // Becomes true when the command is acknowledged.
   AckFlag propose(const std::string& command, Log::Timeout timeout = kRequestTimeout);
   void start_read();
 
   const NodeId& id() const { return options.node_id; }
-  Replica* replica() const { return replica_.get(); }                             // null: it does not run
-  const RaftNode* raft() const { return replica_ ? replica_->raft() : nullptr; }  // null: the log is not open
+  Replica* replica() const { return replica_.get(); }  // Null while the node is down.
+  const RaftNode* raft() const { return replica_ ? replica_->raft() : nullptr; }  // Null while the log is closed.
   bool is_leader() const { return raft() != nullptr && raft()->role() == Role::leader; }
+  // Returns the last command that readers see. The node must be running.
   Index visible_index() const {
     return state_machine_->visible_index();
-  }  // the last command that readers see. requires: it runs
-  bool needs_state_restore() const { return needs_state_restore_; }  // the only voter has lost it, and does not start
+  }
+  // Returns true if the node cannot start because it is the sole voter and has lost its state.
+  bool needs_state_restore() const { return needs_state_restore_; }
 
   const int number;
   Options options;
   simulation::Disk disk;
   SimulatedClock clock;
-  bool retired = false;  // it stays down
+  bool retired = false;  // A retired node never starts again.
 
  private:
   friend class Cluster;
@@ -70,17 +72,17 @@ class Node final : Network, Replica::Disk {
   Usage usage() const override { return {}; }
 
   bool has_peer(const Node& other) const;
-  bool step();  // finishes the work that is due, and gives the replica its turn; false: there was nothing to do
+  bool step();  // Runs due jobs and polls the replica. Returns false if there was nothing to do.
   void check_invariants();
   void terminate_process();
 
   Cluster& cluster_;
   std::uint64_t incarnation_ = 0;
   AppliedState lost_state_;
-  std::optional<Index> first_index_before_crash_;  // that it could send to others before the last crash
+  std::optional<Index> first_index_before_crash_;  // The oldest entry that it could send to peers then.
   bool needs_state_restore_ = false;
 
-  // Of the process.
+  // The state of the running process.
   std::optional<SimulatedStateMachine> state_machine_;
   std::optional<SimulatedSnapshots> snapshots_;
   SimulatedLog* log_ = nullptr;  // the replica owns it
@@ -91,9 +93,10 @@ class Node final : Network, Replica::Disk {
   std::vector<Peer> peers_;
   NodeInfo info_;
   std::uint64_t info_version_ = 0;  // increases with each change of info_
+  // The peers that can reach this node, each with the last info_version_ received from it.
   std::map<int, std::uint64_t>
-      info_version_by_peer_;  // the nodes that reach this one, and the info_version_ that it has from them
-  bool has_watcher_ = false;  // a client that is told of each change
+      info_version_by_peer_;
+  bool has_watcher_ = false;  // Simulates a client that watches every change.
   Index watched_index_ = 0, checked_members_index_ = 0;
 };
 

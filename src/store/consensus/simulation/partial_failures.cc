@@ -57,7 +57,7 @@ class FaultTrial {
     if (leader_.is_leader()) throw_violation(leader_.id(), "is elected although it is slow");
   }
 
-  // It is not so much slower that it hands over. Cluster::run() checks that it knows what it lacks.
+  // The leader is not slow enough to transfer leadership. Cluster::run() checks that it reports itself stale.
   void test_lagging_leader() {
     for (const auto& node : cluster_.nodes)
       node->disk.faults.sync_steps = kStepsPerElectionTimeout;
@@ -113,7 +113,7 @@ class FaultTrial {
     expect_no_election("a large change crosses thin links");
   }
 
-  // The leader announces the commit once, and is then silent. A follower that misses it may refuse changes meanwhile
+  // The leader announces the commit once, and is then silent. A follower that misses it may reject changes meanwhile
   // (decision 0063). Reordering would cause that, but an open connection does not reorder.
   void test_long_apply() {
     cluster_.preserve_order = true;
@@ -195,7 +195,7 @@ void run_partial_failures(Cluster& cluster, const std::function<void()>& run_wor
   for (std::size_t tried = 0; tried < faults.size(); ++tried) {
     std::swap(faults[tried], faults[tried + cluster.world.random(faults.size() - 1 - tried)]);
     clear_faults();
-    // The nodes forget the times of the fault before.
+    // Let the latency samples from the previous fault age out.
     for (const std::uint64_t end = cluster.world.step + 5 * kStepsPerElectionTimeout; cluster.world.step < end;)
       run_workload();
     cluster.run(kStepsPerElectionTimeout);

@@ -1,4 +1,5 @@
-// Machines that are neither up nor down: disks that hang, fail or are slow, thin links, long applies (decision 0063).
+// Tests machines that are neither up nor down: hung, failing or slow disks, slow links and long applies (decision
+// 0063).
 #pragma once
 
 #include <cstdint>
@@ -9,12 +10,12 @@
 
 namespace cc::consensus::simulation {
 
-// Bytes in a step. That is enough for heartbeats, and make_large_command() needs three election timeouts.
+// Enough for heartbeats, but a command from make_large_command() takes three election timeouts.
 inline constexpr std::uint64_t kSlowLinkBytesPerStep = 100;
 std::string make_large_command(std::uint64_t number);
 
-// Injects each such fault once, alone, into a healthy cluster of at least three voters. Throws a Violation if the
-// cluster does not react as promised. `run_workload` sends requests for a moment; `clear_faults` ends the faults.
+// Injects each fault once, in isolation, into a healthy cluster of at least three voters. Throws InvariantViolation if
+// the cluster does not react as promised. `run_workload` must send requests for a short time.
 void run_partial_failures(Cluster& cluster, const std::function<void()>& run_workload,
                           const std::function<void()>& clear_faults);
 

@@ -79,7 +79,7 @@ void FaultSchedule::run_workload() {
     propose(cluster_.random_node());
     Node& node = cluster_.random_node();
     if (world_.chance(0.3)) node.start_read();
-    // It assumes wrongly that the leader has ended.
+    // A false report that the leader has exited.
     if (world_.chance(0.02) && node.raft() != nullptr && !scenario_.partial_failures)
       node.replica()->on_peer_exited(node.raft()->leader());
     cluster_.run(1 + world_.random(14));
@@ -139,7 +139,7 @@ void FaultSchedule::inject_fault() {
       if (scenario_.state_loss) return lose_states_except(node);
       if (world_.chance(0.5)) lose_state(node);
       break;
-    case 13:  // the faults end for a moment, so that the next ones meet a working group
+    case 13:  // Pause the faults, so that the next ones hit a working cluster.
       cluster_.clear_faults();
       start_all();
       break;
@@ -304,8 +304,7 @@ bool FaultSchedule::is_replacing_member(const RaftNode& leader) const {
   });
 }
 
-// A group survives the loss of a directory if the other voters still have everything. So one directory is lost at a
-// time.
+// A cluster survives the loss of a directory only if the other voters have everything, so only one is lost at a time.
 void FaultSchedule::lose_data_directory() {
   const Node* const leader = cluster_.leader();
   if (leader == nullptr || leader->raft()->is_sole_voter() || !is_membership_stable(*leader->raft())) return;
@@ -373,7 +372,8 @@ bool FaultSchedule::has_recovered(Index committed_before) const {
   });
 }
 
-// Ends all faults, and waits until the group works. An operator puts lost states back, but only if a node asks for it.
+// Clears all faults, and waits until the cluster works. The simulated operator restores lost states only if a node
+// requests it.
 void FaultSchedule::recover() {
   cluster_.clear_faults();
   const double hold_probability = std::exchange(cluster_.hold_probability, 0);

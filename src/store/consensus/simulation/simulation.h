@@ -16,14 +16,15 @@ struct Scenario {
   bool membership_changes = false;
   bool directory_loss = false;     // nodes lose their data directory, and come back with the same node id
   bool join_as_observers = false;  // nodes that join get no vote
-  bool state_loss = false;         // of all nodes but one at once, and there are no copies
+  bool state_loss = false;  // All nodes but one lose their state at once, with no snapshot copies.
+  // A node receives the request to take over leadership while it is installing a snapshot.
   bool delayed_leadership_transfers =
-      false;                      // a node is asked to lead, and gets that message while it installs a snapshot
-  bool partial_failures = false;  // instead of all other faults, one at a time: see partial_failures.h
+      false;
+  bool partial_failures = false;  // Runs only the faults of partial_failures.h, one at a time.
 };
 
-// Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.
-// Adds to `counters`.
+// Returns a description of the violated invariant, or nullopt if the nodes always agreed and made progress after the
+// faults ended. Adds the run's events to `counters`.
 std::optional<std::string> simulate(const Scenario& scenario, std::uint64_t seed, const DurabilityOptions& durability,
                                     EventCounts& counters);
 

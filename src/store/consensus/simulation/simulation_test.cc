@@ -1,4 +1,4 @@
-// Simulated groups under random faults: the nodes agree at any time, and work again when the faults end.
+// Simulated clusters under random faults: the nodes agree at any time, and work again when the faults end.
 //
 // Each test runs 5 clusters, 2 with a sanitizer, with new seeds in each run. CC_SEEDS=1000 runs more; CC_SEED=17
 // repeats one; both together run 1000 from seed 17 on. CC_LOG=1 prints the logs of the nodes. script/soak --simulation
@@ -180,7 +180,7 @@ bool takes_offered_leases(bool is_removed) {
   return !follower.replica()->is_stale();
 }
 
-// No change waits for it, so it could be current without what its site has settled.
+// No change waits for it, so it could count as up to date while lacking propagated entries.
 TEST(SimulatedLease, IsNotTakenByARemovedNode) {
   EXPECT_TRUE(takes_offered_leases(false));
   EXPECT_FALSE(takes_offered_leases(true));

@@ -1,5 +1,5 @@
-// What all parts of one simulated cluster share: the time, the random numbers and the speed of disks. And the clock of
-// each machine.
+// The time, random numbers and disk speed shared by a simulated cluster, and each machine's clock. The whole simulation
+// is single-threaded.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace cc::consensus::simulation {
 
 // Time advances in steps.
 inline constexpr std::chrono::milliseconds kStepDuration{10};
-inline constexpr std::uint64_t kStepsPerTick = 5, kStepsPerElectionTimeout = 100;  // the election timeout
+inline constexpr std::uint64_t kStepsPerTick = 5, kStepsPerElectionTimeout = 100;
 
 // Thrown when a guarantee does not hold.
 struct InvariantViolation {
@@ -25,7 +25,7 @@ struct InvariantViolation {
   throw InvariantViolation{"node " + node.text() + " " + message};
 }
 
-// Rules of raft-rs that RaftNode keeps with the help of its storage. A test can let the storage break them.
+// Durability guarantees that raft-rs needs from the storage. Tests turn them off to show that the simulation notices.
 struct DurabilityOptions {
   bool syncs_vote = true;
   bool persists_commit_index = true;
@@ -35,19 +35,19 @@ class World {
  public:
   World(std::uint64_t seed, DurabilityOptions durability_options) : durability(durability_options), random_(seed) {}
 
-  // 0 to `max`, and true with a probability.
+  // Returns a number from 0 to `max`, inclusive.
   std::uint64_t random(std::uint64_t max) { return random_() % (max + 1); }
   bool chance(double probability) { return static_cast<double>(random_() >> 11) * 0x1.0p-53 < probability; }
 
   const DurabilityOptions durability;
-  std::uint64_t step = 1'000'000;  // Mono{} means "long ago"
+  std::uint64_t step = 1'000'000;  // Starts high, because SteadyTime{} means "long ago".
   std::uint64_t max_write_steps = 5;
 
  private:
   std::mt19937_64 random_;
 };
 
-// The time of one machine. Its clock has an origin and a rate of its own.
+// One machine's clock, with a random offset and drift.
 class SimulatedClock final : public Clock {
  public:
   static constexpr std::uint64_t kMaxDriftPercent = 4;
@@ -65,8 +65,8 @@ class SimulatedClock final : public Clock {
     return Timestamp(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch()));
   }
 
-  // The present call of the log thread takes so long. It returns at once, but the machine is ahead of the world from
-  // then on, and does nothing until the world has caught up.
+  // Simulates blocking the log thread for `steps`. Returns immediately, but puts this machine ahead of the world; it
+  // does nothing until the world has caught up.
   void block(std::uint64_t steps) { blocked_until_step_ = step() + steps; }
   bool is_blocked() const { return world_.step < blocked_until_step_; }
   std::uint64_t step() const { return std::max(world_.step, blocked_until_step_); }

@@ -53,6 +53,7 @@ Result<> FileSnapshotStore::check_free_space(std::uint64_t required_bytes) const
       .free = format_size(*free_bytes), .directory = directory_.string(), .needed = format_size(required_bytes)});
 }
 
+// The file is synced before it gets its final name, so a crash cannot leave a partial snapshot under that name.
 Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snapshot) const {
   const Path final_path = file_path(snapshot.last_applied().index);
   const Path temp_path = final_path.string() + std::string(kUnfinishedSuffix);

@@ -1,4 +1,4 @@
-// Snapshots of the state machine. Each is a file beside the log, written and read in pieces whatever its size.
+// A SnapshotStore that keeps one file per snapshot beside the log. Files are streamed, so they need not fit in memory.
 #pragma once
 
 #include <chrono>
@@ -42,7 +42,7 @@ class FileSnapshotStore final : public SnapshotStore {
   const Path directory_;
   const std::uint64_t min_free_bytes_;
   const std::stop_token stop_;
-  Index latest_index_ = 0;         // of the latest snapshot that the log has
+  Index latest_index_ = 0;  // The latest snapshot that the log refers to.
   std::uint64_t fetch_count_ = 0;  // number of fetched files
   std::chrono::steady_clock::time_point retry_at_{};
   std::chrono::seconds backoff_;

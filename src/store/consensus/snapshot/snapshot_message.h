@@ -1,4 +1,5 @@
-// The content of a leader's snapshot offer. raft-rs transports it, and itself knows only the members' ids.
+// The payload of a leader's snapshot offer, opaque to raft-rs. It includes the member list because raft-rs knows only
+// member IDs.
 #pragma once
 
 #include <string>
@@ -17,7 +18,7 @@ struct SnapshotMessage {
   Index members_index = 0;
 
   std::string encode() const;
-  // corruption when it is not what encode() made.
+  // Fails with `corruption` if `bytes` is malformed.
   static Result<SnapshotMessage> decode(std::string_view bytes);
 };
 

@@ -19,27 +19,32 @@ class SnapshotReceiver {
  public:
   struct Offer {
     MemberId sender = 0;
-    std::string message;  // for raft-rs
+    std::string message;  // The original message, to be passed to raft-rs.
   };
   struct InstalledSnapshot {
     SnapshotMetadata metadata;
     SnapshotReference reference;
   };
 
+  // Both references must outlive this object.
   SnapshotReceiver(LogStorage& storage, SnapshotStore& store) : storage_(storage), store_(store) {}
   SnapshotReceiver(const SnapshotReceiver&) = delete;
 
-  // Both require: !is_busy()
+  // Starts a transfer that needs no file, so its offer counts as verified.
+  // requires: !is_busy()
   void start_without_file(Offer offer, const SnapshotReference& reference);
-  // Returns the file to fetch it into; on_fetched() must follow. unavailable when the disk has no room for it.
+  // Starts a transfer, and returns the path to download to. on_fetched() must follow. Fails with `unavailable` if there
+  // is not enough disk space.
+  // requires: !is_busy()
   Result<Path> start_fetch(Offer offer, const SnapshotReference& reference);
-  // Verifies the file. After any error the snapshot is dropped, and the leader offers it again.
+  // Verifies the file in the background. After any error the transfer is dropped, which is safe because the leader
+  // repeats its offer.
   void on_fetched(const Path& destination, Result<> result);
-  // Returns the offer once, when it may be passed to raft-rs.
+  // Returns the offer exactly once, after verification. Otherwise returns nullopt.
   std::optional<Offer> take_verified_offer();
   void abort_transfer();
-  // Replaces the log by LogStorage::save_snapshot(); finish_install() must follow its end. internal when this is not
-  // the snapshot that was fetched.
+  // Starts replacing the log, using LogStorage::save_snapshot(). Call finish_install() when that completes. Fails with
+  // `internal` if this is not the snapshot that was fetched.
   Result<> install(SnapshotMetadata metadata, const SnapshotReference& reference);
   InstalledSnapshot finish_install();  // requires: is_installing()
   void close() { closing_ = true; }
@@ -51,9 +56,9 @@ class SnapshotReceiver {
   struct Transfer {
     std::optional<Offer> offer;  // until it is passed to raft-rs
     SnapshotReference reference;
-    Path file;                                 // the fetched file; empty: there is none
-    Result<> verify_result;                    // of the verification; written by a worker thread
-    bool verified = false;                     // it may be passed to raft-rs
+    Path file;  // Empty if no file is needed.
+    Result<> verify_result;  // Written by a worker thread.
+    bool verified = false;
     std::optional<SnapshotMetadata> metadata;  // set while it is being written to the log
   };
 

@@ -14,20 +14,21 @@ namespace cc::consensus {
 
 struct SnapshotReference {
   StateMachine::AppliedPosition last_applied;  // the last applied command
-  std::uint64_t size_bytes = 0;                // of the file; in place: approximate size of the machine's own file
-  std::string sha256 = std::string(32, '\0');  // of the file, raw bytes
-  // There is no file: the machine's own file has at least this state.
+  std::uint64_t size_bytes = 0;  // The file's size; approximate if `in_place`.
+  std::string sha256 = std::string(32, '\0');  // The file's digest, as raw bytes.
+  // If true, there is no snapshot file, because the state machine's own file durably holds at least this state.
   bool in_place = false;
 
-  // It refers to the empty state before the first command, and has no file.
+  // Returns true for the state before the first command, which has no file.
   bool is_empty() const { return size_bytes == 0 && !in_place; }
 
   std::string encode() const;
-  // corruption when it is not what encode() made.
+  // Fails with `corruption` if `bytes` is malformed.
   static Result<SnapshotReference> decode(std::string_view bytes);
 };
 
-// Exists as long as the log, also while that is closed and reopened. Log thread only, except for write() and verify().
+// Lives as long as the Log, across reopens. Log thread only, except write() and verify(). Methods may block on disk
+// I/O.
 class SnapshotStore {
  public:
   virtual ~SnapshotStore() = default;
@@ -37,26 +38,26 @@ class SnapshotStore {
   // Called when the log is opened, with the reference that the log has.
   virtual void on_loaded(const SnapshotReference& reference) = 0;
   virtual Path file_path(const SnapshotReference& reference) const = 0;
-  // corruption when the file is missing or its content has changed. Any thread.
+  // Reads the whole file. Fails with `corruption` if it is missing or does not match `reference`.
   virtual Result<> verify(const Path& file, const SnapshotReference& reference) const = 0;
-  // unavailable when the disk would be too full with so many more bytes.
+  // Fails with `unavailable` if writing `required_bytes` would leave too little free space.
   virtual Result<> check_free_space(std::uint64_t required_bytes) const = 0;
-  // The log has stored the reference: removes all files except this one and the previous one; in place: all files.
+  // Call once the log has durably stored `reference`; before that, a restart could need the older files. Removes all
+  // snapshot files except this one and the previous one, or all of them if it is `in_place`.
   virtual void on_committed(const SnapshotReference& reference) = 0;
 
-  // --- snapshots of this node ---
-  // Whether a snapshot of this size should be started now: not soon after a failure, and not when it would fill the
-  // disk.
+  // --- local snapshots ---
+  // Returns false during the backoff after a failure, or if a snapshot of this size would fill the disk.
   virtual bool can_start_snapshot(std::uint64_t size_bytes) = 0;
-  // Any thread, one at a time.
+  // Writes and syncs the snapshot's file. Only one call may run at a time.
   virtual Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const = 0;
-  virtual void on_failure(const Error& error) = 0;  // waits before the next attempt, longer each time
+  virtual void on_failure(const Error& error) = 0;  // Delays the next attempt, with exponential backoff.
   virtual void reset_backoff() = 0;
 
   // --- snapshots from another node ---
-  // A temporary file: a new name each time; left-over files are removed by initialize().
+  // Returns a new temporary path. initialize() removes any such files that are left over.
   virtual Path make_fetch_path() = 0;
-  // Makes it the file of this snapshot.
+  // Moves `fetched_file` to file_path(reference).
   virtual Result<> commit_fetched(const Path& fetched_file, const SnapshotReference& reference) = 0;
   virtual void remove_fetched(const Path& fetched_file) = 0;  // it need not exist
 };

@@ -10,10 +10,10 @@ namespace cc::consensus {
 namespace {
 
 constexpr std::uint64_t kEntryOverheadBytes = 64;      // overhead of an entry beside its content
-constexpr std::uint64_t kMaxTrailingBytes = 8u << 20;  // entries in memory that a snapshot also contains
+constexpr std::uint64_t kMaxTrailingBytes = 8u << 20;  // Limits the entries kept in memory after a snapshot.
 constexpr std::uint64_t kMaxIntervalFactor = 4;        // maximum factor between snapshots of a large state
 constexpr std::uint64_t kStaggerDivisor = 8;           // each node delays its snapshots by this part of the interval
-constexpr std::uint64_t kMaxRetentionFactor = 8;       // so many times snapshot_threshold_bytes
+constexpr std::uint64_t kMaxRetentionFactor = 8;  // A multiple of snapshot_threshold_bytes.
 
 // A snapshot without a copy.
 Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {
@@ -54,8 +54,8 @@ void Snapshotter::set_copy_requested(bool requested, Index last_index) {
   }
 }
 
-// The cost of a copy grows with the state: larger states are copied less often, and above Options::copied_state only
-// when a member needs a copy. The nodes take their snapshots at different times.
+// The cost of a copy grows with the state, so larger states are copied less often, and above
+// Options::max_snapshot_copy_bytes only on demand. The interval differs per node, to stagger their snapshots.
 std::uint64_t Snapshotter::bytes_between_snapshots(const MemberList& members) const {
   const std::uint64_t min_bytes = options_.snapshot_threshold_bytes;
   const std::uint64_t bytes = should_copy(latest_size_bytes_)

@@ -21,10 +21,12 @@ class Snapshotter {
    public:
     virtual ~Delegate() = default;
     virtual Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() = 0;
-    // This node leads, and a member that may return soon lacks entries up to `index`, or installs a snapshot.
+    // Returns true if this node is the leader and a recently seen member lacks entries up to `index` or is installing a
+    // snapshot.
     virtual bool has_lagging_member(Index index) const = 0;
   };
 
+  // All references must outlive this object.
   Snapshotter(const Clock& clock, LogStorage& storage, SnapshotStore& store, const Options& options, Delegate& delegate)
       : clock_(clock), storage_(storage), store_(store), options_(options), delegate_(delegate) {}
   Snapshotter(const Snapshotter&) = delete;
@@ -33,37 +35,40 @@ class Snapshotter {
   void on_loaded(SnapshotMetadata metadata, const SnapshotReference& reference);     // the snapshot of the log on disk
   void on_installed(SnapshotMetadata metadata, const SnapshotReference& reference);  // a snapshot from the leader
   void on_entry_applied(std::size_t bytes);
-  // Whether a member needs a copy of the state. `last_index`: the last entry of the log.
+  // Records whether a member needs a copy of the state. The copy should include `last_index`, the current end of the
+  // log.
   void set_copy_requested(bool requested, Index last_index);
   void close() { closing_ = true; }  // a snapshot in progress is dropped
 
-  // `applied_index`: the last applied entry. `force`: by an operator, regardless of the size of the log.
+  // Returns true if a snapshot should be taken now. `force` ignores the size thresholds.
   bool is_due(Index applied_index, const MemberList& members, bool force) const;
-  // Starts to write the state at `metadata`, if that is possible now. Unless that fails, it is passed to
-  // LogStorage::save_snapshot(), and finish() must get the result. requires: !is_busy(), and the storage is not
-  // is_saving_snapshot()
+  // Starts writing the current state, which `metadata` describes, in the background; does nothing if that is not
+  // possible now. Only a completely written snapshot goes on to LogStorage::save_snapshot(), whose result must be
+  // passed to finish().
+  // requires: !is_busy() && !storage.is_saving_snapshot()
   void start(SnapshotMetadata metadata, bool force);
   struct SnapshotResult {
     SnapshotReference reference;
     Index compact_index = 0;  // entries up to here are not needed in memory any more
   };
-  // On success the snapshot is the latest.
+  // Makes the pending snapshot latest(). Returns nullopt instead if `result` is an error, or after close().
   std::optional<SnapshotResult> finish(Result<> result);
 
   bool is_busy() const { return pending_ != nullptr; }
   const SnapshotMetadata& latest() const { return latest_; }
+  // Returns false while latest() holds only the initial member list.
   bool has_snapshot() const {
     return latest_size_bytes_ != 0;
-  }  // false while latest() is only the list of the initial members
+  }
 
  private:
   struct PendingSnapshot {
     std::unique_ptr<StateMachine::Snapshot> source;
-    std::optional<Result<SnapshotReference>> write_result;  // by a worker thread
+    std::optional<Result<SnapshotReference>> write_result;  // Written by a worker thread.
     SnapshotMetadata metadata;
     std::uint64_t bytes_applied = 0;
     unsigned trailing_entries = 1;
-    bool makes_copy = true;  // false: the state stays in the machine's own file
+    bool makes_copy = true;  // False for an in-place snapshot.
   };
   struct CopyRequest {
     Index min_index = 0;
@@ -87,9 +92,9 @@ class Snapshotter {
   std::unique_ptr<PendingSnapshot> pending_;
   std::optional<CopyRequest> copy_request_;
   SnapshotMetadata latest_;
-  std::uint64_t latest_size_bytes_ = 0;  // of the latest snapshot
+  std::uint64_t latest_size_bytes_ = 0;
   bool in_place_ = false;                // the latest snapshot has no file
-  std::deque<std::size_t> entry_sizes_;  // of the entries that were applied last
+  std::deque<std::size_t> entry_sizes_;  // The sizes in bytes of the most recently applied entries.
   std::uint64_t bytes_applied_ = 0, bytes_at_snapshot_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// Errors of the files in this directory.
+// Builds the errors that the log storage reports.
 #pragma once
 
 #include <system_error>
@@ -9,7 +9,7 @@
 
 namespace cc::consensus {
 
-// `error_number`: the errno of a system call.
+// `error_number` is the errno of the failed system call.
 inline std::unexpected<Error> disk_error(const LocalizedMessage& operation, const Path& path, int error_number) {
   return fail(errors::RaftFileOperationFailed{
       .operation = operation, .path = path.string(), .cause = std::system_category().message(error_number)});

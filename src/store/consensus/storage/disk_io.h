@@ -14,8 +14,8 @@
 
 namespace cc::consensus {
 
-// All calls and all `on_done` functions are on the thread of the io_context; `on_done` never runs within a call. While
-// it is idle, the io_context has no handler of it. The caller keeps the io_context from running out of work.
+// Use only on the io_context's thread. `on_done` callbacks run there too, never from within a call. An idle DiskIo has
+// no pending handlers, and the caller must keep the io_context from running out of work.
 class DiskIo {
  public:
   explicit DiskIo(boost::asio::io_context& io);
@@ -25,10 +25,11 @@ class DiskIo {
   // Runs `work` on another thread. Both functions are destroyed on the thread of the io_context.
   void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done);
 
-  // `on_done` gets 0 when the bytes are on disk, or an errno. requires: no other write is running
+  // Writes and syncs the bytes, then calls `on_done` with 0 or an errno. The bytes must stay valid until then. Only one
+  // write may be in progress.
   //
-  // It uses the kernel's asynchronous I/O: then the disk starts at once, also if all cores are busy. If the kernel does
-  // not complete the write that way, a thread repeats it.
+  // Uses Linux AIO, so that the disk starts immediately even if all cores are busy. If that does not complete the
+  // write, a worker thread repeats it, which is safe because it writes the same bytes at the same offset.
   void write(const BlockWrite& write, std::move_only_function<void(int error)> on_done);
 
   bool is_idle() const { return running_job_count_ == 0 && !on_write_done_; }
@@ -43,7 +44,7 @@ class DiskIo {
   int running_job_count_ = 0;
   aio_context_t aio_context_ = 0;
   boost::asio::posix::stream_descriptor completion_event_;  // an eventfd; not open if there is no asynchronous I/O
-  std::uint64_t completion_count_ = 0;                      // what is read from it
+  std::uint64_t completion_count_ = 0;  // The read buffer for completion_event_.
   BlockWrite pending_write_;
   int write_error_ = 0;
   std::move_only_function<void(int error)> on_write_done_;

@@ -10,22 +10,22 @@
 
 namespace cc::consensus {
 
-// The numbers are used on disk.
+// These values are stored on disk, and must not change.
 enum class EntryKind : std::uint16_t {
-  command = 1,     // has a frame: entry_frame.h
+  command = 1,  // Framed as in entry_frame.h.
   barrier = 2,     // the empty entry of a new leader
   membership = 3,  // MemberList::encode(), written without raft-rs: the initial members, or those after a recovery
 };
 
-// Copies share the bytes.
+// Cheap to copy, because copies share the bytes.
 struct Entry {
   Term term = 0;
   EntryKind kind = EntryKind::command;
   std::string_view bytes;  // a multiple of eight bytes
-  std::shared_ptr<const void> bytes_owner;
+  std::shared_ptr<const void> bytes_owner;  // Keeps `bytes` alive. Null if they are borrowed.
 };
 
-// The state up to an index, which a snapshot replaces.
+// Describes the log prefix that a snapshot replaces. `index` and `term` identify its last entry.
 struct SnapshotMetadata {
   Index index = 0;
   Term term = 0;

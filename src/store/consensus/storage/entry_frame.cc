@@ -11,7 +11,7 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::size_t kFrameHeaderBytes = 8;  // length, Frame
+constexpr std::size_t kFrameHeaderBytes = 8;  // The length and the FrameType.
 
 }  // namespace
 

@@ -1,5 +1,7 @@
-// The format of commands and lists of members in the log. An entry has a multiple of eight bytes, so its content is
-// stored after its length.
+// The framing of commands and member lists in log entries. Entries are padded to a multiple of eight bytes, so the
+// frame records the payload's length:
+//
+//   length (4 bytes)  FrameType (4 bytes)  payload  zero padding
 #pragma once
 
 #include <cstddef>
@@ -14,20 +16,19 @@
 
 namespace cc::consensus {
 
-// The largest command that fits.
 inline constexpr std::size_t kMaxCommandBytes = 128u << 20;
 
 enum class FrameType : std::uint32_t {
   command = 1,      // a command for the state machine
-  membership = 2,   // Members::encode(); voters and learners stay the same
-  conf_change = 3,  // the data of a CC_MEMBERS entry, whose context is Members::encode()
+  membership = 2,  // MemberList::encode(), for a change that leaves voters and learners as they are
+  conf_change = 3,  // the data of a CC_MEMBERS entry, whose context is MemberList::encode()
 };
 
-// An entry without a term. requires: the size of `content` fits into 32 bits
+// Returns an entry with term 0 that owns a framed copy of `content`, whose size must fit in 32 bits.
 Entry make_framed_entry(std::string_view content, FrameType type = FrameType::command);
 
-std::optional<FrameType> parse_frame_type(std::string_view entry);  // nullopt: it has none that this version knows
-// The content of the frame; corruption when there is none.
+std::optional<FrameType> parse_frame_type(std::string_view entry);  // nullopt if it is missing or unknown.
+// Returns a view into `entry`. Fails with `corruption` if the frame is invalid.
 Result<std::string_view> parse_frame_payload(std::string_view entry);
 
 }  // namespace cc::consensus

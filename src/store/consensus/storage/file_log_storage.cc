@@ -55,7 +55,7 @@ Result<FileLogStorage::LoadResult> FileLogStorage::load() {
   SnapshotRecord snapshot = record.value_or(SnapshotRecord{});
   TRY(StoredEntries log, load_segments(directory_.path(), snapshot.metadata));
   next_index_ = log.first_index + log.entries.size();
-  // Without it the node could vote twice in a term.
+  // Without the vote file, the node could vote twice in a term.
   if (!vote && next_index_ > 1)
     return corrupt_log_error(errors::RaftLogMissingVote{.directory = directory_.path().string()});
   if (vote) TRYV(save_vote(vote->term, vote->voted_for));  // after a failed write, it may be in the page cache only
@@ -150,7 +150,7 @@ void FileLogStorage::start_pending_work() {
   if (open_segment_) write_entries();
 }
 
-// Also carries out truncate().
+// Also performs a pending truncate().
 void FileLogStorage::close_open_segment() {
   segment_busy_ = true;
   auto close = [&directory = directory_.path(), segment = std::exchange(open_segment_, std::nullopt),
@@ -202,7 +202,8 @@ void FileLogStorage::finish_append(Result<> result) {
                          std::chrono::steady_clock::now() - append_started_at_);
 }
 
-// Appends continue meanwhile, unless the snapshot replaces the log.
+// The snapshot record is made durable before any segment is removed, so a crash in between loses nothing. Appends
+// continue meanwhile, unless the snapshot replaces the log.
 void FileLogStorage::write_snapshot() {
   snapshot_pending_ = false;
   auto write = [this, failure = failure_]() -> Result<> {

@@ -1,7 +1,7 @@
-// The log on disk: term and vote, entries in segments, and the reference to the latest snapshot. Why it is our own
-// code: docs/decisions/0002.
+// The LogStorage used in production, which keeps entries in segment files. Decision 0002 explains why it is not a
+// library.
 //
-// All calls except probe_disk() are on the log thread, which runs `io` and keeps it from running out of work.
+// Log thread only, except probe_disk(). That thread must run `io` and keep it from running out of work.
 #pragma once
 
 #include <chrono>
@@ -24,6 +24,7 @@ namespace cc::consensus {
 
 class FileLogStorage final : public LogStorage {
  public:
+  // Both references must outlive this object.
   FileLogStorage(boost::asio::io_context& io, const LogDirectory& directory)
       : io_(io), directory_(directory), disk_(io) {}
   FileLogStorage(const FileLogStorage&) = delete;
@@ -64,9 +65,9 @@ class FileLogStorage final : public LogStorage {
   bool closing_ = false, files_closed_ = false, close_reported_ = false;
 
   std::optional<OpenSegment> open_segment_, spare_segment_;
-  unsigned last_segment_number_ = 0;  // number of the latest of them
+  unsigned last_segment_number_ = 0;  // The N of the latest "open-N" file.
   bool allocating_ = false;
-  bool segment_busy_ = false;     // it is being written or closed
+  bool segment_busy_ = false;  // The open segment is being written or closed.
   std::optional<Error> failure_;  // the end of the log is unknown, so all further appends fail
 
   Index next_index_ = 1;  // index of pending_entries_[0]

@@ -1,4 +1,4 @@
-// The directory of the log: the node and the member that it belongs to, and its repair after a crash.
+// The log directory: which node and member own it, and its recovery after a crash.
 #pragma once
 
 #include <cstdint>
@@ -11,23 +11,24 @@
 
 namespace cc::consensus {
 
-// A random id for a data directory, greater than every make_placeholder_member_id().
+// Returns a random member ID for a new data directory, greater than any placeholder ID.
 MemberId generate_member_id();
 
-// The caller ensures that only one process uses the directory.
+// Methods block on disk I/O. There is no locking: the caller must ensure that only one process uses the directory.
 class LogDirectory {
  public:
-  // Creates the directory if needed, and assigns it to `node` permanently. `member`: the member id of a new directory;
-  // 0: a random one. conflict when the directory belongs to another node.
+  // Creates the directory if needed, and assigns it permanently to `node`. A new directory gets the ID `member`, or a
+  // random one if that is 0. Fails with `conflict` if the directory belongs to another node.
   static Result<LogDirectory> open(const Path& path, const NodeId& node, MemberId member = 0);
 
   const Path& path() const { return path_; }
   MemberId member_id() const { return member_id_; }
 
-  // Repairs what a crash left. Returns whether there is a log; corruption when its end is corrupt.
+  // Cleans up after a crash, and returns whether a log exists. Fails with `corruption` if the end of the log is
+  // corrupt.
   Result<bool> recover() const;
 
-  // An entry that is known to be committed, stored beside the log at the last change of members. 0: none.
+  // Returns the commit index saved at the last membership change, or 0 if there is none.
   Result<Index> read_commit_index() const;
   Result<> save_commit_index(Index index) const;
 

@@ -1,8 +1,9 @@
-// What RaftNode needs from a disk: term and vote, entries, and the reference to the latest snapshot. FileLogStorage is
-// the real one; the simulation has its own.
+// The durable storage that RaftNode needs: term and vote, entries, and a reference to the latest snapshot.
+// FileLogStorage implements it, and so does the simulation.
 //
-// All calls except probe_disk() are on the log thread. After a failed append the owner closes the storage and opens a
-// new one.
+// Log thread only, except probe_disk(). Methods that return a Result block; the other writes complete through the
+// Delegate. After a failed append the end of the log is unknown, so the owner must close the storage and open a new
+// one.
 #pragma once
 
 #include <chrono>
@@ -23,21 +24,22 @@ class LogStorage {
   class Delegate {
    public:
     virtual ~Delegate() = default;
-    // The result of append(), and how long the write took.
+    // Reports the result and duration of append(). On success, the entries are durable.
     virtual void on_appended(Result<> result, std::chrono::nanoseconds elapsed) = 0;
     virtual void on_snapshot_saved(Result<> result) = 0;  // the result of save_snapshot()
     virtual void on_storage_closed() = 0;                 // after close()
   };
 
   virtual ~LogStorage() = default;  // requires: Delegate::on_storage_closed() was called
-  void set_delegate(Delegate& delegate) { delegate_ = &delegate; }  // before any other call
+  void set_delegate(Delegate& delegate) { delegate_ = &delegate; }  // Must be called first.
 
   virtual MemberId member_id() const = 0;  // the member that this log belongs to
-  virtual const Path& path() const = 0;    // for messages
+  virtual const Path& path() const = 0;  // For error messages.
 
-  // Repairs what a crash left. Returns whether there is a log; corruption when its end is corrupt.
+  // Cleans up after a crash, and returns whether a log exists. Fails with `corruption` if the end of the log is
+  // corrupt.
   virtual Result<bool> recover() = 0;
-  // Writes the first entry of a new log. requires: there is no log
+  // Writes the first entry of a new log. No log may exist yet.
   virtual Result<> bootstrap(const MemberList& members) = 0;
   struct PersistentState {
     Term term = 0;
@@ -48,22 +50,27 @@ class LogStorage {
   };
   struct LoadResult {
     PersistentState state;
-    std::string snapshot_reference;  // the reference to the snapshot; empty if there is none
+    std::string snapshot_reference;  // SnapshotReference::encode(), or empty if there is no snapshot.
   };
-  virtual Result<LoadResult> load() = 0;  // after recover(), and again after bootstrap(); before anything is written
-  // Finishes the work that has begun, and drops the rest without a result. Delegate::on_storage_closed() follows.
+  // Reads the whole log. Call after recover(), and again after bootstrap(), before any other write.
+  virtual Result<LoadResult> load() = 0;
+  // Finishes the work in progress, and drops queued work without reporting a result. Delegate::on_storage_closed()
+  // follows.
   virtual void close() = 0;
 
-  virtual Result<> save_vote(Term term, MemberId voted_for) = 0;  // on disk when it returns
-  // An entry that is known to be committed, stored at the last change of members. 0: none.
+  virtual Result<> save_vote(Term term, MemberId voted_for) = 0;  // Durable on return.
+  // Returns the commit index saved at the last membership change, or 0 if there is none.
   virtual Result<Index> read_commit_index() const = 0;
-  virtual Result<> save_commit_index(Index index) = 0;  // on disk when it returns
-  // Their bytes must stay valid until Delegate::on_appended(). requires: !is_appending(), and there is an entry
+  virtual Result<> save_commit_index(Index index) = 0;  // Durable on return.
+  // Starts appending `entries`, whose bytes must stay valid until Delegate::on_appended().
+  // requires: !is_appending() && !entries.empty()
   virtual void append(std::vector<Entry> entries) = 0;
-  // The next append() replaces the entries from `from_index` on. requires: !is_appending()
+  // Makes the next append() replace all entries from `from_index` on.
+  // requires: !is_appending()
   virtual void truncate(Index from_index) = 0;
-  // Then removes entries, but not the last `trailing_entries` that the snapshot covers. With keep == 0 it replaces the
-  // whole log. requires: !is_saving_snapshot(); for keep == 0 also !is_appending(), and no append() until it is done
+  // Starts saving the snapshot's reference, then removes the entries that it covers, keeping at least the last
+  // `trailing_entries`. If that is 0, the snapshot replaces the whole log, and no append() may overlap with it.
+  // requires: !is_saving_snapshot()
   virtual void save_snapshot(const SnapshotMetadata& metadata, std::string snapshot_reference,
                              unsigned trailing_entries) = 0;
   virtual bool is_appending() const = 0;
@@ -72,10 +79,11 @@ class LogStorage {
   // Runs `work` on another thread, then `on_done` on the log thread. close() waits for it.
   virtual void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) = 0;
 
-  // Called in each turn of the loop: finishes close().
+  // Completes a pending close(). Call in every iteration of the event loop.
   virtual void poll() = 0;
 
-  // One small write with one sync, to a file that nothing reads: its duration measures the disk. Any thread; it blocks.
+  // Writes and syncs a small scratch file, so that the caller can measure the disk's latency. Blocks. May be called on
+  // any thread.
   virtual Result<> probe_disk() const = 0;
 
  protected:

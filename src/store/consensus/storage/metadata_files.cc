@@ -56,7 +56,7 @@ Result<std::optional<Vote>> read_vote(const Path& directory) {
   return Vote{.term = file->numbers[0], .voted_for = file->numbers[1]};
 }
 
-// In place: the file is smaller than a sector, which a disk writes completely or not at all.
+// Overwriting in place is crash-safe because the file is smaller than a sector, which a disk writes atomically.
 Result<> write_vote(const Path& directory, const Vote& vote) {
   const Path path = directory / kVoteFile;
   const std::string content = encode_metadata({.numbers = {vote.term, vote.voted_for}});

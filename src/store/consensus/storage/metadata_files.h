@@ -1,5 +1,6 @@
-// The small files beside the segments: term and vote, and the latest snapshot. Each has a checksum. All functions
-// block, and what they write is on disk when they return.
+// The small, checksummed files beside the segments: the term and vote, and the latest snapshot's record. All functions
+// block. Writes are durable on return. Reads return nullopt for a missing file, and fail with `corruption` on a
+// checksum mismatch.
 #pragma once
 
 #include <optional>
@@ -13,10 +14,11 @@ namespace cc::consensus {
 
 struct Vote {
   Term term = 0;
-  MemberId voted_for = 0;  // 0: none in this term
+  MemberId voted_for = 0;  // 0 if the node has not voted in this term.
 };
 Result<std::optional<Vote>> read_vote(const Path& directory);
-// Overwrites the file, so that on most file systems a node with a full disk can still elect a leader.
+// Overwrites the file in place. On most file systems that needs no free space, so a node with a full disk can still
+// vote.
 Result<> write_vote(const Path& directory, const Vote& vote);
 
 struct SnapshotRecord {

@@ -1,4 +1,4 @@
-// A storage with its own io_context, for one call on a stopped node.
+// A blocking wrapper around FileLogStorage, for one-off operations on a stopped node. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -16,7 +16,7 @@ namespace cc::consensus {
 
 class OfflineStorage final : LogStorage::Delegate {
  public:
-  // requires: directory.prepare() was called
+  // `directory` must outlive this object, and its recover() must have been called.
   explicit OfflineStorage(const LogDirectory& directory) : storage_(io_, directory) { storage_.set_delegate(*this); }
   ~OfflineStorage() override {
     storage_.close();
@@ -27,12 +27,11 @@ class OfflineStorage final : LogStorage::Delegate {
   }
   FileLogStorage& operator*() { return storage_; }
 
-  // FileLogStorage::append() of one entry; waits until it is done.
+  // Both block until the write is durable.
   Result<> append(Entry entry) {
     storage_.append({std::move(entry)});
     return wait_for_result();
   }
-  // FileLogStorage::save_snapshot(); waits until it is done.
   Result<> save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) {
     storage_.save_snapshot(metadata, std::move(reference), trailing_entries);
     return wait_for_result();

@@ -67,8 +67,9 @@ Result<> remove_segment(const Path& path) {
   return {};
 }
 
-// The sync is for the entries of a process that was killed while it wrote them. The zeros are cut off last: in a short
-// open segment, a corrupt header looks like an interrupted write. In a closed one, bytes after its entries are ignored.
+// The sync covers entries from a process that was killed while writing them. The trailing zeros are cut off only after
+// the rename: in a short open segment, a corrupt header would look like a torn write, whereas a closed segment's
+// trailing bytes are ignored.
 Result<> close_segment(const Path& path, int fd, std::size_t end, const ClosedSegment& range) {
   const Path closed = range.path(path.parent_path());
   if (::fdatasync(fd) != 0) return disk_error(errors::RaftFileClose{}, path, errno);
@@ -119,6 +120,8 @@ bool OpenSegment::has_capacity_for(std::span<const Entry> entries) const {
   return entry_count_ == 0 || end_offset_ + encoded_batch_size(entries) <= kSegmentBytes;
 }
 
+// The write starts at a block boundary, so it can cover acknowledged entries again. Tearing cannot harm them, because
+// their bytes are unchanged and sectors are written atomically.
 BlockWrite OpenSegment::stage_entries(Index first_index, std::span<const Entry> entries) {
   const std::string header = entry_count_ == 0 ? encode_segment_header(first_index) : "";
   if (entry_count_ == 0) first_index_ = first_index;

@@ -16,7 +16,7 @@ namespace {
 using asio::ip::tcp;
 using boost::system::error_code;
 
-// A node answers immediately, except when it checks whether another process uses the same node id.
+// A node responds immediately, except when it checks whether another process uses the same node ID.
 constexpr std::chrono::seconds kHandshakeTimeout{2};
 constexpr std::chrono::milliseconds kLookupCheckInterval{5};
 
@@ -113,7 +113,7 @@ Task<Dialer::DialResult> Dialer::dial_by_name(Attempt& attempt, std::string host
     return outcome || (outcome.error().code != Code::unavailable && outcome.error().code != Code::timeout);
   });
   DialResult outcome = outcome_at(responsive != resolved->end() ? *responsive : resolved->front());
-  // Pods get the addresses of earlier pods. That is no refusal, after which the caller would pause.
+  // Pods reuse the addresses of earlier pods. Do not report that as a rejection, which would make the caller back off.
   if (outcome && (*outcome)->peer_hello().node_info.node_id != target.peer.id && !headless_service_name(host).empty())
     co_return fail(errors::PeerNameHasOldAddress{.found = (*outcome)->peer_hello().node_info.node_id.text()});
   co_return outcome;

@@ -1,8 +1,8 @@
-// Records: the data that authenticated nodes send to each other, one stream in each direction.
+// The framing between authenticated nodes. Each direction is a stream of records:
 //
 //   type (1 byte)  length (4 bytes, little-endian)  content
 //
-// A record of an unknown type is from a later release, and is ignored.
+// Records of an unknown type come from a later version, and are ignored.
 #pragma once
 
 #include <cstdint>
@@ -21,10 +21,10 @@ enum class RecordType : std::uint8_t {
   hello = 1,
   rejection = 2,  // an Error; the connection ends
   message = 3,
-  ping = 4,  // is answered by pong. Their contents compare the clocks (SynchronizedClock)
-  pong = 5,  // also without a ping: the sender is receiving data, behind which pings may wait
+  ping = 4,  // Requests a pong. The pair samples the peer's clock (SynchronizedClock).
+  pong = 5,  // Also sent unprompted while receiving data, because pings may be queued behind it.
   // For file transfers:
-  file_name = 6,   // of the requested file
+  file_name = 6,  // requests this file
   file_chunk = 7,  // the next bytes of the file
   file_end = 8,    // size of the file: 8 bytes, little-endian
 };
@@ -45,13 +45,15 @@ struct Record {
 void append_record_header(RecordType type, std::size_t size, std::string& out);
 void append_record(RecordType type, std::string_view content, std::string& out);
 
+// Splits a byte stream into records. Not thread-safe.
 class RecordReader {
  public:
   // Append received data here.
   std::string& input_buffer() { return input_; }
-  // The next complete record; corruption when the stream is invalid or a record is too long.
+  // Returns the next record, or nullopt if more input is needed. Fails with `corruption` if the stream is invalid or a
+  // record is too long.
   Result<std::optional<Record>> next();
-  // After next() has returned no record: whether a part of a message has arrived.
+  // Returns true if part of a message has arrived. Meaningful after next() has returned nullopt.
   bool has_partial_message() const { return record_ && record_->type == RecordType::message; }
 
  private:
@@ -65,9 +67,9 @@ class RecordReader {
 struct Hello {
   NodeInfo node_info;
   std::string process_id;           // random id of this process: distinguishes two processes with one node id
-  bool is_configured_peer = false;  // this node was configured to connect to the other one
-  std::optional<Error> rejection;   // this node has read the other's hello, and rejects it
-  NodeId target_node{};             // the node for which the connection is meant; empty: unknown
+  bool is_configured_peer = false;  // The sender has the receiver in its Network::set_peers() list.
+  std::optional<Error> rejection;  // Set if the sender rejects the receiver's hello.
+  NodeId target_node{};  // The intended receiver, or empty if unknown.
   // The IP addresses at which this node is connected to nodes that have host names; kMaxReportedAddresses at most.
   std::map<NodeId, std::string> peer_ips{};
 };
@@ -76,6 +78,7 @@ inline constexpr std::size_t kMaxReportedAddresses = 32;  // so that a hello fit
 std::string encode(const Hello& hello);
 Result<Hello> decode_hello(std::string_view bytes);
 
+// Encodes a rejection, shortening it to fit in a control record.
 std::string encode(const Error& error);
 Result<Error> decode_error(std::string_view bytes);
 

@@ -22,7 +22,7 @@ namespace cc::consensus {
 
 using std::chrono::milliseconds;
 
-// One node: records all calls of its network.
+// A node that records every callback from its network.
 class TestNode final : public Network::Receiver {
  public:
   TestNode(NodeId id, std::string address, NetworkOptions options) : options_(std::move(options)) {
@@ -81,7 +81,7 @@ class TestNode final : public Network::Receiver {
     // Unlike a direct call, this does not make the analysis prove that the function's `node->mutex` is this mutex.
     return std::invoke(function);
   }
-  // Waits for a message with this text, which the other node repeats until then.
+  // Makes `sender` repeat `text` until this node receives it. Returns false after about a minute.
   bool send_until_received(TestNode& sender, const std::string& text) {
     for (int i = 0; i < 6000; ++i) {
       sender->send(id(), text);
@@ -91,7 +91,8 @@ class TestNode final : public Network::Receiver {
     }
     return false;
   }
-  // The same for a large text. It is only repeated if it was lost: a short message that was sent later has arrived.
+  // Like send_until_received(), but resends only after a later short message has arrived, which proves that `text` was
+  // lost.
   bool send_large_until_received(TestNode& sender, const std::string& text) {
     for (int attempt = 0; attempt < 100; ++attempt) {
       sender->send(id(), text);
@@ -108,7 +109,7 @@ class TestNode final : public Network::Receiver {
       return result;
     });
   }
-  // Waits for the first refusal.
+  // Waits for the first rejection.
   std::pair<Peer, Error> wait_for_rejection() {
     if (!wait_until([&]() REQUIRES(mutex) { return !rejections.empty(); }))
       ADD_FAILURE() << "node " << id().text() << " was not refused";

@@ -129,12 +129,12 @@ void NodeSocket::check_timeouts(SteadyTime now) {
   const bool stalled = stall_timeout_ && pending_operation_count_ > 0 && now - last_progress_at_ >= *stall_timeout_;
   if (!stuck && !late && !stalled) return;
   error_code ignored;
-  if (stuck) socket_.set_option(Socket::linger(true, 0), ignored);  // the kernel drops the data, and does not try on
+  if (stuck) socket_.set_option(Socket::linger(true, 0), ignored);  // Make the kernel discard the unsent data.
   timed_out_ = true;
   close();
 }
 
-// The kernel counts, so a pause of this process makes no connection look stuck.
+// Uses the kernel's counters, so a pause of this process cannot make a connection look stuck.
 bool NodeSocket::is_stuck(SteadyTime now) {
   KernelTcpInfo info{};
   socklen_t size = sizeof info;

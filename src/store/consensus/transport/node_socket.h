@@ -23,12 +23,12 @@ namespace cc::consensus {
 
 using Socket = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::executor_type>;
 
-// 10.0.0.1 for ::ffff:10.0.0.1, as which a socket of IPv6 reports that address.
+// Converts an IPv4-mapped address, as IPv6 sockets report it, to IPv4: ::ffff:10.0.0.1 becomes 10.0.0.1.
 asio::ip::address unmap_ipv4(const asio::ip::address& address);
 
 class NodeSocket;
 
-// All connections: closes expired ones, and all of them when the network ends.
+// Tracks all sockets, without owning them, to enforce their timeouts and close them at shutdown.
 class NodeSocketRegistry {
  public:
   void check_timeouts(SteadyTime now);
@@ -40,6 +40,7 @@ class NodeSocketRegistry {
   bool closed_ = false;
 };
 
+// Error messages are clauses without the peer's name, which the caller adds.
 class NodeSocket {
  public:
   // `io` and `registry` must outlive it.
@@ -49,22 +50,21 @@ class NodeSocket {
   NodeSocket(const NodeSocket&) = delete;
   NodeSocket& operator=(const NodeSocket&) = delete;
 
-  // Errors are half a sentence without the name of the other node, which the caller adds.
   Task<Result<>> connect(asio::ip::tcp::endpoint endpoint);
-  // Whether the other side begins with TLS. Does not consume the data.
+  // Returns true if the peer's first byte starts a TLS handshake. Does not consume it.
   Task<Result<bool>> detect_tls();
-  // The dialer chooses `purpose`. permission_denied: the other side has another secret, or one side does not trust the
-  // certificate of the other. invalid_argument: it uses another version of the protocol.
+  // Performs the TLS handshake. Only the dialer's `purpose` is used. Fails with `permission_denied` if the secrets
+  // differ or a certificate is not trusted, and with `invalid_argument` if the protocol versions differ.
   Task<Result<>> handshake(ConnectionSide side, ConnectionPurpose purpose = ConnectionPurpose::messages);
   // After handshake() has succeeded:
   ConnectionPurpose purpose() const { return purpose_; }
   std::string compute_auth_proof(std::string_view secret, ConnectionSide side);
-  std::optional<CertificateInfo> peer_certificate();  // nothing if the nodes use no certificates
+  std::optional<CertificateInfo> peer_certificate();  // nullopt if certificates are not in use.
   Task<Result<std::size_t>> read_some(char* out, std::size_t size);
-  Task<Result<>> read(std::string& out, std::size_t size);  // exactly `size` bytes, appended
+  Task<Result<>> read(std::string& out, std::size_t size);  // Appends exactly `size` bytes.
   Task<Result<>> write(std::string_view bytes);
-  // Ends sending. Closing immediately would discard data that the other side has not read yet, so the caller must read
-  // until the other side closes, or until the timeout.
+  // Half-closes the connection. A full close could discard data that the peer has not read yet, so the caller must keep
+  // reading until the peer closes or `timeout` expires.
   void shutdown_send(std::chrono::milliseconds timeout);
   Task<> linger(std::chrono::milliseconds timeout);  // calls shutdown_send(), and reads until the end
   void close();
@@ -72,14 +72,16 @@ class NodeSocket {
   bool is_open() const { return socket_.is_open(); }
   bool has_input() const;  // data has arrived that was not read yet
 
-  // Closes the connection, with `timeout`, if data waits for this time, and the other side neither acknowledges nor
-  // sends any. TCP_USER_TIMEOUT would also end a connection whose data flows: a proxy before a thin link accepts
-  // nothing for seconds, until it has passed on a good part of its buffer. So that option gets a much longer time, for
-  // kernels that do not report the counters.
+  // Times out the connection if outgoing data has been pending this long while the peer neither acknowledges nor sends
+  // anything.
+  //
+  // TCP_USER_TIMEOUT would also kill working connections: a proxy in front of a slow link accepts nothing for seconds
+  // while it drains its buffer. So that option is set much higher, as a fallback for kernels that do not report the
+  // counters.
   void set_tcp_timeout(std::chrono::milliseconds timeout);
-  // Closes the connection at this time, with `timeout`; nullopt: never.
+  // Closes the connection at `deadline`, failing its operations with `timeout`. nullopt clears the deadline.
   void set_deadline(std::optional<SteadyTime> deadline) { deadline_ = deadline; }
-  // The same if an operation makes no progress for this time.
+  // Times out the connection if an operation makes no progress for this long.
   void set_stall_timeout(std::chrono::milliseconds timeout) { stall_timeout_ = timeout; }
 
  private:
@@ -98,9 +100,9 @@ class NodeSocket {
   std::optional<SteadyTime> deadline_;
   std::optional<std::chrono::milliseconds> tcp_timeout_, stall_timeout_;
   std::uint64_t traffic_counter_ = 0;        // grows when the other side acknowledges or sends data
-  std::optional<SteadyTime> waiting_since_;  // data waits, and traffic_counter_ has not grown
+  std::optional<SteadyTime> waiting_since_;  // Since when data has been pending without any traffic.
   SteadyTime last_progress_at_{};            // start or last progress of the current operation
-  int pending_operation_count_ = 0;          // number of running operations
+  int pending_operation_count_ = 0;
   bool timed_out_ = false;
   bool handshake_done_ = false;
 };

@@ -1,6 +1,6 @@
-// The IP addresses at which this node has last reached the nodes that have host names. Network thread only.
+// Caches the IP address at which each peer with a host name was last reached. Network thread only.
 //
-// They are stored, because after a restart DNS may still give an old address for a node that has just moved.
+// The cache is persisted because, after a restart, DNS may still return the old address of a peer that has just moved.
 #pragma once
 
 #include <chrono>
@@ -21,9 +21,10 @@ class PeerAddressCache {
   // of the original.
   static constexpr std::chrono::minutes kMaxFileAge{5};
 
-  // `file` empty: nothing is stored. A file that cannot be read or written is no error: DNS still works.
+  // Loads `file`. If the path is empty, nothing is persisted. I/O errors are ignored, because DNS still works.
   explicit PeerAddressCache(Path file);
 
+  // Returns nullopt if the peer is unknown, or its Peer::address has changed.
   std::optional<boost::asio::ip::address> find(const Peer& peer) const;
   void update(const Peer& peer, const boost::asio::ip::address& ip);
 

@@ -12,9 +12,8 @@ namespace {
 
 constexpr std::size_t kMaxWriteBytes = 256u << 10;
 constexpr std::chrono::seconds kCloseTimeout{2};  // time for the other node to read the reason
-// Parts of the timeout.
 constexpr int kProgressReportsPerTimeout = 8;
-constexpr int kKeepalivesPerTimeout = 3;  // longer than that of pings, whose answers are usually enough
+constexpr int kKeepalivesPerTimeout = 3;  // Less frequent than pings, whose pongs are usually enough.
 
 }  // namespace
 
@@ -53,7 +52,8 @@ Result<> PeerConnection::process_input() {
   return {};
 }
 
-// On a thin link, heartbeats and pings wait behind a long message for minutes. Its bytes take their place.
+// On a slow link, heartbeats and pings can queue behind a long message for minutes. Its bytes count as a sign of life
+// instead.
 void PeerConnection::report_partial_message() {
   const SteadyTime now = last_contact();
   if (!queue_ && control_buffer_.empty() && now - last_control_sent_at_ >= timeout_ / kKeepalivesPerTimeout)

@@ -1,5 +1,5 @@
-// One authenticated connection for messages. The dialer sends messages; both sides send records about the connection
-// itself. Network thread only.
+// One authenticated connection for messages. Only the dialer sends messages; both sides send control records, such as
+// hellos. Network thread only.
 #pragma once
 
 #include <chrono>
@@ -22,7 +22,7 @@ class PeerConnection {
    public:
     virtual void on_message(PeerConnection& connection, std::string message) = 0;
     virtual void on_partial_message(PeerConnection& connection) = 0;  // as Network::Receiver::on_partial_message()
-    // The other node has sent a new hello. After an error the connection is closed, and the node gets the error.
+    // Called when the peer's hello has changed. A returned error is sent to the peer, and closes the connection.
     virtual Result<> on_hello_changed(PeerConnection& connection) = 0;
     // The other node closes the connection, with this reason.
     virtual void on_rejected(PeerConnection& connection, const Error& error) = 0;
@@ -31,22 +31,23 @@ class PeerConnection {
     ~Delegate() = default;
   };
 
-  // `queue` is null for an acceptor. `sent_hello`: the hello that this node has sent. `timeout`, `clock`: see
-  // NetworkOptions.
+  // `queue` is null on the accepting side. For `timeout` and `clock`, see NetworkOptions. The references must outlive
+  // the connection.
   PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
                  SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds timeout,
                  SynchronizedClock* clock);
 
-  // Both run concurrently until the connection ends.
+  // The caller must run both loops concurrently. They end when the connection does.
   static Task<> run_receive_loop(std::shared_ptr<PeerConnection> self);
   static Task<> run_send_loop(std::shared_ptr<PeerConnection> self);
 
-  void wake_sender();                   // the queue is not empty any more
-  void send_hello(const Hello& hello);  // only if it has changed
+  void wake_sender();  // Call after queuing messages.
+  void send_hello(const Hello& hello);  // Does nothing if the hello is unchanged.
   void ping();
   void reject(const Error& error);  // sends the reason, then closes
   void close();                     // nothing is received afterwards
-  // Requires two checks in a row: after a pause of this process, data that has arrived is not read yet.
+  // Closes the connection if two consecutive calls find it silent for `timeout`. One is not enough, because after a
+  // pause of this process, data may have arrived but not been read.
   void close_if_idle(std::chrono::milliseconds timeout, SteadyTime now);
 
   const Hello& peer_hello() { return channel_->peer_hello(); }
@@ -55,7 +56,7 @@ class PeerConnection {
   SteadyTime last_contact() const { return channel_->last_contact(); }
   bool is_closed() const { return closed_; }
   bool was_rejected() const { return was_rejected_; }                // by either side
-  const std::string& close_reason() const { return close_reason_; }  // why it ended, as half a sentence
+  const std::string& close_reason() const { return close_reason_; }  // A clause for log messages.
 
  private:
   Result<> process_input();
@@ -77,9 +78,10 @@ class PeerConnection {
   std::string control_buffer_;                      // records that are sent before the next message
   std::string send_buffer_;                         // data being sent
   SendQueues::Usage send_buffer_usage_;             // the messages of the queue that end in send_buffer_
-  SteadyTime last_control_sent_at_ = steady_now();  // the last record about the connection
+  SteadyTime last_control_sent_at_ = steady_now();
+  // When the incomplete message started to arrive, or was last reported.
   std::optional<SteadyTime>
-      partial_message_since_;  // since the incomplete message began to arrive, or was last reported
+      partial_message_since_;
   std::string close_reason_;
   bool was_idle_at_last_check_ = false;
   bool rejecting_ = false, was_rejected_ = false, closed_ = false;

@@ -19,11 +19,11 @@ constexpr milliseconds kMinRedialDelay{50}, kMaxRedialDelay{1000}, kRejectedRedi
 constexpr milliseconds kDialTimeout{100};  // after which a new attempt replaces one without a TCP connection
 constexpr std::chrono::seconds kMaxCloseTimeout{2};
 constexpr std::chrono::minutes kDialWarningInterval{1};
-// DNS keeps the first answer for the name of a Service, so that should be asked only when it has the new pods.
+// DNS caches the first response for a Service's name, so wait until it is likely to include the new pods.
 constexpr std::chrono::seconds kServiceSearchDelay{3};
 constexpr std::size_t kMaxCandidateIps = 4;  // each wrong one can take the whole timeout
 constexpr int kRedialTimeoutDivisor = 8;     // part of the timeout in which a running node accepts a new connection
-constexpr int kPingsPerTimeout = 4;          // within the timeout
+constexpr int kPingsPerTimeout = 4;
 constexpr int kIdleTimeoutFactor = 4;        // multiple of the timeout after which a silent node is disconnected
 
 Task<> wait_for(asio::steady_timer& timer) {
@@ -457,7 +457,7 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
   co_return connection->was_rejected();
 }
 
-// --- PeerConnection::Owner ---
+// --- PeerConnection::Delegate ---
 
 void PeerConnectionManager::on_message(PeerConnection& connection, std::string message) {
   if (!stopping_) receiver_.on_message(connection.peer_id(), std::move(message));

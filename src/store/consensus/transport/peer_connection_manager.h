@@ -1,12 +1,11 @@
-// The connections to all other nodes: which ones to keep, which nodes have connected, which are rejected. Network
-// thread only.
+// Dials, accepts and rejects the message connections to all peers. Network thread only.
 //
-// One connection to each node carries messages to it, and one from it carries its messages. While a node that needs a
-// connection is connected, this node dials back. Dialing back does not count as needing a connection, so that two nodes
-// that no longer need each other both disconnect.
+// Each pair of nodes has one connection per direction. If a peer connects because it has this node in its peer list,
+// this node dials back. A dial-back does not trigger one in return, so two nodes that no longer list each other both
+// disconnect.
 //
-// A node with a host name can come back with another IP address long before DNS has it. So it is first dialed where it
-// has connected from, where it was last reached, and where other nodes reach it (decision 0052).
+// A peer with a host name can return with a new IP address long before DNS knows it. So it is first dialed at the
+// address it connected from, the one where it was last reached, and those that other nodes report (decision 0052).
 #pragma once
 
 #include <map>
@@ -27,26 +26,28 @@ namespace cc::consensus {
 
 class PeerConnectionManager final : public PeerConnection::Delegate {
  public:
-  // All references must stay valid, and `tasks` must have ended before this is destroyed.
+  // All references must outlive this object, and `tasks` must finish before it is destroyed.
   PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                         UnauthenticatedConnections& unauthenticated, NodeInfo local_info, Network::Receiver& receiver,
                         std::chrono::milliseconds timeout, SynchronizedClock* clock, Path address_cache_file);
   ~PeerConnectionManager();
 
+  // These three implement the Network methods of the same names.
   void set_peers(const std::vector<Peer>& peers);
   void set_local_info(NodeInfo info);
   void reject_peer(const NodeId& node, const Error& error);
   // Serves an authenticated incoming connection until it ends.
   Task<> serve_inbound(std::unique_ptr<SecureChannel> channel, std::string remote_address);
 
-  // The hello for that node, which may contain a refusal.
+  // Builds the hello to send to `node`. The caller may add a rejection.
   Hello make_hello(const NodeId& node) const;
+  // Fails if the peer has this node's ID, belongs to another cluster, or has an incompatible command version.
   Result<> validate_hello(const Hello& remote) const;
   IpAddresses candidate_ips(const Peer& peer) const;  // DialTarget::candidate_ips
 
-  void send_queued();
+  void send_queued();  // Wakes the send loops of the outbound connections.
   void tick(SteadyTime now);  // called regularly: sends pings, closes silent connections
-  void stop();                // the tasks end
+  void stop();  // Cancels dialing, so that the tasks can finish.
 
  private:
   struct OutboundPeer;

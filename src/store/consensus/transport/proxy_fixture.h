@@ -1,4 +1,4 @@
-// A proxy between two nodes, for tests: forwards, records, changes and stops the data.
+// Test helpers: a raw TCP client, and a proxy that can inspect, alter or pause the traffic between two nodes.
 #pragma once
 
 #include <poll.h>
@@ -35,7 +35,6 @@ class RawClient {
     EXPECT_FALSE(error) << error.message();
   }
   void send(std::string_view bytes) { ::send(socket_.native_handle(), bytes.data(), bytes.size(), MSG_NOSIGNAL); }
-  // All data until the node closes the connection.
   std::string read_until_closed() {
     std::string data;
     for (;;) {
@@ -45,7 +44,7 @@ class RawClient {
       data.append(chunk, static_cast<std::size_t>(bytes_read));
     }
   }
-  // Begins TLS on this connection, and asks for `protocol` by ALPN; empty: without ALPN.
+  // Starts TLS, requesting `protocol` through ALPN unless it is empty.
   boost::system::error_code handshake(TlsContext& context, std::string_view protocol) {
     tls_.emplace(socket_, context);
     const std::string list = static_cast<char>(protocol.size()) + std::string(protocol);
@@ -68,7 +67,8 @@ class RawClient {
 class InterceptingProxy {
  public:
   using tcp = boost::asio::ip::tcp;
-  // Called with all data in both directions, and may change it. Returns false to close the connection after this data.
+  // Called on a proxy thread with the data of both directions, which it may modify. Returns false to close the
+  // connection after forwarding this data.
   using Interceptor = std::function<bool(bool from_dialer, std::string& bytes)>;
 
   InterceptingProxy(std::string listen_address, std::string upstream_address, Interceptor interceptor = {})

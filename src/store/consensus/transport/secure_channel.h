@@ -1,4 +1,5 @@
-// An authenticated connection between two nodes: records inside TLS.
+// An authenticated connection between two nodes, which carries records over TLS. Network thread only, except
+// pop_record().
 #pragma once
 
 #include <memory>
@@ -14,17 +15,19 @@ namespace cc::consensus {
 
 class SecureChannel {
  public:
-  // The hello of the other side may contain a refusal. Errors are half a sentence about the other node:
-  //   permission_denied     it has another secret, or one node does not trust the certificate of the other
-  //   invalid_argument      it uses another version of the protocol
-  //   unavailable, timeout  there was no answer, or not that of a node
+  // Authenticates a connected socket and exchanges hellos. The caller must check peer_hello() for a rejection. Error
+  // messages are clauses about the peer:
+  //   permission_denied     the secrets differ, or a certificate is not trusted
+  //   invalid_argument      the protocol versions differ
+  //   unavailable, timeout  there was no response, or it did not come from a node
   static Task<Result<std::unique_ptr<SecureChannel>>> dial(std::unique_ptr<NodeSocket> node_socket, std::string secret,
                                                            ConnectionPurpose purpose, Hello hello);
-  // Stores no data of the other side until it is authenticated. permission_denied: it has neither secret, or is not a
-  // node. invalid_argument: it uses another version of the protocol. After success the caller must call send_hello().
+  // Authenticates an incoming connection and reads its hello; the caller must then call send_hello(). No records are
+  // buffered before authentication. Fails with `permission_denied` if the peer knows neither secret or is not a node,
+  // and with `invalid_argument` if the protocol versions differ.
   static Task<Result<std::unique_ptr<SecureChannel>>> accept(std::unique_ptr<NodeSocket> node_socket,
                                                              std::string secret, std::string previous_secret);
-  // Sends this node's hello; after a refusal the channel cannot be used.
+  // If `hello` contains a rejection, the channel must not be used afterwards.
   Task<Result<>> send_hello(const Hello& hello);
 
   ConnectionPurpose purpose() const { return node_socket_->purpose(); }
@@ -32,15 +35,16 @@ class SecureChannel {
   NodeSocket& node_socket() { return *node_socket_; }
   SteadyTime last_contact() const { return last_contact_; }  // when data last arrived
 
-  Task<Result<Record>> read_record();
+  Task<Result<Record>> read_record();  // Skips records of unknown types.
   Task<Result<>> write_record(RecordType type,
                               std::string_view content);  // requires: content.size() <= kMaxControlRecordBytes
 
-  // next() in steps, for callers that handle the records on another thread. One at a time.
-  Task<Result<>> fill_read_buffer();  // waits for bytes
+  // The two halves of read_record(), for callers that handle records on another thread. They must not run concurrently.
+  // pop_record() returns nullopt until a record is complete.
+  Task<Result<>> fill_read_buffer();
   Result<std::optional<Record>> pop_record() {
     return record_reader_.next();
-  }  // a complete record, if there is one. Any thread
+  }
   bool has_partial_message() const { return record_reader_.has_partial_message(); }
 
  private:
@@ -48,7 +52,7 @@ class SecureChannel {
   Task<Result<>> read_hello();
 
   std::unique_ptr<NodeSocket> node_socket_;
-  std::string auth_proof_;  // authentication of this node, until it is sent
+  std::string auth_proof_;  // This node's proof of the secret, until it is sent.
   Hello peer_hello_;
   SteadyTime last_contact_;
   std::unique_ptr<char[]> buffer_;

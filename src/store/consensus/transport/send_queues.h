@@ -1,4 +1,4 @@
-// Queues of messages for each connected node, filled by any thread.
+// Bounded queues of outgoing messages, one per connected peer. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -14,13 +14,13 @@ namespace cc::consensus {
 
 class SendQueues {
  public:
-  // Limits for each node. A message is accepted below them, whatever its size. Large messages have a limit of their
-  // own: on a thin link one takes minutes, and the heartbeats and entries behind it must not be dropped for that.
+  // Limits per peer. A queue that is below them accepts a message of any size. Large messages are counted separately,
+  // because one can take minutes on a slow link and must not cause the heartbeats and entries behind it to be dropped.
   static constexpr std::size_t kLargeMessageThresholdBytes = 4u << 20;
   static constexpr std::size_t kMaxQueuedSmallBytes = 64u << 20, kMaxQueuedLargeBytes = 128u << 20,
                                kMaxQueuedMessages = 65536;
 
-  // Messages, as the limits count them.
+  // The amounts that count against the limits.
   struct Usage {
     std::size_t small_message_bytes = 0, large_message_bytes = 0, message_count = 0;
     void add(std::size_t message_bytes);
@@ -34,15 +34,17 @@ class SendQueues {
     Usage unsent_usage;
   };
 
-  // Any thread. Drops the message if there is no queue for the node, or if it is full. True: the caller must wake the
-  // network thread, because it has not checked the queues since the last message.
+  // Drops the message if the peer has no queue or it is full. Returns true if the caller must wake the network thread,
+  // which happens once per clear_wakeup().
   bool enqueue(const NodeId& to, std::string message);
 
-  // For the network thread.
+  // --- for the network thread ---
+  // Call before draining the queues, so that no wakeup is missed.
   void clear_wakeup();
   std::shared_ptr<SendQueue> open(const NodeId& node);  // replaces the previous one
-  void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);
-  void drain(SendQueue& queue, std::vector<std::string>& out);  // requires: `out` is empty
+  void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);  // No effect if it was replaced.
+  // Moves the messages to `out`, which must be empty. They count against the limits until mark_sent().
+  void drain(SendQueue& queue, std::vector<std::string>& out);
   void mark_sent(SendQueue& queue, const Usage& usage);
 
  private:

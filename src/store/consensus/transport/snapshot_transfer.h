@@ -1,5 +1,5 @@
-// Transfers a file from one node to another, on its own connection. Worker threads read, write and encrypt, so that
-// messages do not wait for them.
+// Transfers a snapshot file between nodes over a dedicated connection. The coroutines run on the network thread, and
+// offload file I/O to `workers` so that it does not delay messages.
 #pragma once
 
 #include <chrono>
@@ -14,15 +14,16 @@
 
 namespace cc::consensus {
 
-// Only files with such names are offered: 1 to 20 digits.
+// Returns true for 1 to 20 digits. Only such names are served, which rules out path traversal.
 bool is_snapshot_file_name(std::string_view name);
 
-// Sends the file in `directory` that the other node requests, or an error. Ends when that node has closed the
+// Reads the peer's request, and sends that file from `directory`, or an error. Completes when the peer closes the
 // connection.
 Task<Result<>> send_snapshot_file(SecureChannel& channel, const Path& directory, asio::thread_pool& workers);
 
-// While data arrives, the other node gets a sign of life after each `keepalive_interval`. requires:
-// is_snapshot_file_name(name)
+// Downloads `name` to the new file `destination`, and syncs it. Sends a keepalive every `keepalive_interval` while data
+// arrives.
+// requires: is_snapshot_file_name(name)
 Task<Result<>> receive_snapshot_file(SecureChannel& channel, std::string_view name, const Path& destination,
                                      std::chrono::milliseconds keepalive_interval, asio::thread_pool& workers);
 

@@ -51,7 +51,7 @@ Result<TlsContextPtr> load_node_tls(const NetworkOptions& options, const NodeId&
   return tls;
 }
 
-// Timestamp(): never.
+// Returns Timestamp() if there is no certificate.
 Timestamp tls_expiry(const TlsContextPtr& tls) {
   return certificate_expiry(tls->native_handle()).value_or(Timestamp());
 }
@@ -141,7 +141,7 @@ class TcpNetwork final : public Network {
 
 // --- start and stop ---
 
-// "::" includes IPv4, and is only that on a kernel without IPv6.
+// "::" includes IPv4, and falls back to IPv4 alone on a kernel without IPv6.
 error_code TcpNetwork::listen_on(const tcp::endpoint& endpoint) {
   const bool is_wildcard = endpoint.address() == asio::ip::address_v6::any();
   error_code error;
@@ -167,7 +167,7 @@ Result<> TcpNetwork::listen() {
   }
   const bool unresolved = error.failed();
   if (!unresolved) error = listen_on(endpoint);
-  // The name of a new pod is unknown, or has its old address, for as long as DNS keeps answers.
+  // A new pod's name is unknown, or resolves to its old address, until DNS caches expire.
   if (is_name && options_.allow_wildcard_fallback &&
       (unresolved || error == boost::system::errc::address_not_available)) {
     kLog.warn(

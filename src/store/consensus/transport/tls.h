@@ -1,7 +1,6 @@
-// TLS 1.3 between nodes. With certificates, both sides show one that the CA has signed; SecureChannel checks its
-// name. Without
-// certificates, both use a key that is derived from the group's secret: an external PSK with an ephemeral key exchange
-// (RFC 8446, 4.2.11).
+// TLS 1.3 between nodes. With certificates, both sides present one signed by the CA, and SecureChannel checks its name.
+// Otherwise both use an external pre-shared key derived from the cluster's secret, with an ephemeral key exchange (RFC
+// 8446, 4.2.11).
 #pragma once
 
 #include <memory>
@@ -21,8 +20,9 @@ namespace cc::consensus {
 using TlsContext = asio::ssl::context;
 using TlsContextPtr = std::shared_ptr<TlsContext>;
 
-// A context for both sides of connections. invalid_argument if a file is invalid or missing. Dialers use
-// `secret`; acceptors also accept `previous_secret`.
+// Creates a context for both dialing and accepting. If all three paths are empty, it uses the pre-shared key: dialers
+// use `secret`, and acceptors also accept `previous_secret`. Fails with `invalid_argument` if a file is invalid or
+// missing.
 Result<TlsContextPtr> load_tls_context(const Path& certificate_file, const Path& key_file, const Path& ca_file,
                                        std::string_view secret, std::string_view previous_secret = {});
 bool has_certificate(const TlsContext& context);
@@ -30,10 +30,12 @@ bool has_certificate(const TlsContext& context);
 // The dialer states the purpose of the connection and the version of the protocol by ALPN (RFC 7301). The handshake
 // fails if the acceptor has another version.
 void set_alpn_purpose(ConnectionPurpose purpose, SSL* tls);
-// The negotiated purpose, after the handshake; nullopt if the other side does not use ALPN.
+// Returns the purpose agreed in the handshake, or nullopt if the peer does not use ALPN.
 std::optional<ConnectionPurpose> negotiated_purpose(const SSL* tls);
 
-// Proves knowledge of the secret for this connection only: the proof is invalid in any other one (RFC 8446, 7.5).
+// Returns an HMAC that proves knowledge of `secret`. It covers the connection's exported keying material (RFC 8446,
+// 7.5) and `side`, so it can be neither replayed on another connection nor reflected to its sender. Call after the
+// handshake.
 std::string compute_auth_proof(SSL* tls, std::string_view secret, ConnectionSide side);
 
 }  // namespace cc::consensus

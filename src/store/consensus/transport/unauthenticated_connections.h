@@ -18,7 +18,7 @@ class UnauthenticatedConnections {
  public:
   static constexpr std::size_t kMaxConnections = 64;
 
-  // The place of one connection, until this is destroyed.
+  // Counts a connection against the limit for as long as this object lives. Creating one may close another connection.
   class Slot {
    public:
     Slot(UnauthenticatedConnections& owner, NodeSocket& node_socket, std::string address);

@@ -131,7 +131,7 @@ Result<> dispatch(ApplyContext& context) {
   return fail(Code::internal, "a command without a type");
 }
 
-// The version that the group uses after this command; 0 if the command does not set it.
+// Returns the command version that this command sets for the cluster, or 0 if it sets none.
 std::uint32_t declared_version(const log::Command& command) {
   return std::max(command.initialize_cluster().version(), command.raise_version().version());
 }
@@ -141,7 +141,7 @@ bool can_change_rules(const log::Command& command) {
          command.has_delete_application() || command.has_put_team_rules() || command.has_delete_team();
 }
 
-// The result of an earlier request.
+// Converts the stored outcome of an earlier request to the result of a dry run.
 Result<std::string> replay_outcome(const log::Outcome& outcome) {
   if (outcome.code() == 0) return outcome.SerializeAsString();
   Error error = outcome_to_error(outcome);
@@ -153,7 +153,7 @@ Result<std::string> replay_outcome(const log::Outcome& outcome) {
 
 Result<std::string> apply_command(Database& database, ApplyState& apply_state, const StateOptions& options,
                                   std::string_view bytes) {
-  alignas(8) std::array<char, 2048> memory;  // for the objects of a usual publish
+  alignas(8) std::array<char, 2048> memory;  // enough for a typical publish
   google::protobuf::Arena arena(memory.data(), memory.size());
   log::Command& encoded_command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
   if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
@@ -178,6 +178,7 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
   if (result) record_encryption_key_use(context);
   if (can_change_rules(encoded_command)) apply_state.change_rules = ChangeRulesCache();
   if (!result) {
+    // There is nothing to undo, because handlers reject before their first write.
     if (!context.is_outdated) context.audit_rejection(result.error());
     context.outcome = error_to_outcome(result.error());
   }
@@ -187,6 +188,7 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
   context.outcome.set_revision(apply_state.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
   apply_state.audit_quotas.enforce_limits(context, audited_before);
+  // A reused key must keep its original outcome, and an outdated command will be retried under the same key.
   if (!id_used_before && !context.is_outdated)
     apply_state.idempotency_store.insert(database, options, encoded_command, outcome);
   return outcome;
@@ -209,7 +211,7 @@ Result<std::string> dry_run_command(Database& database, std::string_view bytes) 
   try {
     TRYV(dispatch(context));
   } catch (const SQLite::Exception& exception) {
-    // Handlers check everything before their first write, which this connection refuses.
+    // Handlers check everything before their first write, so reaching a write means that the command is accepted.
     if ((exception.getErrorCode() & kPrimaryCode) != SQLITE_READONLY) throw;
   }
   return context.outcome.SerializeAsString();

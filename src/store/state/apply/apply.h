@@ -1,5 +1,4 @@
-// Applies one command: looks for the outcome of an earlier request, calls the handler, writes the audit record of a
-// refusal, and stores the outcome. dry_run_command() only checks whether the command would be accepted.
+// The entry points for applying a command. Both throw SQLite::Exception on storage errors.
 #pragma once
 
 #include <string>
@@ -11,13 +10,18 @@
 
 namespace cc::state {
 
-// Returns the encoded outcome. An Error is not a refusal: the command is corrupt, or from a newer version.
+// Applies one command in the open transaction and returns the encoded log::Outcome. A retry gets the stored outcome of
+// the first attempt. Otherwise this calls the handler, audits a rejection, and stores the outcome. A rejection is an
+// outcome; an Error means that the command is corrupt or from a newer version.
 Result<std::string> apply_command(Database& database, ApplyState& apply_state, const StateOptions& options,
                                   std::string_view encoded_command);
 
-// Returns the refusal that applying the command now would cause, also because of its idempotency key: the key of
-// another request, or of an earlier one that was refused. Otherwise the encoded log::Outcome, of which only
-// `dependents` is complete. Changes nothing. requires: the connection is read-only
+// Checks a command without changing anything. Fails with the rejection that applying it now would cause, including when
+// its idempotency key belongs to a different or a rejected request. Otherwise returns the encoded log::Outcome, in
+// which only `dependents` is complete.
+//
+// `database` must be read-only. The real handler runs until SQLite rejects its first write, by which time it has done
+// all its checks.
 Result<std::string> dry_run_command(Database& database, std::string_view encoded_command);
 
 }  // namespace cc::state

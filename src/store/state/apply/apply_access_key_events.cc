@@ -1,4 +1,4 @@
-// What the leader notes about access keys. Neither command changes a permission, so no node reloads its users.
+// Records the use and upcoming expiry of access keys. Neither changes a permission, so no node reloads its users.
 
 #include <algorithm>
 #include <cstdint>

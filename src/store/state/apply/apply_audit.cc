@@ -1,4 +1,4 @@
-// Stores the audit records that nodes have made of logins, reveals and refusals.
+// Stores the audit records that nodes create for logins, reveals and denied requests.
 #include <algorithm>
 
 #include "store/state/apply/apply_context.h"

@@ -63,8 +63,8 @@ void make_tombstone(const LatestRelease& current, Release& release) {
   release.secret = current.secret;
 }
 
-// Whether the same content is already published. `same_content_revision`: the revision of a secret release that has the
-// same content. After a change of the encryption key, its encrypted bytes are others.
+// Returns true if the same content is already published. `same_content_revision` identifies a secret release with the
+// same plaintext, whose ciphertext can differ after a key rotation.
 bool is_already_published(const std::optional<LatestRelease>& current, const Release& release,
                           Revision same_content_revision = 0) {
   return is_published(current) &&
@@ -72,7 +72,7 @@ bool is_already_published(const std::optional<LatestRelease>& current, const Rel
          current->format == to_string(release.format) && current->secret == release.secret;
 }
 
-// Sets the declared type and the data key, as PublishConfigs.One describes it. requires: `release` has all else
+// Sets the declared type and the data key as described in PublishConfigs.Item. The rest of `release` must be filled in.
 Result<> plan_declared_type(ApplyContext& context, const log::PublishConfigs::Item& item,
                             const std::optional<LatestRelease>& before, Release& release) {
   release.declared_type = item.declared_type();
@@ -99,7 +99,7 @@ bool has_same_declared_type(const std::optional<LatestRelease>& before, const Re
          before->encrypted_data_key == release.encrypted_data_key;
 }
 
-// `planned.release` has the key.
+// Validates `item` and fills in `planned`, whose release must already have its address. Writes nothing.
 Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, const log::PublishConfigs::Item& item,
                       PlannedRelease& planned) {
   Release& release = planned.release;
@@ -156,7 +156,7 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
   return planned.unchanged ? Result<>() : check_schemas_unchanged(context, address, item.schema_revision());
 }
 
-// The longest common prefix of all keys, up to a '/'; for a single config its key.
+// Returns the longest common prefix of the addresses that ends with '/', or the whole address of a single config.
 std::string common_prefix(const std::vector<PlannedRelease>& plans) {
   if (plans.empty()) return "";
   std::string common = plans.front().release.address_text;
@@ -207,7 +207,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
   if (planned.imported == nullptr) {
     add_release(context, planned.before, std::move(planned.release), planned.flags);
   } else {
-    const auto latest = find_latest_release(context, planned.release.address_text);  // may be of its history
+    const auto latest = find_latest_release(context, planned.release.address_text);  // may be an imported one
     add_release(context, latest, std::move(planned.release), planned.flags, 0, planned.authorship);
     context.outcome.mutable_published()->rbegin()->set_is_first_release(!planned.before);
   }
@@ -216,13 +216,13 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
   audit_release(context, deleted ? AuditAction::config_delete : action, planned.before);
 }
 
-// Publishes the checked configs, now or by a rollout, unless the rules of their environments refuse it.
+// Publishes the validated configs, immediately or through a rollout, unless their environments' rules forbid it.
 Result<> commit_planned(ApplyContext& context, std::span<PlannedRelease> plans, const RolloutGate::Commit& commit) {
   const AuditAction action = context.audit_action();
   RolloutGate gate(context, commit);
   TRYV(gate.plan(plans));
   gate.start();
-  // First, because the change log needs consecutive ids for the releases that clients get.
+  // Imported history goes first, because the change log needs consecutive IDs for the releases that clients get.
   for (PlannedRelease& planned : plans)
     store_imported_history(context, planned);
   for (PlannedRelease& planned : plans) {
@@ -307,7 +307,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   }
   // A rollback neither publishes a secret content nor makes a secret config public.
   release.secret = release.secret || before->secret;
-  // An old version may be unencrypted here, from before the config was secret.
+  // The stored release may be unencrypted if it predates the config becoming secret.
   if (context.apply_state.keyring_generation != 0 && release.secret &&
       !is_encrypted(release.content.unchecked_bytes()) && is_encrypted(op.archived().content())) {
     release.content = op.archived().content();

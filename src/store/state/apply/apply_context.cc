@@ -19,14 +19,14 @@
 namespace cc::state {
 namespace {
 
-// The archive takes the records in their order, so one that PostgreSQL refuses would stop it for ever. Each record is
-// stored through this function.
+// Every audit record passes through here. The archive writes records in order, so one that PostgreSQL rejects would
+// block it forever.
 AuditRecord clamp_to_archive_limits(AuditRecord record) {
   const auto limit = [](std::string& text, std::size_t max_bytes) {
     if (text.size() > max_bytes || text.contains('\0') || find_invalid_utf8(text) != std::string_view::npos)
       text = escape_unprintable(text, max_bytes);
   };
-  // One index has these four, and its rows have at most 2,704 bytes.
+  // These four columns share a PostgreSQL index, whose entries are limited to 2,704 bytes.
   limit(record.actor, 320);
   limit(record.action, 64);
   limit(record.outcome, 64);

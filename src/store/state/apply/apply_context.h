@@ -1,5 +1,5 @@
-// The context of one command while it is applied. The functions apply() validate everything before their first write,
-// so that a refusal, returned as an Error, changes nothing. Errors of SQLite are thrown and end the transaction.
+// The command handlers and their shared context. A handler validates everything before its first write, so a rejection,
+// returned as an Error, changes nothing. SQLite errors are thrown and abort the transaction.
 #pragma once
 
 #include <cstdint>
@@ -18,18 +18,18 @@
 
 namespace cc::state {
 
-// The change request by which configs are published.
+// Describes the change request whose configs a command publishes.
 struct ChangeRequestReview {
   std::uint64_t number = 0;
-  Revision content_revision = 0;    // StoredChangeRequest::ensure_revision
+  Revision content_revision = 0;  // StoredChangeRequest::revision
   bool has_hidden_content = false;  // some contents are hidden from users without the permission reveal
-  std::map<std::string, std::string> author_by_address;    // authors of the contents, by key
-  std::map<std::string, std::string> source_by_address{};  // ReleaseInfo::source of the contents, by key
-  // The users whose approvals count, by key.
+  std::map<std::string, std::string> author_by_address;  // who wrote each content
+  std::map<std::string, std::string> source_by_address{};  // ReleaseInfo::source_json of each content
+  // The users whose approvals count for each config.
   std::map<std::string, std::vector<std::string>> approvers_by_address{};
 };
 
-// A row of the table change_log, without the values of its command.
+// A row of the table `change_log`, without the columns that come from the command.
 struct ChangeLogEntry {
   std::string environment, application;
   AuditAction action;
@@ -40,6 +40,8 @@ struct ChangeLogEntry {
   std::string failure_reason{};  // why the leader has stopped the gray release
 };
 
+// Holds the inputs and the outcome of one command while it is applied. Not thread-safe. The constructor's arguments
+// must outlive it.
 class ApplyContext {
  public:
   ApplyContext(Database& database, ApplyState& apply_state, const StateOptions& options,
@@ -50,51 +52,57 @@ class ApplyContext {
   const StateOptions& options;
   const log::Command& command;
   log::Outcome outcome;
-  // The command depends on data that has changed since it was created. The proposer may create it again for the same
-  // request, so this refusal is neither stored nor audited.
+  // Set if the command was rejected because data that it depends on changed after it was built. The proposer may
+  // rebuild it with the same idempotency key, so such a rejection is neither stored nor audited.
   bool is_outdated = false;
   // Sets `is_outdated`, and returns the conflict that service::ProposalRetryPolicy recognises.
   [[nodiscard]] std::unexpected<Error> reject_as_outdated(const LocalizedMessage& reason);
   std::optional<ChangeRequestReview> review;
-  std::vector<ChangeLogEntry> change_log_entries;  // change_log.h
+  std::vector<ChangeLogEntry> change_log_entries;  // see change_log.h
   std::string on_behalf_of;                        // the user whose change the leader completes
 
-  // Who the history names for the releases of this command.
+  // Returns the author to record in this command's releases.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
-  // Whose quotas and shares the command uses.
+  // Returns the owner whose quotas the command counts against.
   const std::string& quota_owner() const {
     return command.quota_owner().empty() ? command.actor() : command.quota_owner();
   }
-  // ReleaseInfo::source for a content of this command.
+  // Returns the ReleaseInfo::source_json for the config's new content.
   const std::string& release_source(const std::string& address) const {
     return review && review->source_by_address.contains(address) ? review->source_by_address.at(address)
                                                                  : command.source();
   }
 
+  // Returns the command's time. Handlers must not read a clock, which would differ between nodes.
   Timestamp now() const { return from_unix_ms(command.time_ms()); }
-  // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands
-  // must be applied as the previous release did.
+  // Returns true if the cluster has reached this command version (command_version.h). Until then, handlers must behave
+  // like the previous version of the program.
   bool supports_command_version(std::uint32_t version) const { return apply_state.position.command_version >= version; }
-  // The revision of this command; the first call assigns it.
+  // Returns this command's revision, allocating it on the first call. Call it only after all checks have passed: a
+  // rejection does not take the revision back.
   Revision ensure_revision();
   bool has_changes() const { return revision_ != 0; }
 
-  // The action and the target of the command, for its audit records, including that of a refusal.
+  // Sets the action and target of the command's audit records. Call it before any check, so that a rejection has them
+  // too.
   void set_audit_action(AuditAction action, std::string target);
   AuditAction audit_action() const { return action_; }
   const std::string& audit_target() const { return target_; }
 
-  // Write audit records. `before_json` and `after_json` are JSON objects without secrets and contents, or "".
-  // `after_json` also shows whether the change belongs to an emergency or a change request, and who has approved it.
+  // Audits a change and allocates the revision. `before_json` and `after_json` are "" or JSON objects without secrets
+  // or contents. The emergency reason, change request and approvers are appended to `after_json`. The first overload
+  // uses the action and target from set_audit_action().
   void audit_change(const std::string& before_json,
-                    const std::string& after_json);  // with the action and target of set_audit_action()
+                    const std::string& after_json);
   void audit_change(AuditAction action, const std::string& target, const std::string& before_json,
                     const std::string& after_json);
-  void audit_no_op();  // the command was successful, but changed nothing
+  // Audits a command that succeeded without changing anything.
+  void audit_no_op();
   void audit_rejection(const Error& error);
-  // Of something that changed nothing; assigns its id. `quota_bucket`: see audit_quotas.h.
+  // Audits an event that changed nothing, under a new ID. See audit_quotas.h for `quota_bucket`.
   void audit_attempt(const AuditRecord& record, const std::string& quota_bucket);
-  AuditRecord make_audit_record() const;  // of this command, with the action and the target of set_audit_action()
+  // Returns a record for this command, with the action and target from set_audit_action().
+  AuditRecord make_audit_record() const;
 
  private:
   void charge_audit_quota(const std::string& quota_bucket);
@@ -104,7 +112,7 @@ class ApplyContext {
   Revision revision_ = 0;
 };
 
-// Handlers, one per command; in apply_*.cc.
+// The handlers, one per command, mostly in apply_*.cc. proto/command.proto documents the commands.
 Result<> apply(ApplyContext& context, const log::InitializeCluster& op);
 Result<> apply(ApplyContext& context, const log::PutEnvironment& op);
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op);
@@ -157,43 +165,44 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op);
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op);
 Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 
-// Writes those of its records that the state does not have yet.
+// Stores the records of `op`, skipping those already stored from the same journal.
 void store_audit_records(ApplyContext& context, const log::RecordAudit& op);
 
 // Adds or replaces a mapping, without checks and without an audit record.
 void store_mapping(ApplyContext& context, const log::PutMapping& op);
 
-// Replaces the keyring.
+// Replaces the keyring and increments its generation.
 void put_keyring(ApplyContext& context, const std::string& wrapped_keyring);
-// unavailable if the command may have bytes that a retired key has encrypted.
+// Fails with unavailable if the command may contain data encrypted with a key that has since been retired.
 Result<> check_encryption_key_active(ApplyContext& context);
-// After a command was applied: one that may have used an older key prevents the retirement that is in preparation.
+// Call after a command succeeds. If it may have used an older key, this increments the keyring's generation, so a
+// PutKeyring that is about to retire that key fails instead of making the new data unreadable.
 void record_encryption_key_use(ApplyContext& context);
-// If there is a keyring: unavailable for a hash of a password or an access key that is not encrypted.
+// Fails with unavailable if there is a keyring and the password hash or access key is not encrypted.
 Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view credential);
-// If there is a keyring: conflict if the content must be encrypted and is not, or the reverse. The proposer then
-// creates a new command with the current setting of the config.
+// Rejects the command as outdated if there is a keyring and `content` does not match `expect_encrypted`. The proposer
+// then rebuilds the command with the config's current secret flag.
 Result<> check_content_encryption(ApplyContext& context, const std::string& address, std::string_view content,
                                   bool expect_encrypted);
 
-// Ends the subscriptions of a deleted environment or application after their last message. "": any. Must be called
-// after the audit record of the deletion was written.
+// Ends the subscriptions to a deleted environment or application; pass "" for the other one. Call it after auditing the
+// deletion, which becomes their last message.
 void end_subscriptions(ApplyContext& context, const std::string& environment, const std::string& application);
 
-// conflict if there is a schema for the config that is newer than `checked_revision`, which is the latest schema when
-// the content was checked. The proposer then checks the content again.
+// Rejects the command as outdated if the config has a schema newer than `checked_revision`, the latest schema revision
+// when the content was validated. The proposer then validates the content again.
 Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision);
 ConfigAddress to_config_address(const log::ConfigAddress& address);
 
-// not_found, with the names of the existing environments.
+// Fails with not_found if the environment does not exist. The error lists those that do.
 Result<> require_environment(ApplyContext& context, const std::string& name);
-// not_found, without other names: the actor may not be allowed to know them.
+// Fails with not_found if the team does not exist. The error lists no teams, which the actor may not be allowed to see.
 Result<> require_team(ApplyContext& context, const std::string& name);
-// After a change of its members, grants or rules.
+// Updates the team's revision and makes the node reload it. Call it after changing its members, grants or rules.
 void touch_team(ApplyContext& context, const std::string& name);
 // Creates the application if needed.
 void ensure_application(ApplyContext& context, const std::string& name);
-// Creates the application and the cluster of a key if needed. requires: the environment exists.
+// Creates the application and the cluster if needed. The environment must exist.
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
                                     const std::string& application, const std::string& cluster);
 

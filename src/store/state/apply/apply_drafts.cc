@@ -81,7 +81,7 @@ void store_draft(ApplyContext& context, PlannedDraft& planned) {
   Draft& draft = planned.draft;
   draft.revision = context.ensure_revision();
   draft.saved_at = context.now();
-  // Not the cluster: a client with a list of labels reads from the first cluster that exists.
+  // Do not create the cluster yet: a client with a list of labels reads from the first cluster that exists.
   ensure_application(context, planned.address.application);
   put_row<kDraftTable, "content">(context.db, draft, Blob{draft.content});
   if (!planned.previous_draft) context.outcome.set_created(true);

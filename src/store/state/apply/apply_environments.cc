@@ -124,7 +124,7 @@ boost::json::array describe_freezes(const std::vector<FreezeWindow>& freezes) {
   return items;
 }
 
-// Fields without a value are left out.
+// Omits fields that have no value.
 std::string describe(const Environment& environment, const std::vector<std::string>& weakened = {}) {
   const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes,
                steps, exempt] = environment;
@@ -178,7 +178,7 @@ std::string describe(const TeamRules& rules, const std::vector<std::string>& wea
   return to_json_string(object);
 }
 
-// The number of configs and drafts whose keys begin with a prefix that ends with '/'.
+// The number of configs and drafts under an address prefix that ends with '/'.
 struct ConfigCount {
   std::uint64_t configs = 0, drafts = 0;
 };
@@ -389,7 +389,7 @@ void to_proto(const EnvironmentUpdate& change, log::PutEnvironment& out) {
   if (refuse_warnings) out.set_refuse_warnings(CommaListCodec::write(*refuse_warnings));
   if (approvals) out.set_approvals(static_cast<std::uint32_t>(*approvals));
   if (freezes) {
-    log::FreezeList& items = *out.mutable_freezes();  // also if there are none
+    log::FreezeList& items = *out.mutable_freezes();  // marks the field present even if the list is empty
     for (const FreezeWindow& freeze : *freezes)
       to_proto(freeze, *items.add_items());
   }
@@ -531,7 +531,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
       before ? find_rules_weakened_by_team_changes(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
   context.apply_state.pending_changes.identity_changed = true;  // permissions can depend on its team
-  if (before && before->team != after.team) {                   // can pause or resume them
+  if (before && before->team != after.team) {  // a new team can pause or resume its subscriptions
     context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.ensure_revision(),
                        op.name());
   }

@@ -1,4 +1,5 @@
-// Deletes old history that the leader has selected (store/state/queries/queries.h: forgettable).
+// Deletes the old history that the leader selected with Queries::find_purge_candidates(). The conditions are checked
+// again here, because the state may have changed since.
 #include <algorithm>
 #include <utility>
 

@@ -1,4 +1,4 @@
-// Users, grants, access keys, revoked tokens, and the first command of all.
+// Handlers for users, grants, access keys, revoked tokens and cluster initialization.
 #include <algorithm>
 #include <set>
 
@@ -87,7 +87,7 @@ std::uint64_t count_revoked_tokens(ApplyContext& context, const std::string& use
 Result<> check_delegated_key_quota(ApplyContext& context) {
   constexpr std::uint64_t kMaxDelegatedKeys = 1000;
   const std::string& user = context.command.actor();
-  TRYV(require_user(context, user));  // if it has just been deleted, nothing would end the key
+  TRYV(require_user(context, user));  // if the user was just deleted, nothing would revoke the key
   RowCursor rows = context.db.query(
       "SELECT count(*) FROM access_key WHERE created_by = ? AND revoked = 0 AND (expires IS NULL OR expires > ?)", user,
       context.command.time_ms());
@@ -104,7 +104,7 @@ std::string describe(const std::string& display_name, bool disabled, bool passwo
   return to_json_string(object);
 }
 
-// Sorted, each once. Without the names that no team can have, and that the column cannot store.
+// Sorts and deduplicates the groups. Drops names that no team can use and the column cannot store.
 std::vector<std::string> normalize_groups(const log::PutUser& op) {
   std::set<std::string> names;
   for (const std::string& name : op.groups().names()) {

@@ -8,7 +8,7 @@
 namespace cc::state {
 
 void put_keyring(ApplyContext& context, const std::string& wrapped_keyring) {
-  // A stolen encryption key would open a copy of the previous keyring in a free page.
+  // Overwrite the old keyring. A stolen encryption key could otherwise decrypt a copy left in a free page.
   context.db.execute_script("PRAGMA secure_delete = ON; DELETE FROM keyring; PRAGMA secure_delete = FAST");
   context.db.execute("INSERT INTO keyring VALUES (?, ?)", ++context.apply_state.keyring_generation,
                      Blob{wrapped_keyring});
@@ -67,7 +67,7 @@ Result<> apply(ApplyContext& context, const log::Reencrypt& op) {
                             .bytes = item.content()},
                            item.old_sha256());
   }
-  context.apply_state.latest_releases = {};  // it has checksums of the replaced bytes
+  context.apply_state.latest_releases = {};  // it caches checksums of the replaced bytes
   return {};
 }
 

@@ -94,8 +94,8 @@ class GroupPartChange {
   std::vector<Mapping> renamed_;  // the mappings of the dataIds that match
 };
 
-// Clients get other contents when their name gets another target, so the rules for these contents apply. `changed` has
-// no target if it is deleted. `before`: its target so far, or its name.
+// Retargeting a name changes which contents clients get, so the rules for those contents apply. `changed` has no target
+// if it is being deleted. `before` is its previous target, or its name if it had none.
 Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping& changed, const std::string& before) {
   const std::string& after = changed.target.empty() ? changed.name : changed.target;
   if (before == after) return {};

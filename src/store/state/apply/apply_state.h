@@ -1,5 +1,5 @@
-// The cursor for applying commands: data in memory that the next command needs. It is kept between transactions, and
-// read from the file again after a rollback.
+// The counters and caches that applying commands keeps in memory. They persist across transactions, and are reloaded
+// from the file after a rollback.
 #pragma once
 
 #include <cstdint>
@@ -18,28 +18,29 @@ namespace cc::state {
 
 ArchiveProgress read_archive_progress(Database& database);
 
-// Numbers up to these may have been used before a restore, so new ones are higher.
+// Numbers up to these may have been used before a restore, so new ones must be higher.
 struct SequenceFloors {
   ReleaseNumber release_number = 0;
   std::uint64_t change_request_number = 0, release_id = 0;
 };
 
+// Not thread-safe. The log thread owns the node's instance; a dry run loads its own.
 struct ApplyState {
   AppliedPosition position;
   std::string timeline_id;               // Timeline::id
-  std::uint64_t keyring_generation = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
+  std::uint64_t keyring_generation = 0;  // 0 if there is no keyring, and so nothing is encrypted
   std::string keyring_key_ids;           // keyring_key_ids() of the keyring
-  Revision schema_revision = 0;          // revision of the latest schema; 0: there is none
+  Revision schema_revision = 0;  // revision of the latest schema, or 0
   ArchiveProgress archive_progress;
   SequenceFloors sequence_floors;
-  std::uint64_t last_release_id = 0;  // ids
+  std::uint64_t last_release_id = 0;
   std::uint64_t last_audit_id = 0;
   AuditQuotas audit_quotas;
   IdempotencyStore idempotency_store;
   LatestReleaseCache latest_releases;
   ChangeRulesCache change_rules;
   ChangeSet pending_changes;             // changes since State::take_changes()
-  std::set<std::string> gray_addresses;  // keys of configs in gray_history
+  std::set<std::string> gray_addresses;  // the configs that have a row in `gray_history`
 };
 
 AppliedPosition read_position(Database& database);

@@ -30,7 +30,7 @@ bool is_ordinary_change(AuditAction action) {
 
 std::string select_change_audit_bucket(std::string_view quota_owner, AuditAction action, std::string_view target,
                                        std::string_view before_json, std::string_view after_json) {
-  // Quotes in the texts of users are escaped, so they cannot look like these members.
+  // Substring matching is safe: quotes in user-supplied text are escaped, so it cannot imitate these members.
   constexpr std::string_view kSecret = R"("secret":true)", kEmergency = R"("emergency":true)";
   if (!is_ordinary_change(action) || before_json.contains(kSecret) || after_json.contains(kSecret) ||
       after_json.contains(kEmergency) || after_json.contains(kEncryptedValues))
@@ -91,10 +91,10 @@ void AuditQuotas::enforce_limits(ApplyContext& context, std::uint64_t previous_a
 void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records,
                                       std::uint64_t previous_audit_id) {
   if (group.record_count <= max_records) return;
-  // In steps, because each removal has a lasting record.
+  // Delete in batches, because each deletion writes a retained record.
   const std::uint64_t step = std::clamp<std::uint64_t>(max_records / 100, 1, 1000);
   if (context.apply_state.last_audit_id / step == previous_audit_id / step) return;
-  // After an outage of the archive the excess is large. One command must not take long for it.
+  // Bound the work per command, because the excess is large after an archive outage.
   std::uint64_t excess =
       std::min(group.record_count - max_records, context.apply_state.last_audit_id - previous_audit_id + 10 * step);
   while (excess > 0) {

@@ -1,8 +1,9 @@
-// Which audit records the state keeps. See docs/decisions/0069-the-audit-log-cannot-be-avoided.md.
+// Limits the audit records in the state. See docs/decisions/0069-the-audit-log-cannot-be-avoided.md.
 //
-// Records about access, rules, emergencies and secrets are lasting: they are deleted only by age. Each other record
-// belongs to a share: the ordinary changes of one owner in one environment, or the requests of one owner that changed
-// nothing. Beyond the limits of Options, the largest share loses its oldest records, and a lasting record says so.
+// Records about access, rules, emergencies and secrets are retained: only age deletes them. Every other record is
+// charged to a bucket, which holds either one owner's ordinary changes in one environment, or one owner's requests that
+// changed nothing. When a limit in StateOptions is exceeded, the largest bucket loses its oldest records, so an owner
+// who floods the log loses its own records first. A retained record reports each such deletion.
 #pragma once
 
 #include <cstdint>
@@ -18,32 +19,32 @@ class ApplyContext;
 class Database;
 
 inline constexpr std::string_view kRetainedAuditBucket = "";
-// `before_json` and `after_json` as in the record. Actions that are not known to be ordinary are lasting.
+// Returns the bucket for the audit record of a change. Any action not known to be ordinary is retained.
 std::string select_change_audit_bucket(std::string_view quota_owner, AuditAction action, std::string_view target,
                                        std::string_view before_json, std::string_view after_json);
-// `after_json` of a change to this content. If it has encrypted values, with a member that makes the record a lasting
-// one.
+// If `content` has encrypted values, adds a member to `after_json` that causes the record to be retained.
 std::string add_encrypted_values_flag(std::string after_json, std::string_view content);
+// Returns the bucket for the audit record of a request that changed nothing.
 std::string select_attempt_audit_bucket(std::string_view quota_owner);
 
-// The table audit_share.
+// Counts the records in each bucket, mirroring the table `audit_share`. Not thread-safe.
 class AuditQuotas {
  public:
   void load(Database& database);
-  // Counts the new record with this id.
+  // Charges a new record to `bucket`.
   void track_record(Database& database, const std::string& bucket, std::uint64_t audit_id);
-  // Enforces the limits at the end of a command. `previous_audit_id`: the latest id at its beginning. Keeps the records
-  // that the archive lacks.
+  // Deletes excess records at the end of a command, except those that still have to be archived. `previous_audit_id` is
+  // the latest ID before the command.
   void enforce_limits(ApplyContext& context, std::uint64_t previous_audit_id);
-  // Deletes all records up to this id, except the latest of each table, from which the ids continue.
+  // Deletes all records up to `audit_id`. Keeps the latest row of each table, because new IDs continue from it.
   void delete_records_up_to(Database& database, std::uint64_t audit_id);
 
  private:
   struct Bucket {
     std::uint64_t record_count = 0;
-    std::uint64_t oldest_id = 0;  // none of them has a lower id. An index in its place would slow each publish.
+    std::uint64_t oldest_id = 0;  // lower bound on the IDs; an index instead would slow down every publish
   };
-  struct BucketGroup {  // the shares with a common limit
+  struct BucketGroup {  // buckets that share a limit
     std::map<std::string, Bucket> buckets;
     std::uint64_t record_count = 0;
   };

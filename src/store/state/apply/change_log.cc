@@ -107,7 +107,7 @@ Result<> apply(ApplyContext& context, const log::RecordFailure& op) {
 }
 
 void purge_release_from_change_log(Database& db, std::uint64_t release_id, Revision revision) {
-  // The releases of a revision are neighbours.
+  // The releases of a revision have consecutive IDs, so checking both neighbors is enough.
   db.execute(
       "DELETE FROM change_log WHERE revision = ?2 "
       "AND ?2 IS NOT (SELECT revision FROM release WHERE id < ?1 ORDER BY id DESC LIMIT 1) "

@@ -1,6 +1,6 @@
-// Writes the table change_log, from which the recent changes are read (store/state/queries/recent_changes.h). A row
-// stays as long as a release of its revision; that of a gray release as long as its audit record. Of the automatic
-// steps of a gray release only the latest has a row, until the promotion; the audit log has them all.
+// Maintains the table `change_log`, which backs the list of recent changes (queries/recent_changes.h). A row lives as
+// long as any release of its revision; a gray release's row lives as long as its audit record. Only the latest
+// automatic step of a gray release has a row, until the promotion. The audit log has all steps.
 #pragma once
 
 #include <cstdint>
@@ -12,18 +12,18 @@
 
 namespace cc::state {
 
-// These two add to ApplyContext::change_log_entries. `release_id`: release.id.
+// These two buffer an entry in ApplyContext::change_log_entries.
 void add_release_to_change_log(ApplyContext& context, const Release& release, std::uint64_t release_id);
 void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
                             std::string_view comment);
-// At the end of a command.
+// Writes the buffered entries. Call it at the end of a command.
 void write_change_log(ApplyContext& context);
 
-// After the release with this id and revision was deleted.
+// Call after deleting a release. Deletes the rows of `revision` if that was its last release.
 void purge_release_from_change_log(Database& db, std::uint64_t release_id, Revision revision);
-// After audit records were deleted.
+// Call after deleting old audit records. Deletes the gray release rows that are older than all remaining records.
 void purge_orphaned_gray_changes(Database& db);
-// The same for one revision, whose audit record was deleted before older ones.
+// Deletes the gray release rows of one revision, whose audit record was deleted ahead of older ones.
 void purge_gray_from_change_log(Database& db, Revision revision);
 
 }  // namespace cc::state

@@ -20,38 +20,39 @@ namespace cc::state {
 class ApplyContext;
 class Database;
 
-// Reads rules when they are first needed, so that a publish costs the same with any number of teams. It keeps only
-// environments and applications that exist, and must be replaced when one of them or the rules of a team change.
+// Loads rules lazily, so the cost of a publish does not depend on the number of teams. It caches only environments and
+// applications that exist, and must be replaced when one of them or a team's rules change. Returned references stay
+// valid until then. Not thread-safe.
 class ChangeRulesCache {
  public:
-  // The references are valid as long as this object. A key without a name stands for all configs of its application.
+  // Returns the combined rules for a config. An address without a name stands for all configs of its application.
   const ChangeRules& get_for_config(Database& database, const ConfigAddress& address);
-  // For all applications of the team; "": for those without one.
+  // Returns the rules for the team's applications, or for applications without a team if `team` is empty.
   const ChangeRules& get_for_team(Database& database, const std::string& environment, const std::string& team);
 
  private:
   std::unordered_map<std::string, Application> applications_;  // by name
-  // Of shared configs: by environment, application and owner; "" for all owners.
+  // Keyed by environment, application and owning team, where "" stands for all owners.
   std::map<std::tuple<std::string, std::string, std::string>, ChangeRules> shared_config_rules_;
   std::unordered_map<std::string, std::unordered_map<std::string, ChangeRules>> rules_;  // by environment and team
 };
 
 const ChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address);
-// For errors: the name of the environment, with that of the team if it adds rules.
+// Returns the environment's name for an error message, with the team's name if the team adds rules.
 ErrorValue describe_rules_scope(const ChangeRules& rules);
 
-// The valid approvals that the command has for this config: ApplyContext::reviewed.
+// Returns the number of valid approvals for this config in ApplyContext::review.
 std::uint32_t count_approvals(const ApplyContext& context, const std::string& address);
 
-// Must be called before the first write by every handler that changes a published config, or the release of its
-// instances. permission_denied, with a solution, in a freeze time, or if the config has too few approvals. Emergencies
-// are allowed. A key without a name stands for a change that no change request can contain. `time`: checks another time
-// than that of the command.
+// Fails with permission_denied, and advice, during a freeze or if the config has too few approvals. Emergencies always
+// pass. Every handler that changes a published config, or which release its instances get, must call this before its
+// first write. An address without a name stands for a change that no change request can contain. `time` defaults to the
+// command's time.
 Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address,
                               std::optional<Timestamp> time = {});
 
-// The rules that permit more in some environment for an application that moves between these teams, as
-// find_weakened_rules() names them.
+// Returns the rules that become weaker in any environment when an application moves between these teams, named as by
+// find_weakened_rules().
 std::vector<std::string> find_rules_weakened_by_transfer(const ApplyContext& context, const std::string& from_team,
                                                          const std::string& to_team);
 

@@ -10,9 +10,9 @@
 namespace cc::state {
 namespace {
 
-constexpr std::size_t kMaxQuotedCommentBytes = 80;  // bytes
+constexpr std::size_t kMaxQuotedCommentBytes = 80;
 
-// The latest release or deletion of a config, as a sentence and as members of the details.
+// The latest release or deletion of a config, as a message and as members of the error details.
 struct LatestChange {
   LocalizedMessage message;  // "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)"
   boost::json::object members;

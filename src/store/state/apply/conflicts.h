@@ -1,4 +1,5 @@
-// Refuses changes that are based on an old version. The errors contain author, time and comment of the newer change.
+// Optimistic concurrency checks, which reject changes based on stale data. The errors report the author, time and
+// comment of the newer change.
 #pragma once
 
 #include <optional>
@@ -18,7 +19,8 @@ Result<> check_config_precondition(ApplyContext& context, const log::Preconditio
 // Checks that configs have not changed since the client has read them.
 Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& condition);
 
-// The same for a draft. `require_own_draft`: without `expected`, the draft must not belong to another user.
+// Checks that the draft is still in the state that the client has seen. If `expected` is null and `require_own_draft`
+// is set, checks instead that the draft does not belong to another user.
 Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* expected, bool require_own_draft,
                                   const std::string& address, const std::optional<Draft>& draft);
 
@@ -26,8 +28,8 @@ Result<> check_draft_precondition(ApplyContext& context, const log::Precondition
 Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft,
                                     const std::optional<LatestRelease>& current);
 
-// Returns outdated if there is a newer release with encrypted values than `compared_revision`. Otherwise a user who may
-// see single secret values could publish them in clear, because the proposing node did not have that release yet.
+// Rejects the command as outdated if a release newer than `compared_revision` has encrypted values. Otherwise a user
+// who may reveal those values could publish them as plaintext, because the proposer had not seen that release yet.
 Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::string& address,
                                          const std::optional<LatestRelease>& current, Revision compared_revision);
 

@@ -26,21 +26,22 @@ namespace cc::state {
 
 enum class UserDeactivation { disabled, deleted };
 
-// These add the dependents to the outcome. Call them before the first write, so that a dry run lists them, too.
+// The report functions add the dependents to the outcome. Call them before the first write, so a dry run lists them
+// too.
 void report_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
 void report_access_key_dependents(ApplyContext& context, const std::string& access_key_id);
 void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked_grant);
-// For all users who lose roles by this change of a team. Of those who leave it or no longer run it, it also lists their
-// own roles for its applications.
+// Covers all users who lose roles through this change. For users who leave the team or stop administering it, also
+// lists their direct roles for its applications.
 void report_team_dependents(ApplyContext& context, const Team& before, const Team& after);
-// Returns the revision of the latest change of those that end with the application.
+// Returns the latest revision among the dependents that end with the application.
 Revision report_application_dependents(ApplyContext& context, const std::string& application);
 
-// Call these after the audit record of the change was written.
+// These end or pause the dependents as in the table above. Call them after auditing the change.
 void deactivate_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
 void deactivate_access_key_dependents(ApplyContext& context, const std::string& access_key_id);
 
-// Makes the leader read the user's subscriptions again. For each change that can pause or resume them.
+// Makes the leader reload the user's subscriptions. Call it for every change that can pause or resume them.
 void touch_owned_subscriptions(ApplyContext& context, const std::string& user);
 
 }  // namespace cc::state

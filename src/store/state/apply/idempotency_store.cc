@@ -110,7 +110,7 @@ void IdempotencyStore::insert(Database& database, const StateOptions& options, c
 
 void IdempotencyStore::purge_older_than(Database& database, const StateOptions& options,
                                         std::chrono::milliseconds age) {
-  // The latest row always stays: it has the clock.
+  // The latest row is never before the cutoff. It must stay, because it stores the logical clock.
   const LogicalTime cutoff = last_logical_time_ - std::max(age, options.min_idempotency_ttl);
   std::uint64_t keep = first_sequence_;
   {
@@ -151,6 +151,7 @@ void IdempotencyStore::purge_before(Database& database, std::uint64_t sequence) 
     while (rows.next()) {
       const auto known =
           sequence_by_key_hash_.find(hash_idempotency_key(rows.get_string_view(1), rows.get_string_view(2)));
+      // An expired key may have been reused, in which case the map points to the newer row.
       if (known != sequence_by_key_hash_.end() && known->second == rows.get_uint(0)) sequence_by_key_hash_.erase(known);
     }
   }

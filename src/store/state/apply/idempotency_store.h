@@ -1,13 +1,12 @@
-// The outcomes of requests with an idempotency key. A repeated request gets the outcome of the first one, and changes
-// nothing. Outcomes are kept for a limited time and up to a limited number, but each for a minimum time, in which
-// clients repeat requests that were not answered.
+// Stores outcomes by idempotency key, so that a retry gets the outcome of the first attempt and changes nothing.
+// Outcomes are limited by age and count, but each is kept for a minimum time that covers a client's retries.
 //
-// Time is measured by a clock of the log. It follows the times of the commands, but counts at most one second between
-// two commands, and a step back as zero. The clocks of two leaders differ and may jump: by their time a recent request
-// could be forgotten, and applied twice.
+// Age is measured by a logical clock. It follows the command timestamps, but advances at most one second per command
+// and never goes back. Wall clocks differ between leaders and can jump, which could expire a recent request and let it
+// be applied twice.
 //
-// The outcomes are rows of the table `stored_at`, in order. A map in memory finds them, because an index on disk over
-// random ids would write one page for each request.
+// Outcomes are appended to the table `answered` and indexed in memory, because an on-disk index over random keys would
+// dirty one page per request.
 #pragma once
 
 #include <chrono>
@@ -31,21 +30,22 @@ class Outcome;
 
 namespace cc::state {
 
+// Not thread-safe. A command without an idempotency key is stored under its request ID.
 class IdempotencyStore {
  public:
-  // Discards everything and loads the rows of the file.
+  // Rebuilds the in-memory index from the table.
   void load(Database& database);
-  // Loads only what find() needs for this command. For checks, which do not keep the keys in memory.
+  // Loads only what find() needs for this command. Dry runs use it instead of load().
   void load_for_command(Database& database, const log::Command& command);
 
-  // The outcome of an earlier request with this key by this actor. invalid_argument if that request was different: its
-  // outcome would confirm a change that was never made.
+  // Returns the outcome of an earlier request with the same key and actor, or nullopt. Fails with invalid_argument if
+  // that request was a different one, because its outcome would confirm a change that was never made.
   Result<std::optional<log::Outcome>> find(Database& database, const StateOptions& options,
                                            const log::Command& command) const;
-  // `encoded_outcome`: an encoded log::Outcome. requires: find() has found nothing
+  // Stores an encoded log::Outcome. find() must have returned nullopt for the command.
   void insert(Database& database, const StateOptions& options, const log::Command& command,
               std::string_view encoded_outcome);
-  // Forgets outcomes that are older than `age`, and than StateOptions::min_idempotency_ttl; a limited number at once.
+  // Purges a bounded number of outcomes that are older than both `age` and StateOptions::min_idempotency_ttl.
   void purge_older_than(Database& database, const StateOptions& options, std::chrono::milliseconds age);
 
  private:
@@ -57,7 +57,7 @@ class IdempotencyStore {
   void purge_before(Database& database, std::uint64_t sequence);
 
   boost::unordered_flat_map<Hash128, std::uint64_t, Hash128::Hasher>
-      sequence_by_key_hash_;                              // by the hash of key and actor
+      sequence_by_key_hash_;  // the hash covers key and actor
   std::uint64_t first_sequence_ = 1, last_sequence_ = 0;  // sequence numbers in the table; first > last if it is empty
   Timestamp last_command_time_{};                         // time of the latest command in the table
   LogicalTime last_logical_time_{0};                      // clock at that time

@@ -50,7 +50,7 @@ Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs:
 }
 
 void store_imported_history(ApplyContext& context, PlannedRelease& planned) {
-  // A rollback needs no steps. So a content that would need them must not enter the history.
+  // A rollback skips the rollout steps, so a content that would need them must not enter the history.
   if (planned.imported == nullptr || planned.unchanged || planned.rolls_out ||
       planned.immediate_reason == "same_content")
     return;

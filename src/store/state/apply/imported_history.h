@@ -1,4 +1,4 @@
-// What a migration stores beside the published contents: docs/decisions/0081-what-a-move-brings-along.md.
+// Stores the history that a migration imports with each config. See docs/decisions/0081-what-a-move-brings-along.md.
 #pragma once
 
 #include <string>
@@ -12,11 +12,11 @@ namespace cc::state {
 
 // Checks the origin and the earlier releases of `item`, which must outlive `planned`.
 Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned);
-// Writes the earlier releases that are newer than the history here, and sets PlannedRelease::by. The times of a config
-// never decrease, and are never after that of the command. requires: RolloutGate::plan()
+// Writes the imported releases that are newer than the local history, and sets PlannedRelease::authorship. Their times
+// are clamped so that they never decrease or exceed the command's time. Call it after RolloutGate::plan().
 void store_imported_history(ApplyContext& context, PlannedRelease& planned);
 
-// Notes the latest release of the config as that of its last import, or forgets a deleted config.
+// Records the config's latest release as its last import, or removes that record if the config is deleted.
 void record_import(ApplyContext& context, const std::string& address, const std::string& source);
 
 }  // namespace cc::state

@@ -14,7 +14,7 @@ inline std::string to_json_string(const boost::json::object& object) {
   return boost::json::serialize(object);
 }
 
-// `object` is a JSON object, or "".
+// Returns `object`, which is a serialized JSON object or "", with the comma-separated `members` appended.
 inline std::string append_json_members(const std::string& object, const std::string& members) {
   if (object.size() <= 2) return "{" + members + "}";
   return object.substr(0, object.size() - 1) + "," + members + "}";

@@ -24,10 +24,11 @@ struct LatestRelease {
   std::string declared_type{}, encrypted_data_key{};
 };
 
-// A cache of the latest releases, including the open transaction, so that configs that change often are not read from
-// the file each time.
+// Caches latest releases by address, including uncommitted ones, to save a query for configs that change often. Not
+// thread-safe.
 class LatestReleaseCache {
  public:
+  // Returns null on a miss. The pointer is valid until the cache is modified.
   const LatestRelease* find(const std::string& address) const {
     const auto it = entries_.find(address);
     return it == entries_.end() ? nullptr : &it->second;

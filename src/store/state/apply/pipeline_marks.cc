@@ -17,7 +17,8 @@ Revision find_pipeline_mark(Database& db, const std::string& address) {
   return read_first_revision(db.query("SELECT revision FROM pipeline_mark WHERE key = ?", address));
 }
 
-// The latest release unless a pipeline wrote it, or the latest abandoned gray release; 0: neither.
+// Returns the revision of the latest release if it was manual, or of the latest abandonment of a gray release if that
+// is newer. Returns 0 if there is neither.
 Revision last_manual_revision(Database& db, const std::string& address) {
   const Revision release =
       read_first_revision(db.query("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? "

@@ -1,5 +1,6 @@
-// The state's part of the check that a pipeline undoes nothing that people did:
-// server/service/configs/pipeline_check.h. Both functions do nothing for a command without `pipeline_checked`.
+// The apply-time half of the check that a pipeline does not undo manual changes
+// (server/service/configs/pipeline_check.h). Both functions do nothing for a command without
+// `pipeline_checked_revision`.
 #pragma once
 
 #include <string>
@@ -10,12 +11,12 @@ namespace cc::state {
 
 class ApplyContext;
 
-// Refuses the command as outdated if the config was changed by hand or rolled back after the node's check, or if one of
-// its gray releases was abandoned.
+// Rejects the command as outdated if, since the proposer's check, the config was changed manually or rolled back, or
+// one of its gray releases was abandoned.
 Result<> check_pipeline_is_current(ApplyContext& context, const std::string& address);
 
-// For a config that is equal to the pipeline's file, and so gets no release: notes that the file has all changes so
-// far.
+// Records that the pipeline's file includes all changes so far. Call it for a config that gets no release because it
+// already equals the file.
 void mark_pipeline_in_sync(ApplyContext& context, const std::string& address);
 
 }  // namespace cc::state

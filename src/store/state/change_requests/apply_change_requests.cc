@@ -205,7 +205,7 @@ bool has_items(const ApplyContext& context, const StoredChangeRequest& request,
   });
 }
 
-// The items of a change request, by the keys of their configs.
+// The items of a change request, by config address.
 std::map<std::string, const log::ChangeItem*> items_by_address(const log::ChangeRequest& body) {
   std::map<std::string, const log::ChangeItem*> items;
   for (const log::ChangeItem& item : body.items())

@@ -19,7 +19,7 @@ namespace cc::state {
 // What the permissions of a user allow for the items of a change request.
 struct ReviewerPermissions {
   std::vector<bool> can_approve_item{};  // by item
-  std::string hidden_address{};          // the key of a content that the user may publish but not see; "": none
+  std::string hidden_address{};  // a config that the user may publish but not see, or ""
 
   bool can_approve_any() const { return std::ranges::find(can_approve_item, true) != can_approve_item.end(); }
 };
@@ -54,7 +54,7 @@ bool can_compare_secrets(const ApplyContext& context, const ConfigAddress& addre
 // rollback, and for other protocols, since Apollo's Open API can release the published content again.
 std::string content_author(const ApplyContext& context, const Release& release);
 
-// The value for ApplyContext::reviewed.
+// Builds the value for ApplyContext::review.
 ChangeRequestReview build_review(ApplyContext& context, const StoredChangeRequest& request);
 
 }  // namespace cc::state

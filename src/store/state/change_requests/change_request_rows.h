@@ -87,9 +87,9 @@ void relink_sso_author(Database& database, const std::string& user, const std::s
 // For a restore. `reason`: for the events of the change requests and their audit records.
 void cancel_scheduled_publishes(ApplyContext& context, const std::string& reason);
 
-// For a restore, which publishes releases again under new versions. Proposed contents that are based on the latest
-// release of their config stay based on it.
-using ChangeItemRefs = std::set<std::pair<std::uint64_t, std::string>>;  // number of the change request, and key
+// For a restore, which republishes releases under new numbers. Proposed contents that are based on the latest release
+// of their config stay based on it.
+using ChangeItemRefs = std::set<std::pair<std::uint64_t, std::string>>;  // change request number and address
 ChangeItemRefs find_up_to_date_items(ApplyContext& context);
 void rebase_items(ApplyContext& context, const ChangeItemRefs& contents);
 
@@ -101,7 +101,8 @@ ChangeRequest read_change_request(const RowCursor& rows, const log::ChangeReques
 // valid and invalid ones, removes the reviewers who cannot approve, and adds the gray releases.
 void fill_review(Database& database, ChangeRulesCache& rules, const log::ChangeRequest& body, ChangeRequest& out);
 void fill_events(Database& database, ChangeRequest& out);
-// Adds the sizes of the contents, and the `filter` contents in their stored, encrypted form. Empty `filter`: all.
+// Adds the sizes of the contents, and the contents that `filter` selects in their stored, encrypted form. An empty
+// `filter` selects all.
 void fill_contents(Database& database, const std::function<bool(const ConfigAddress&)>& filter, ChangeRequest& out);
 
 }  // namespace cc::state

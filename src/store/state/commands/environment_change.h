@@ -1,4 +1,4 @@
-// A change of an environment as a command.
+// Converts an environment update to a command, and merges such a command into an environment.
 #pragma once
 
 #include "model/types.h"
@@ -9,9 +9,9 @@ class PutEnvironment;
 
 namespace cc::state {
 
-// Requires: the change is checked, and its weekly freeze times have their offsets.
+// `change` must be validated, and its weekly freezes must have their UTC offsets.
 void to_proto(const EnvironmentUpdate& change, log::PutEnvironment& out);
-// The environment with the command's values, except for its freeze times, which depend on the time.
+// Returns `environment` with the fields that `op` sets. Skips the freezes, because merging them depends on the time.
 Environment merge_environment_change(const log::PutEnvironment& op, Environment environment);
 
 }  // namespace cc::state

@@ -1,4 +1,4 @@
-// Conversion of freeze times from and to commands and the state.
+// Converts freeze windows to and from their form in commands and in the state.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ namespace cc::state {
 
 FreezeWindow from_proto(const log::Freeze& proto);
 void to_proto(const FreezeWindow& freeze, log::Freeze& out);
-// A serialized log::Freezes, as stored in the table `environment`.
+// The stored form is a serialized log::FreezeList. Invalid bytes decode to an empty list.
 std::vector<FreezeWindow> decode_freezes(std::string_view bytes);
 std::string encode_freezes(const std::vector<FreezeWindow>& freezes);
 

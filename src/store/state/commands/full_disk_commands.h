@@ -5,7 +5,7 @@
 
 namespace cc::state {
 
-// Whether a command frees space, or revokes access, which must not wait for free space.
+// Returns true if the encoded command frees space or revokes access. Neither must wait for free space.
 bool is_allowed_on_full_disk(std::string_view command);
 
 }  // namespace cc::state

@@ -16,10 +16,9 @@ class ApplyContext;
 void scope_to_proto(const Scope& scope, log::Scope& out);
 Scope scope_from_proto(const log::Scope& scope);
 
-// A JSON object.
 std::string grant_to_audit_json(const Grant& grant);
 
-// not_found unless its environment and its team exist. Its application may be created later.
+// Fails with not_found unless the scope's environment and team exist. Its application may be created later.
 Result<> require_scope_exists(ApplyContext& context, const Scope& scope);
 
 }  // namespace cc::state

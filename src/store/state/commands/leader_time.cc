@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::chrono::seconds kMaxClockSkew{1};
 
-// Removes a number in the encoding of Protocol Buffers from the beginning of the bytes.
+// Consumes a protobuf varint from the front of `bytes`.
 std::optional<std::uint64_t> take_varint(std::string_view& bytes) {
   std::uint64_t number = 0;
   for (unsigned shift = 0; shift < 64 && !bytes.empty(); shift += 7) {
@@ -43,7 +43,7 @@ std::optional<Timestamp> peek_command_time(std::string_view command) {
 std::optional<std::string> restamp_command_if_skewed(std::string_view command, Timestamp now) {
   const auto time = peek_command_time(command);
   if (!time || (*time >= now - kMaxClockSkew && *time <= now + kMaxClockSkew)) return std::nullopt;
-  // If a field occurs twice, the last one counts.
+  // Appending is enough: if a scalar field occurs twice, protobuf uses the last value.
   log::Command correction;
   correction.set_time_ms(now.time_since_epoch().count());
   return std::string(command) + correction.SerializeAsString();

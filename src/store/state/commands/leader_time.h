@@ -1,4 +1,4 @@
-// The time of a command is that of the leader, whichever node has received the request: it decides about freeze times.
+// Makes commands carry the leader's time, whichever node received the request, because freezes are checked against it.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,8 @@
 
 namespace cc::state {
 
-// The command with the time `now`, if its own time differs by more than a second. Nothing if that is right, or if the
-// bytes are no command. Reads only the beginning of the command.
+// Returns a copy of the encoded command with the time `now` if its own time is off by more than a second. Returns
+// nullopt otherwise, or if the bytes are not a command. Parses only the first fields.
 std::optional<std::string> restamp_command_if_skewed(std::string_view command, Timestamp now);
 
 }  // namespace cc::state

@@ -17,17 +17,17 @@ namespace {
 
 constexpr int kMaxObserverRecords = 1000;  // in one command: the audit journal sends no more
 constexpr std::size_t kMaxObserverTextBytes = 320;
-// Each month of a record is a table in the archive.
+// Bounds the tables that an observer can create: the archive has one per month.
 constexpr std::chrono::milliseconds kMaxObserverRecordAge = std::chrono::days(366);
 
-// An observer serves reads, and refuses requests. It checks no password.
+// An observer serves reads and denies requests, but never checks a password.
 bool can_happen_at_observer(const log::RecordAudit::Record& record) {
   if (record.outcome() == "done")
     return record.action() == AuditAction::config_reveal || record.action() == AuditAction::audit_overflow;
   return record.action() != AuditAction::login && to_string(parse_error_code(record.outcome())) == record.outcome();
 }
 
-// It is not refused, because a voter that was demoted may still have true records of this kind.
+// The record is kept rather than rejected, because a demoted voter may still hold genuine records of this kind.
 void mark_unconfirmed(log::RecordAudit::Record& record, std::string_view observer_id) {
   record.set_message(fmt::format("not confirmed by a voter: {} {}: {}. {}", record.actor(), record.action(),
                                  record.outcome(), record.message()));
@@ -55,11 +55,11 @@ Result<std::string> sanitize_observer_command(std::string_view command, std::str
       !sent.record_audit().unlocked_user().empty() || sent.record_audit().records_size() > kMaxObserverRecords)
     return fail(errors::CommandNotFromObserver{});
   sent.DiscardUnknownFields();  // a later release may give them a meaning
-  // The state limits the texts of a record itself. These are stored beside it.
+  // Applying limits the strings within a record, but not these, which are stored outside it.
   const auto name = [](std::string_view text) { return escape_unprintable(text, kMaxObserverTextBytes); };
   log::Command accepted;
   accepted.set_request_id(name(sent.request_id()));
-  // Otherwise it could use up the key of another node's command.
+  // The prefix keeps an observer from using up the idempotency key of another node's command.
   accepted.set_idempotency_key(fmt::format("{} {}", observer_id, accepted.request_id()));
   accepted.set_time_ms(now.time_since_epoch().count());
   accepted.set_actor("system");
@@ -73,7 +73,7 @@ Result<std::string> sanitize_observer_command(std::string_view command, std::str
     constexpr std::uint64_t kMax = std::numeric_limits<std::int64_t>::max();
     record.set_number(std::min<std::uint64_t>(record.number(), kMax));
     record.set_release_number(std::min<std::uint64_t>(record.release_number(), kMax));
-    // It must not push out the records that other nodes have made of this owner.
+    // A separate quota bucket keeps the observer from evicting other nodes' records of this owner.
     record.set_owner(
         fmt::format("{} at {}", name(record.owner().empty() ? record.actor() : record.owner()), observer_id));
     if (!can_happen_at_observer(record)) mark_unconfirmed(record, observer_id);

@@ -1,4 +1,4 @@
-// Which node has proposed a command, and what the leader accepts from an observer (decision 0070).
+// Records which node proposed a command, and restricts what the leader accepts from observers (decision 0070).
 #pragma once
 
 #include <string>
@@ -13,16 +13,16 @@ class Command;
 
 namespace cc::state {
 
-// Appended to the bytes of a command, it names the node that proposes it.
+// Returns bytes that set `proposer` when appended to an encoded command. Protobuf merges concatenated messages.
 std::string encode_proposer_suffix(std::string_view node_id);
 
-// The node of the command's audit records: "1", or "1 for far-away" if that observer has forwarded the request.
-// `forwarded_by`: the observer of a single record.
+// Returns the node name for the command's audit records: "1", or "1 for far-away" if that observer forwarded the
+// request. `forwarded_by` overrides the command's field for a single record.
 std::string format_audit_node(const log::Command& command, std::string_view forwarded_by = {});
 
-// An observer may only propose audit records. Returns a new command with these, the observer's name and the time `now`.
-// A record of something that only a voter can do is kept as a claim, in the observer's own name. permission_denied for
-// all other bytes.
+// Rebuilds an observer's untrusted command from its audit records, the observer's ID and the time `now`. A record of
+// something that only a voter can do is kept as an unconfirmed claim in the observer's name. Fails with
+// permission_denied for anything but audit records.
 Result<std::string> sanitize_observer_command(std::string_view command, std::string_view observer_id, Timestamp now);
 
 }  // namespace cc::state

@@ -9,7 +9,7 @@ namespace cc::state {
 struct ArchiveProgress {
   bool enabled = false;
   std::uint64_t last_release_id = 0, last_audit_id = 0;
-  // Rows up to these ids may be removed.
+  // These return the highest ID that may be purged. Without an archive there is no limit.
   std::uint64_t max_purgeable_release_id() const { return enabled ? last_release_id : kMaxId; }
   std::uint64_t max_purgeable_audit_id() const { return enabled ? last_audit_id : kMaxId; }
 

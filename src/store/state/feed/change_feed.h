@@ -1,6 +1,5 @@
-// A change feed of the state: all releases and audit records in the order of commit, for copies of them elsewhere (the
-// archive, the edge copy). Both have numbers that are equal on all nodes, so a reader can continue after any number, on
-// any node. Rows that a node has deleted are skipped.
+// Reads all releases and audit records in commit order, for the archive and the edge copy. Their IDs are equal on all
+// nodes, so a reader can resume from any position on any node. Purged rows are skipped.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +21,7 @@ struct FeedPosition {
   bool operator==(const FeedPosition&) const = default;
 };
 
-// Whether `position` lacks a release or an audit record that `other` has.
+// Returns true if `other` includes a release or an audit record that `position` does not.
 inline bool is_behind(const FeedPosition& position, const FeedPosition& other) {
   return position.release_id < other.release_id || position.audit_id < other.audit_id;
 }
@@ -30,9 +29,9 @@ inline bool is_behind(const FeedPosition& position, const FeedPosition& other) {
 struct FeedRelease {
   std::uint64_t id = 0;
   ReleasePtr release;  // may be a tombstone
-  // Set in a batch. They matter for what a migration has brought, which has its times from the other product.
+  // Only read_batch() sets these two. They matter for migrated releases, which keep the other product's timestamps.
   Timestamp committed_at{};
-  bool history_only = false;  // no client must get it
+  bool history_only = false;  // must not be served to clients
 };
 
 struct FeedGrayContent {
@@ -48,25 +47,27 @@ struct ConfigHierarchy {
 
 struct FeedReadOptions {
   std::size_t max_releases = 2000, max_audit_records = 4000;
-  std::uint64_t max_bytes = 8 << 20;  // size of the contents; at least one release is read, whatever its size
-  bool include_hierarchy = false;     // also returns the hierarchy if it has not changed
+  std::uint64_t max_bytes = 8 << 20;  // limits the total content size, but at least one release is read
+  bool include_hierarchy = false;  // return the hierarchy even if it has not changed
   bool include_gray_contents = false;
 };
 
-// All data is from one committed state.
+// One batch of the feed, read from a single committed state.
 struct FeedBatch {
   std::vector<FeedRelease> releases;
   std::vector<AuditRecord> audit_records;
-  // If the limits ask for them: those that have begun or ended with `audit_records`, each once.
+  // With `include_gray_contents`, the contents that started or ended with `audit_records`, without duplicates.
   std::vector<FeedGrayContent> gray_contents{};
   std::optional<ConfigHierarchy> hierarchy;  // complete; set if the batch may have changed it
   FeedPosition end_position;                 // the last position in this batch
-  FeedPosition head_position;                // `after` may be greater: other history, or this node is behind
+  // The latest position in the state. It can be before the requested one if this node lags or has another history.
+  FeedPosition head_position;
   std::string cluster_id;
   Revision revision = 0;          // all changes up to this revision have been read
   FeedPosition archive_position;  // the position of the archive; this node has deleted no later rows
+  // Tombstones up to this ID may be missing. See store/state/purge_watermark.h.
   std::uint64_t last_purged_release_id =
-      0;  // tombstones up to this release may be missing: store/state/purge_watermark.h
+      0;
   bool is_caught_up() const {
     return end_position.release_id >= head_position.release_id && end_position.audit_id >= head_position.audit_id;
   }
@@ -80,19 +81,20 @@ struct FeedHead {
   FeedPosition archive_position;  // see FeedBatch
 };
 
+// Reads through its own connection, for one thread at a time. All calls block, and fail with timeout at the deadline.
 class ChangeFeed {
  public:
-  explicit ChangeFeed(Path state_file);  // `state_file` is the state file
+  explicit ChangeFeed(Path state_file);
   ~ChangeFeed();
 
-  // The next batch after `after`. Does not wait for new commits. `timeout` at the deadline. One thread at a time.
+  // Returns the batch that follows `after`. Does not wait for new commits.
   Result<FeedBatch> read_batch(const FeedPosition& after, const FeedReadOptions& options,
                                const Deadline& deadline) const;
 
   Result<FeedHead> read_head(const Deadline& deadline) const;
 
-  // Calls `visitor` for every published config, and returns the position of that state. One committed state is held
-  // during the call; an error of `visitor` ends it.
+  // Calls `visitor` for every published config in one committed state, and returns that state's position. Stops at the
+  // visitor's first error and returns it.
   Result<FeedPosition> for_each_published_config(const std::function<Result<>(FeedRelease)>& visitor,
                                                  const Deadline& deadline) const;
 

@@ -1,5 +1,4 @@
-// Reads the state for notifications: audit records in the order of the changes, and details of these changes. It reads
-// the state file, so commits appear after they are written there. Thread-safe.
+// Reads what notifications need: the audit records of changes in commit order, and the details of those changes.
 #pragma once
 
 #include <chrono>
@@ -18,9 +17,11 @@
 
 namespace cc::state {
 
+// Sees only what has been committed to the state file. Thread-safe. All calls block, and fail with timeout at the
+// deadline.
 class NotificationFeed {
  public:
-  // `max_connections`: maximum number of concurrent queries; others wait.
+  // At most `max_connections` queries run at a time; the others wait.
   NotificationFeed(Path state_file, std::size_t max_connections);
   ~NotificationFeed();
 
@@ -31,10 +32,10 @@ class NotificationFeed {
     bool operator==(const SubscriptionsGeneration&) const = default;
   };
   Result<SubscriptionsGeneration> read_subscriptions_generation(const Deadline& deadline) const;
-  // Sorted by name. Includes subscriptions of deleted scopes that have not sent their last message.
+  // Returns the subscriptions by name, including those of deleted scopes that have yet to send their last message.
   Result<std::vector<Subscription>> list_subscriptions(const Deadline& deadline) const;
-  // Deliveries for which a retry was requested, and, after the position of the subscription, the one that its receiver
-  // does not accept at the moment. In the order of the changes.
+  // Returns, in commit order, the deliveries for which a retry was requested and the one that is currently failing.
+  // Only the latter is past the subscription's position.
   Result<std::vector<NotificationDelivery>> list_pending_deliveries(const std::string& subscription_name,
                                                                     const Deadline& deadline) const;
 
@@ -44,24 +45,23 @@ class NotificationFeed {
     bool caught_up = true;      // there are no further records
   };
   Result<AuditBatch> read_audit_batch(std::uint64_t after_id, std::size_t limit, const Deadline& deadline) const;
-  Result<std::uint64_t> read_latest_audit_id(const Deadline& deadline) const;  // id of an audit record
+  Result<std::uint64_t> read_latest_audit_id(const Deadline& deadline) const;
 
-  // The highest id of audit records that are older than `age`, by the clock of the cluster
-  // (store/state/cluster_clock.h).
+  // See ClusterClock::last_audit_id_older_than().
   Result<std::uint64_t> last_audit_id_older_than(std::chrono::milliseconds age, const Deadline& deadline) const;
 
   // A config after and before a commit. `after` is null if the node no longer has this release, `before` if the config
   // did not exist.
   struct ConfigChange {
     ReleasePtr after{}, before{};
-    bool secret = false;  // the config is secret now
+    bool secret = false;  // the config is secret now, or was in either release
   };
   Result<ConfigChange> get_config_change(const std::string& address, Revision revision, const Deadline& deadline) const;
 
-  // Without contents and events; nothing if the node no longer has it.
+  // Returns the change request without contents and events, or nullopt if it was purged.
   Result<std::optional<ChangeRequest>> find_change_request(std::uint64_t number, const Deadline& deadline) const;
-  // As it is stored. Empty if it has more than `max_bytes` bytes, or the request is closed or has other contents by
-  // now.
+  // Returns the content in its stored form. Returns "" if it exceeds `max_bytes`, or if the request has since been
+  // closed or given other contents.
   Result<std::string> get_proposed_content(const ChangeRequest& request, const std::string& address,
                                            std::size_t max_bytes, const Deadline& deadline) const;
 

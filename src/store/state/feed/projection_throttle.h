@@ -11,17 +11,16 @@
 
 namespace cc::state {
 
+// Not thread-safe.
 class ProjectionThrottle {
  public:
   static constexpr std::chrono::milliseconds kThrottledInterval{2000};
-  static constexpr std::uint64_t kMaxReleasesPerSecond = 6000;  // releases a second
+  static constexpr std::uint64_t kMaxReleasesPerSecond = 6000;  // throttling starts above this rate
 
-  // `normal_interval`: the normal interval between batches. The batch size must allow more than kMaxReleasesPerSecond
-  // releases a second.
+  // At one batch per `normal_interval`, the caller's batch size must allow more than kMaxReleasesPerSecond.
   explicit ProjectionThrottle(std::chrono::milliseconds normal_interval) : normal_interval_(normal_interval) {}
 
-  // When the next batch may begin. `started_at`: the start of the current batch; `latest_release_id`: the latest
-  // release at that time.
+  // Returns when the next batch may start, given the start of the current batch and the latest release at that time.
   SteadyTime schedule_next_batch(SteadyTime started_at, std::uint64_t latest_release_id) {
     if (!last_sample_ || latest_release_id < last_sample_->latest_release_id) {
       last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};

@@ -14,7 +14,7 @@
 namespace cc::state {
 
 // Starts or changes a gray release for each config of the change request, with the same instances, and returns them.
-// requires: context.reviewed
+// ApplyContext::review must be set.
 Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& context, const StoredChangeRequest& request,
                                                             const log::PublishChangeRequest& op);
 

@@ -21,13 +21,13 @@ struct ConfigWithGray {
   std::vector<GrayRelease> gray_releases{};
   std::optional<GrayRelease> selected{};  // the one with the given name
 };
-// not_found if the config is not published.
+// Fails with not_found if the config is not published.
 Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address,
                                              const std::string& name);
 
 std::unexpected<Error> gray_not_found_error(const std::string& address, const std::string& name);
 
-// conflict unless the gray release is in the state that the client has seen.
+// Fails with conflict unless the gray release is in the state that the client has seen.
 Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config,
                                  const std::string& name);
 
@@ -36,7 +36,7 @@ Result<> check_gray_precondition(const log::Precondition& expected, const Config
 Result<> check_known_members(ApplyContext& context, const google::protobuf::RepeatedPtrField<log::ConfigAddress>& known,
                              const GrayGroup& group);
 
-// Sets ApplyContext::reviewed to the change request whose contents the gray release has. It has no approvals if the
+// Sets ApplyContext::review to the change request whose contents the gray release has. It has no approvals if the
 // request has other contents now or is closed.
 void load_gray_review(ApplyContext& context, const GrayRelease& gray);
 
@@ -47,7 +47,8 @@ void load_gray_review(ApplyContext& context, const GrayRelease& gray);
 Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
                           Revision schema_revision);
 
-// GrayRelease::due for a step that begins now. The last step lasts as long as the others if a guard watches it.
+// Returns GrayRelease::due_at for a step that starts now. The last step lasts as long as the others if a guard watches
+// it.
 Timestamp step_deadline(const ApplyContext& context, const GraySteps& steps);
 
 // Writes everything except the content.

@@ -20,7 +20,7 @@ struct GrayPeriod {
   Revision revision = 0;  // it began with this commit
   Timestamp time{};
   Revision start_revision = 0;    // GrayRelease::start_revision: equal for all periods of a gray release
-  Revision content_revision = 0;  // names its content for Queries::gray_content()
+  Revision content_revision = 0;  // identifies its content for Queries::get_gray_content()
   GrayRule rule{};
   Revision end_revision = 0;  // 0: it lasts until now
   Timestamp ended_at{};
@@ -39,8 +39,8 @@ enum class GrayOutcome : unsigned char { promoted, abandoned };
 // The only way to end a gray release. The caller notifies the views and writes the audit record.
 void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayOutcome outcome);
 
-// The content that a gray release of the config got in this revision, as stored; null if there is none. Its version is
-// that of the release on which it is based.
+// Returns the stored content that a gray release of the config got in this revision, or null. Its number is that of its
+// base release.
 ReleasePtr find_gray_content(Database& db, const std::string& address, Revision revision);
 
 // The contents that gray releases of the config got in this revision, or had until it.

@@ -21,7 +21,7 @@ struct GrayCodec {
   static void read(const RowCursor& rows, int index, GraySteps& value);
   static std::string write(const auto& value) { return serialize(value); }
 };
-// Without `together_with`. The table also has the content.
+// Omits `grouped_configs`. The table also has the content.
 inline constexpr auto kGrayTable = make_table<GrayRelease, 1>(
     "gray_release", column("key", &GrayRelease::address), column("name", &GrayRelease::name),
     column("number", &GrayRelease::start_revision), column("revision", &GrayRelease::revision),
@@ -39,7 +39,7 @@ inline constexpr auto kGrayTable = make_table<GrayRelease, 1>(
 // The gray releases of a config, in the order in which their rules are checked.
 std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& address);
 
-// The gray releases with this name and this GrayRule::group, by key.
+// Returns the gray releases with this name and this GrayRule::group, sorted by address.
 std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t group);
 
 // Gray releases that change together.
@@ -68,9 +68,9 @@ struct PlannedGrayRelease {
   GrayRelease release;
   const log::PublishConfigs::Item* content = nullptr;  // the new content; null: unchanged
 };
-// Checks a gray release without changing anything. Key and content are separate parameters and not read from `op`;
-// `content`: null for none. With ApplyContext::reviewed_revision, it is the content of that change request. `group`:
-// the gray releases that change together with it.
+// Validates a gray release without changing anything. The address and content come from `config` and `content`, not
+// from `op`. `content` may be null; if ApplyContext::review is set, it belongs to that change request. `group` holds
+// the gray releases that change together with this one.
 Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& op,
                                              const log::ConfigAddress& config, const log::PublishConfigs::Item* content,
                                              const GrayGroup& group);
@@ -88,14 +88,14 @@ std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const
 void notify_gray_change(ApplyContext& context, const std::string& address, bool has_content = false);
 // GrayRelease::content_id for the new content of a gray release.
 Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray);
-// Must be called after a release or tombstone of a config in cursor.gray was added. Its gray releases continue or end.
-// `promoted_content_id`: see add_release().
+// Call after adding a release or tombstone of a config in ApplyState::gray_addresses. Its gray releases continue or
+// end. See add_release() for `promoted_content_id`.
 std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
                                                          Revision promoted_content_id);
 // After a restore, notifies each instance again, because it may have received later content.
 void renotify_gray_releases(ApplyContext& context);
 
-// conflict if the config has gray releases with unencrypted contents: those of a secret config must be encrypted.
+// Fails with conflict if the config has gray releases with unencrypted contents, which a secret config must not have.
 Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& address);
 
 // Describes the gray release for audit records.

@@ -29,14 +29,14 @@ struct PlannedRelease {
   std::optional<std::uint64_t> flags{};  // absent: unchanged
   bool unchanged = false;
   bool has_same_text = false;                           // as `before`, even if it is encrypted in another way
-  bool has_no_instances = false;                        // by a whole list
-  std::vector<Revision> abandon_gray_revisions{};       // log::PublishConfigs::Item::abandon_gray
+  bool has_no_instances = false;  // according to a complete list of instances
+  std::vector<Revision> abandon_gray_revisions{};  // as in log::PublishConfigs::Item
   const log::PublishConfigs::Item* imported = nullptr;  // if it has an origin: apply/imported_history.h
   std::optional<Authorship> authorship{};
 
   // Set by RolloutGate::plan().
   bool rolls_out = false;               // it gets no release now
-  std::string_view immediate_reason{};  // log::Published::immediate_reason
+  std::string_view immediate_reason{};  // as in log::PublishResult
 };
 
 // The gate for every command that publishes, deletes or rolls back configs. It decides which of them wait for the steps

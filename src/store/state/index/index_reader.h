@@ -16,40 +16,42 @@ class Database;
 
 Path index_file_path(const Path& state_file);
 
-// What an index has of a state.
+// Describes how much of a state the index covers.
 struct IndexPosition {
-  LastIdsByList last_ids{};  // it has the entries up to these numbers
-  // The latest audit record of the state at that time. A state without it has another history, or less of it: after a
-  // restore, or a power failure.
+  LastIdsByList last_ids{};  // entries up to these IDs are indexed
+  // Identifies the state's latest audit record at the time of indexing. A state without this record has a different or
+  // shorter history, as after a restore or a power failure.
   std::uint64_t anchor_audit_id = 0, anchor_hash = 0;
 
-  // Those that the state has now.
+  // Returns the position of a fully caught-up index.
   static IndexPosition read_latest(Database& state_db);
+  // Returns true if the state contains the anchor record.
   bool matches_history(Database& state_db) const;
 };
 
-// Thrown in place of an error of the index's file. The query must be repeated without the index.
+// Thrown when the index file cannot be read. The caller must retry the query without the index.
 struct IndexReadError {};
 
+// Not thread-safe. Ignores an index of another format or history, so it never misses a candidate.
 class IndexReader {
  public:
-  IndexReader() = default;  // without an index: each entry is a candidate
-  // Both are in a read transaction, and outlive it. Nothing must have been read in that of `state_db` yet: it must not
-  // be older than the index.
+  IndexReader() = default;  // no index, so every entry is a candidate
+  // Both connections must be in a read transaction and outlive the reader. `state_db` must not have read anything yet:
+  // its first read fixes its snapshot, which must not be older than the index.
   IndexReader(Database& index_db, Database& state_db);
 
-  // All newer entries are candidates.
+  // Entries after this ID are not indexed, so all of them are candidates.
   std::uint64_t last_indexed_id(IndexedList list) const { return last_ids_[std::to_underlying(list)]; }
 
   struct CandidateFilter {
     IndexedList list;
-    std::string fts_query{};                              // terms.h
-    std::optional<Timestamp> since{}, until{};            // from <= time < to
-    std::uint64_t after_id = 0, before_id = kMaxEntryId;  // numbers, both exclusive
+    std::string fts_query{};  // see terms.h
+    std::optional<Timestamp> since{}, until{};  // since <= time < until
+    std::uint64_t after_id = 0, before_id = kMaxEntryId;  // both exclusive
   };
   static constexpr std::uint64_t kMaxEntryId = index_row_id(IndexedList::audit, 0);
-  // Calls `visitor` for ranges of candidates, latest first, until it returns false. Their ends are inclusive, and their
-  // numbers may have gaps. `visitor` must not use this object.
+  // Calls `visitor` with inclusive ranges of candidate IDs, latest first, until it returns false. Not every ID in a
+  // range exists. `visitor` must not use this object.
   void for_each_candidate_range(const CandidateFilter& filter,
                                 const std::function<bool(std::uint64_t first, std::uint64_t last)>& visitor) const;
 

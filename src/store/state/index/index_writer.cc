@@ -21,10 +21,10 @@
 namespace cc::state {
 namespace {
 
-// Of one step.
+// Limits for one batch.
 constexpr std::uint64_t kRowsPerStep = 2000, kBytesPerStep = 512u << 10;
 
-constexpr std::uint64_t kEntryOverhead = 200;  // beside its content
+constexpr std::uint64_t kEntryOverhead = 200;  // estimated bytes per entry, excluding content
 
 // The tables of an index have one of these prefixes.
 constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
@@ -32,8 +32,8 @@ constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
 // The row of the table `position`.
 struct StoredIndex {
   IndexPosition position{};
-  std::uint64_t first_release = 0;   // the latest one when it was begun
-  std::uint64_t weight = 0;          // of all entries: about the bytes that they were made of
+  std::uint64_t first_release = 0;  // the latest release when this index was created
+  std::uint64_t weight = 0;  // approximate size in bytes of all indexed data
   std::uint64_t recheck_weight = 0;  // the weight at which it is next compared with that of the state
   bool needs_rebuild = false;
 };
@@ -51,7 +51,8 @@ struct IndexBatch {
   }
 };
 
-// These three read the entries after a number. They return the last number that is done, or nothing if all are.
+// These three add the entries after `after` to the batch. They return the last ID read, or nullopt if they reached the
+// end.
 
 std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
   std::uint64_t count = 0;
@@ -107,7 +108,7 @@ std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision aft
   return std::nullopt;
 }
 
-// Also if its previous release is no longer kept.
+// A secret release whose predecessor was purged counts too, to be safe.
 bool has_config_that_became_secret(Database& state, std::uint64_t after, std::uint64_t last_id) {
   return state
       .query(
@@ -118,7 +119,7 @@ bool has_config_that_became_secret(Database& state, std::uint64_t after, std::ui
       .next();
 }
 
-// What a new index would have.
+// Estimates the weight of a freshly built index.
 std::uint64_t estimate_index_weight(Database& state) {
   const std::uint64_t entries = state.query_uint("SELECT count(*) FROM config WHERE deleted = 0") +
                                 state.query_uint("SELECT sum(records) FROM audit_share") +
@@ -209,7 +210,7 @@ void replace_current_index(Database& index) {
   index.execute_script("PRAGMA incremental_vacuum");
 }
 
-// A state with less than the index has another history, of which the index has nothing.
+// If the state is behind the index, it has a different history, and none of its entries count as indexed.
 std::uint64_t entries_between(const LastIdsByList& indexed, const LastIdsByList& latest) {
   std::uint64_t count = 0;
   for (std::size_t list = 0; list < kIndexedListCount; ++list)
@@ -224,13 +225,13 @@ struct IndexWriter::Impl {
 
   Progress step();
   void open();
-  // Adds a batch to one of the two indexes. Begins it if it is missing or of another history.
+  // Adds a batch to one of the two indexes, recreating that first if it is missing or from another history.
   StoredIndex advance(std::string_view prefix, IndexPosition& latest);
 
   ReaderPool states;
   const std::uint64_t max_stale_bytes;
   const Path file = index_file_path(states.file());
-  std::atomic<bool> is_corrupt = false;  // also queries can find that
+  std::atomic<bool> is_corrupt = false;  // query threads set it too
   const CorruptionListener corruption_listener{file, [this](const std::string&) { is_corrupt = true; }};
   std::unique_ptr<Database> index;  // null after an error
   LastIdsByList indexed{};          // after the last step
@@ -284,7 +285,7 @@ IndexWriter::Progress IndexWriter::Impl::step() {
   }
   index->execute_script("COMMIT");
   indexed = current.position.last_ids;
-  if (was_replaced) index->execute_script("PRAGMA wal_checkpoint(TRUNCATE)");  // it can have terms of a secret config
+  if (was_replaced) index->execute_script("PRAGMA wal_checkpoint(TRUNCATE)");  // the WAL may hold terms of a secret
   return progress;
 }
 

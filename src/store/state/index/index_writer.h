@@ -1,7 +1,7 @@
-// Writes the index of a state file. One thread at a time; it only reads the state, so no command waits for it.
+// Maintains the index of a state file. It only reads the state, so no command waits for it.
 //
-// Entries are only added. Those of replaced releases and deleted records stay until they are half of the index, or
-// until a config becomes secret. Then a new index is built beside the old one, and takes its place.
+// The index is append-only. Entries for replaced releases and deleted records stay until they make up half of it, or
+// until a config becomes secret. Then a new index is built alongside the old one and replaces it.
 #pragma once
 
 #include <cstdint>
@@ -12,21 +12,23 @@
 
 namespace cc::state {
 
+// Not thread-safe.
 class IndexWriter {
  public:
-  // `max_stale_bytes`: the entries of so many bytes may be outdated in any case.
+  // Tolerates stale entries for an extra `max_stale_bytes` of data, so a small index is not rebuilt constantly.
   explicit IndexWriter(Path state_file, std::uint64_t max_stale_bytes = 4u << 20);
   ~IndexWriter();
 
   struct Progress {
-    std::uint64_t pending_entry_count = 0;  // releases, audit records and revisions that the index lacks
+    std::uint64_t pending_entry_count = 0;  // releases, audit records and revisions not yet indexed
     bool is_rebuilding = false;
-    std::uint64_t revision = 0;  // of the state
+    std::uint64_t revision = 0;  // the state's latest revision
   };
-  // Works for some tens of milliseconds at most. Creates the index if it is missing, corrupt, or of another history.
-  // Call it again after an error.
+  // Indexes one batch, blocking for some tens of milliseconds at most. Recreates the index if it is missing, corrupt or
+  // from another history. Safe to retry after an error.
   Result<Progress> index_next_batch();
-  // Progress::lag for a time without steps: it counts from the last one that has succeeded. Reads only the state.
+  // Returns the number of entries that the last successful batch does not cover. Reads only the state, so it works
+  // while indexing is paused or failing.
   Result<std::uint64_t> count_pending_entries() const;
 
  private:

@@ -67,7 +67,7 @@ std::string build_scope_query(TermKind kind, const ScopeSet& scopes) {
   return fmt::format("({})", fmt::join(terms, " OR "));
 }
 
-// As for the tokenizer of the table. A name such as order-service is one word: its parts are in most configs.
+// Must match the table's tokenizer. A name such as order-service is one word, because its parts occur in most configs.
 constexpr bool is_word_byte(char c) {
   return static_cast<unsigned char>(c) >= 0x80 || c == '-' || c == '_' || (c >= '0' && c <= '9') ||
          (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z');
@@ -90,7 +90,7 @@ void for_each_indexed_word(std::string_view text, const auto& visitor) {
   }
 }
 
-// Terms for the first, a middle and the last piece of this size that begin with a character.
+// Returns the first, middle and last n-gram of `size` bytes that start at a UTF-8 character boundary.
 std::vector<std::string> sample_ngrams(std::string_view word, std::size_t size) {
   std::vector<std::string> ngrams;
   for (std::size_t offset = 0; offset + size <= word.size(); ++offset) {

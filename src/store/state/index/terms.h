@@ -1,5 +1,5 @@
-// The terms under which the index has an entry, and the queries that find it. A query finds each entry that its filter
-// selects, and can find others.
+// Builds the terms under which entries are indexed, and the queries that find them. A query may have false positives,
+// but never misses an entry that its filter selects.
 #pragma once
 
 #include <array>
@@ -18,31 +18,32 @@
 
 namespace cc::state {
 
-// Raise it with each change of the terms or of the tables: nodes then build their index again.
+// Increment this whenever the terms or the tables change. Nodes then rebuild their index.
 inline constexpr std::uint64_t kIndexFormatVersion = 1;
 
-// The entries of a list have numbers that only grow.
+// The kinds of indexed entries. IDs only increase within each kind.
 enum class IndexedList : unsigned char {
   releases,  // by release.id; only those that were published when they were indexed
   audit,     // by id
   changes,   // by revision
 };
 inline constexpr std::size_t kIndexedListCount = 3;
-using LastIdsByList = std::array<std::uint64_t, kIndexedListCount>;  // by list
+using LastIdsByList = std::array<std::uint64_t, kIndexedListCount>;  // indexed by IndexedList
 
-// The row of an entry in the table of terms.
+// Returns the entry's rowid in the table `terms`.
 constexpr std::uint64_t index_row_id(IndexedList list, std::uint64_t entry_id) {
   return std::uint64_t{std::to_underlying(list)} << 56 | entry_id;
 }
-// The index knows the oldest and the latest time of so many consecutive numbers.
+// The index stores the oldest and the latest time for each span of this many consecutive IDs.
 inline constexpr std::uint64_t kIndexEntriesPerTimeSpan = 256;
 
-// Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
+// Terms are separated by spaces. Queries are SQLite FTS5 expressions, and "" matches everything.
 
-// `content`: nothing for a secret config.
+// Pass nullopt as the `content` of a secret config.
 std::string build_config_index_terms(std::string_view address, std::optional<std::string_view> content);
+// Matches the secret configs in `scopes`.
 std::string build_secret_index_query(const ScopeSet& scopes);
-// For the configs that have each of `search_texts` in their key or content, in upper or lower case.
+// Matches the configs whose address or content contains all `search_texts`, ignoring case.
 std::string build_config_index_query(const ScopeSet& scopes, std::span<const std::string> search_texts);
 
 std::string build_audit_index_terms(const AuditRecord& record);

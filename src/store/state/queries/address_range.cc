@@ -13,8 +13,8 @@ bool matches_segment(const std::string& expected, std::string_view part) {
   return expected.empty() || expected == part;
 }
 
-// The key with `expected` from `head` on, if that is greater than the key. Otherwise the first key after all keys with
-// this head, which ends with '/'.
+// Returns the first `head` bytes of `address` followed by `expected`, if that sorts after `address`. Otherwise returns
+// the first string after all addresses with that prefix, which ends with '/'.
 std::optional<std::string> next_seek_target(std::string_view address, std::size_t head, const std::string& expected) {
   std::string next(address.substr(0, head));
   if (address.substr(head) < expected) return next + expected;
@@ -26,7 +26,7 @@ std::optional<std::string> next_seek_target(std::string_view address, std::size_
 }  // namespace
 
 std::string AddressRange::start_address(const std::string& after_address) const {
-  if (!after_address.empty()) return after_address + '\0';  // the first text after the key
+  if (!after_address.empty()) return after_address + '\0';  // the smallest greater string
   std::string from;
   for (const std::string* expected : filter_segments(filter_)) {
     if (expected->empty()) return from;
@@ -47,7 +47,7 @@ bool AddressRange::matches_text(std::string_view address) const {
 }
 
 std::optional<std::string> AddressRange::next_candidate_address(std::string_view address) const {
-  std::size_t head = 0;  // the key matches up to this position
+  std::size_t head = 0;  // the address matches up to this offset
   for (const std::string* expected : filter_segments(filter_)) {
     const std::size_t slash = address.find('/', head);
     if (!expected->empty() && address.substr(head, slash - head) != *expected)

@@ -1,5 +1,5 @@
-// The keys that a ConfigFilter selects, and an iteration over them: a range query as far as the filter is a prefix, and
-// a seek to the next possible key after a long run of others.
+// Iterates over the addresses that a ConfigFilter selects, as a skip scan: it starts at the filter's prefix, and seeks
+// to the next possible match after a long run of mismatches.
 #pragma once
 
 #include <optional>
@@ -18,11 +18,12 @@ inline bool is_visible(const VisibilityFilter& visibility_filter, std::string_vi
 
 class AddressRange {
  public:
+  // `filter` must outlive this object.
   explicit AddressRange(const ConfigFilter& filter) : filter_(filter) {}
 
-  // Calls `visitor(rows)` for all selected rows after `after_address`, in order of key, until it returns false. The
-  // first column is the key. `seek(key)` must query all rows from a key on, in order of key. Text search in the content
-  // is up to `visitor`.
+  // Calls `visitor(rows)` for each selected row after `after_address` until it returns false. `seek(address)` must
+  // return all rows from that address on, sorted by address, which is their first column. Searching contents is left to
+  // `visitor`.
   template <class SeekFn, class Visitor>
   void scan(const std::string& after_address, const SeekFn& seek, const Visitor& visitor) const;
   bool contains(std::string_view address) const { return matches_parts(address) && matches_text(address); }
@@ -33,7 +34,7 @@ class AddressRange {
   std::string start_address(const std::string& after_address) const;
   bool matches_parts(std::string_view address) const;  // all conditions except text
   bool matches_text(std::string_view address) const;
-  // The smallest key after a key that does not match, for which matches_parts() may be true.
+  // Given an address that does not match, returns the next one for which matches_parts() may be true, if any.
   std::optional<std::string> next_candidate_address(std::string_view address) const;
 
   const ConfigFilter& filter_;

@@ -1,4 +1,4 @@
-// An address from which a user has logged in.
+// An IP address from which a user has logged in.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Pages of a list: cursors, and reading one item more than requested to find out whether there is a next page.
+// Cursor-based pagination. A query reads one item more than requested to find out whether there is a next page.
 #pragma once
 
 #include <cstdint>
@@ -10,20 +10,21 @@
 
 namespace cc::state {
 
-// Types of cursors for lists of releases and audit records, by number.
+// Each cursor is tagged with its kind, so that it cannot be used with another kind of list.
 constexpr char kReleaseCursorKind = 'r';
 constexpr char kAuditCursorKind = 'u';
-constexpr char kAddressCursorKind = 'k';  // of configs and drafts
+constexpr char kAddressCursorKind = 'k';  // for configs and drafts
 
-// The position after which the page begins, from the cursor; "" at the start. invalid_argument for an invalid limit, or
-// a cursor of another list.
+// Returns the position after which the page starts, or "" for the first page. Fails with invalid_argument if the limit
+// or the cursor is invalid, or the cursor is of another kind.
 Result<std::string> decode_cursor(const PageRequest& page, char cursor_kind);
+// Like decode_cursor(), for descending numbers. `default_position` is both the first page's position and the maximum.
 Result<std::uint64_t> decode_numeric_cursor(const PageRequest& page, char cursor_kind, std::uint64_t default_position);
 
 std::string encode_cursor(char cursor_kind, std::string_view last_position);
 
-// Adds an item until the page is full; then sets the cursor and returns false. `get_position` returns the position of
-// an item.
+// Appends `item` and returns true. If the page is already full, sets its cursor to `get_position(last item)` and
+// returns false instead.
 template <class T, class CursorFn>
 bool try_add_to_page(Page<T>& page, std::size_t limit, char cursor_kind, T item, const CursorFn& get_position) {
   if (page.items.size() == limit) {

@@ -1,5 +1,4 @@
-// Queries that use SQL: lists, history, search, audit. Thread-safe: each call takes a read-only connection from a small
-// pool, and sees one committed state. They block: call them on a worker, never on an I/O thread or the log thread.
+// Read-only SQL queries on the state: lists, history, search and the audit log.
 #pragma once
 
 #include <chrono>
@@ -48,46 +47,46 @@ struct MappingChange;
 struct PublishedConfigStatus;
 
 struct ConfigFilter {
-  std::string environment, application, cluster;  // "" is any
-  std::string name_prefix;                        // prefix of the name
-  std::string search_text;                        // text to search; "" is any
+  std::string environment, application, cluster;  // "" matches any
+  std::string name_prefix;
+  std::string search_text;  // "" matches any
   enum class SearchTarget : unsigned char {
-    names,      // in the key of the config
+    names,  // in the config's address
     content,    // in its content
     keys,       // in the keys of its document, such as server.port; case-insensitive
     all,        // in all of these; case-insensitive
-    passwords,  // no text is searched, but passwords in clear text; matches have no text
+    passwords,  // finds plaintext passwords instead of a text; the matches omit the text
   } search_target = SearchTarget::names;
-  // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
-  // stored bytes are searched. Each opened content leaves an audit record. So without `get_application`, only the names
-  // of secret configs are searched if `secret_scopes` have more than kMaxSearchedSecrets.
+  // Decrypts a secret config for a user who may see it, or returns nullopt to have only its name searched. If unset,
+  // the stored bytes are searched. Every decryption is audited, so a search without `application` skips all secret
+  // contents if `secret_scopes` contain more than kMaxSearchedSecrets.
   std::function<std::optional<std::string>(std::string_view address, ReleaseNumber release_number,
                                            std::string_view content)>
       decrypt_content{};
-  bool exclude_secrets = false;  // secret configs are left out
-  // No config is visible outside of these.
+  bool exclude_secrets = false;
+  // Upper bounds on where the caller can see configs, and where `decrypt_content` can succeed.
   ScopeSet visible_scopes{{"", ""}};
-  ScopeSet secret_scopes{{"", ""}};  // likewise for `decrypt_content`
+  ScopeSet secret_scopes{{"", ""}};
   static constexpr std::size_t kMaxSearchedSecrets = 100;
 };
 
 struct ConfigSearchResult : ReleaseInfo {
-  std::vector<TextMatch> matches{};  // matches in the content; for secret configs without the text of the lines
+  std::vector<TextMatch> matches{};  // matches in the content; secret configs omit the text of the lines
 };
 
-// State of the encryption of secret configs and drafts.
+// The keyring that encrypts secret configs and drafts.
 struct StoredKeyring {
-  std::uint64_t generation = 0;  // number of the keyring; 0: there is none
-  std::string wrapped_keyring;   // the keyring; empty after a restore with another key, until the leader replaces it
+  std::uint64_t generation = 0;  // 0 if there is no keyring
+  std::string wrapped_keyring;  // empty after a restore with another key, until the leader replaces it
 };
 
 // The change of one config in a commit.
 struct ConfigChange {
   ReleaseInfo release;
-  ReleaseNumber previous_release = 0;  // the version that was published before; 0: none
+  ReleaseNumber previous_release = 0;  // 0 if the config was not published before
 };
 
-// The release that the last import from another product has made, or has found equal.
+// The release that the last import from another product created, or found to be identical.
 struct ImportedRelease {
   std::string address;
   Revision revision = 0;
@@ -106,192 +105,205 @@ struct AccessKeyTimes {
   std::string id;
   Timestamp created_at{};
   std::optional<Timestamp> expires_at{};
-  Timestamp last_used_at{};          // Wall{}: never
-  bool expiry_warning_sent = false;  // of its expiry
+  Timestamp last_used_at{};  // Timestamp{} if never used
+  bool expiry_warning_sent = false;
 };
 
 struct EligibleApprovers {
-  std::vector<std::string> users{};                // the first ones, by name, whose approval would count for a config
-  std::set<ConfigAddress> unapprovable_configs{};  // the configs that need more approvals than there are such users
+  std::vector<std::string> users{};  // the first users, by name, whose approval would count
+  std::set<ConfigAddress> unapprovable_configs{};  // these need more approvals than there are such users
 };
 
+// A team's effective rules in one environment, and what they apply to.
 struct TeamRulesInfo {
   ChangeRules rules;
   std::vector<std::string> applications;
-  std::vector<std::string> shared_configs;  // the shared ones that the team owns: "application/name"
+  std::vector<std::string> shared_configs;  // those that the team owns, as "application/name"
 };
 
-// Whether the caller may see a config; lists omit the others. Empty function: all are visible.
+// Returns true if the caller may see a config; lists omit the others. An empty function makes all configs visible.
 using VisibilityFilter = std::function<bool(const ConfigAddress&)>;
 
+// Thread-safe: each call takes a connection from a small pool and sees one committed state. Calls block, so make them
+// on a worker, never on an I/O thread or the log thread.
+//
+// A query first flushes the state, so it sees every acknowledged change. Those that do not flush may miss the latest
+// changes, but never wait for the log thread.
 class Queries {
  public:
-  // `flush` is called before each query, with the time that it may take: after it has returned, the file has
-  // everything that was acknowledged before.
+  // Blocks until the file contains all changes acknowledged so far, or fails with timeout after the given duration.
   using FlushCallback = std::function<Result<>(std::chrono::milliseconds)>;
   explicit Queries(
       Path state_file, std::size_t max_connections = 4, FlushCallback flush = [](auto) { return Result<>(); });
   ~Queries();
-  // The same queries with a deadline; after it they return `timeout`.
+  // Returns a handle to the same pool whose queries fail with timeout after `deadline`.
   Queries with_deadline(Deadline deadline) const;
 
-  // A search in contents reads a limited amount, so its page can end early: Page::remaining.
+  // Lists published configs by address. A content search does bounded work, so its page can end early; see
+  // Page::unscanned_count.
   Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page,
                                                 const VisibilityFilter& visibility_filter) const;
-  // Latest first, with numbers (store/state/feed/change_feed.h) greater than `after_id`. not_found when the
-  // config never existed.
+  // Lists the config's releases with IDs (feed/change_feed.h) greater than `after_id`, latest first. Fails with
+  // not_found if the config never existed.
   Result<Page<ReleaseInfo>> list_releases(const ConfigAddress& address, const PageRequest& page,
                                           std::uint64_t after_id = 0) const;
+  // Fails with not_found if this node does not have the release.
   Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
-  // See apply/pipeline_marks.h; 0 if there is none.
+  // Returns the revision recorded by mark_pipeline_in_sync(), or 0.
   Result<Revision> get_pipeline_synced_revision(const std::string& address) const;
-  // All changes of configs in one commit.
+  // Returns all config changes in one revision.
   Result<std::vector<ConfigChange>> list_revision_changes(Revision revision) const;
-  // Their number, also of those that were deleted since; only in the environment and application of `address_prefix`.
+  // Counts the revision's releases, including purged ones, in the environment and application of `address_prefix`.
   Result<std::uint64_t> count_revision_releases(Revision revision, const std::string& address_prefix) const;
-  // Whether this node has the whole history of the config.
+  // Returns true if this node still has the config's whole history.
   Result<bool> has_full_history(const ConfigAddress& address) const;
   // See recent_changes.h.
   Result<Page<RevisionSummary>> list_recent_changes(const RecentChangeFilter& filter, const PageRequest& page) const;
-  // Of those of the configs that exist. From the last commit, because it is called every second.
+  // Skips configs that are not published. Does not flush, because it is called every second.
   Result<std::vector<PublishedConfigStatus>> get_published_statuses(const std::vector<std::string>& addresses) const;
-  // Of the configs whose keys begin with `address_prefix`, in order of key.
+  // Returns the last import of each config under `address_prefix`, sorted by address.
   Result<std::vector<ImportedRelease>> list_imported_releases(const std::string& address_prefix) const;
   Result<Page<MigratedConfig>> list_migrated_configs(const std::string& address_prefix, const PageRequest& page,
                                                      const VisibilityFilter& visibility_filter) const;
   Result<Page<ImportMark>> list_import_marks(const std::string& address_prefix, const PageRequest& page) const;
   Result<StoredKeyring> get_keyring() const;
-  Result<std::vector<std::string>> list_token_keys() const;  // IdentityData::list_token_keys
-  Result<std::vector<User>> list_users() const;              // IdentityData::users
-  // Of the access keys that are neither revoked nor expired, by ID. From the last commit.
+  Result<std::vector<std::string>> list_token_keys() const;  // see IdentityData::token_keys
+  Result<std::vector<User>> list_users() const;  // sorted by name
+  // Covers the access keys that are neither revoked nor expired, sorted by ID. Does not flush.
   Result<std::vector<AccessKeyTimes>> list_access_key_times(Timestamp now) const;
-  // AccessKeyTimes::last_used_at of each of these access keys. From the last commit.
+  // Returns AccessKeyTimes::last_used_at for each of `ids`, in the same order. Does not flush.
   Result<std::vector<Timestamp>> get_access_key_last_used_times(const std::vector<std::string>& ids) const;
-  // Calls `visitor` for all items of one state. Its first error ends that.
+  // Calls `visitor` for every encrypted item. Stops at its first error and returns it.
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const;
+  // Fails with not_found if the config has no draft.
   Result<Draft> get_draft(const ConfigAddress& address) const;
+  // Lists drafts by address, without their contents.
   Result<Page<Draft>> list_drafts(const ConfigFilter& filter, const PageRequest& page,
-                                  const VisibilityFilter& visibility_filter) const;  // without content
+                                  const VisibilityFilter& visibility_filter) const;
 
-  // See model/change_request.h. Latest first, without contents; the visible part of each that has one.
+  // Lists the change requests that have a visible config, latest first. Omits contents and invisible configs.
   Result<Page<ChangeRequest>> list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
                                                    const VisibilityFilter& visibility_filter) const;
-  // With the contents that `content_filter` selects, in their stored form; by default with all.
+  // Includes the contents that `content_filter` selects, by default all, in their stored form.
   Result<ChangeRequest> get_change_request(std::uint64_t number, const VisibilityFilter& content_filter = {}) const;
-  // Of its visible configs; nothing if it is closed.
+  // Considers only the visible configs. The result is empty if the change request is closed or does not exist.
   Result<EligibleApprovers> find_eligible_approvers(std::uint64_t change_request_number,
                                                     const VisibilityFilter& visibility_filter, std::size_t limit) const;
-  // For each team that has rules in an environment, and visible applications there. `visibility_filter` gets keys
-  // without cluster and name.
+  // Returns an entry for each team and environment where the team has rules and visible applications.
+  // `visibility_filter` is required, and gets addresses without cluster and name.
   Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visibility_filter) const;
-  // From the last commit, because it is called every second.
+  // Does not flush, because it is called every second.
   Result<std::vector<DueChangeRequest>> list_due_change_requests(Timestamp now) const;
-  // The gray releases of one config, or of all configs whose keys begin with `address`; by key, and in the order in
-  // which their rules are checked. GrayRelease::grouped_configs is set only for one config.
+  // Returns the gray releases of one config or, with `is_prefix`, of all configs under `address`. They are sorted by
+  // address, then in the order in which their rules are checked. GrayRelease::grouped_configs is set only for one
+  // config.
   Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address, bool is_prefix,
                                                       const VisibilityFilter& visibility_filter) const;
-  // Without GrayRelease::grouped_configs. For the leader, which asks often: while no steps are running, from the last
-  // commit.
+  // Omits GrayRelease::grouped_configs. The leader polls this often, so it flushes only while steps are running.
   Result<std::vector<GrayRelease>> list_all_gray_releases() const;
 
-  // See gray/gray_periods.h. Of the running and the ended gray releases of the config, oldest first.
+  // Returns the periods (gray/gray_periods.h) of the config's running and ended gray releases, oldest first.
   Result<std::vector<GrayPeriod>> list_gray_periods(const std::string& address) const;
-  // `revision`: GrayPeriod::content. Null if there is none, or if it is no longer kept.
+  // Returns the gray content that was set at `revision`, or null if there is none or it was purged.
   Result<ReleasePtr> get_gray_content(const ConfigAddress& address, Revision revision) const;
-  // The contents that the gray releases of a config have had, latest first; and those of one revision, by key.
+  // Returns the contents that the config's gray releases have had, latest first.
   Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address) const;
+  // Returns the gray contents of one revision, sorted by address.
   Result<std::vector<GrayContentInfo>> list_revision_gray_contents(Revision revision) const;
 
-  // With its visible configs. not_found if there are none, or if it has ended and is no longer in the recent changes.
+  // Returns the rollout with its visible configs. Fails with not_found if there are none, or if it has ended and
+  // dropped out of the recent changes.
   Result<RolloutStatus> get_rollout(const std::string& name, const VisibilityFilter& visibility_filter) const;
 
-  // See tables/mapping_rows.h. The latest kMaxMappings, oldest first.
+  // Returns the latest kMaxMappings changes, oldest first.
   Result<std::vector<MappingChange>> list_mapping_changes() const;
-  // What the restore with this revision has restored; zeros if it is none.
   struct RestoredBackup {
     Revision revision = 0;
     Timestamp created_at{};
   };
+  // Returns the backup that was restored at `restore_revision`, or zeros if that revision is not a restore.
   Result<RestoredBackup> get_restored_backup(Revision restore_revision) const;
 
   Result<std::vector<Environment>> list_environments() const;
   Result<Page<Application>> list_applications(
       const PageRequest& page, const std::function<bool(const std::string& name)>& visibility_filter = {}) const;
+  // Fails with not_found if the application does not exist.
   Result<Application> get_application(const std::string& name) const;
-  // Sets Application::changed: when a config of it was last changed in an environment in which it is visible.
-  // `visibility_filter` gets keys without cluster and name.
+  // Sets Application::last_changed_at to the time of the latest config change in any visible environment.
+  // `visibility_filter` is required, and gets addresses without cluster and name.
   Result<> fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visibility_filter) const;
-  // Empty if the revision has none there, or is no longer kept.
+  // Returns "" if the revision has no comment in that scope, or was purged.
   Result<std::string> get_revision_comment(Revision revision, const std::string& environment,
                                            const std::string& application) const;
-  // Whether a config of the application was ever published, also if the application was deleted.
+  // Returns true if the application ever published a config, even if it has since been deleted.
   Result<bool> has_releases(const std::string& application) const;
-  // The patterns for all applications first, if there are any, then by application.
+  // Returns the patterns for all applications first, if any, and the rest sorted by application.
   Result<std::vector<EnvironmentKeyPatterns>> list_environment_keys() const;
+  // An empty `environment` or `application` matches any.
   Result<std::vector<Cluster>> list_clusters(const std::string& environment,
-                                             const std::string& application) const;  // "" is any
+                                             const std::string& application) const;
 
-  // Latest first, with numbers greater than `after_id`.
+  // Lists the matching records with IDs greater than `after_id`, latest first.
   Result<Page<AuditRecord>> list_audit_records(const AuditFilter& filter, const PageRequest& page,
                                                std::uint64_t after_id = 0) const;
 
-  // The addresses of successful logins from the stored audit records, latest first, without duplicates. From the last
-  // commit.
+  // Returns the distinct users and IP addresses of successful logins in the audit log, latest first. Does not flush.
   Result<std::vector<LoginRecord>> list_recent_logins(std::size_t limit) const;
 
   // Retention rules. Ages are measured by the cluster's clock (store/state/cluster_clock.h).
   struct RetentionPolicy {
-    std::uint64_t max_releases_per_config = 0;  // number of latest versions of each config
+    std::uint64_t max_releases_per_config = 0;
     std::chrono::milliseconds audit_ttl{0};     // maximum age of audit records
     // How long a release is kept after it was replaced, a config after it was deleted, a change request after it was
     // closed, and an access key after it was revoked.
     std::chrono::milliseconds history_ttl = std::chrono::milliseconds::max();
     // Revoked tokens are kept for this time, even if they have expired by this node's clock.
     std::chrono::milliseconds revoked_token_ttl = std::chrono::hours(24);
-    std::uint64_t max_inactive_access_keys = 1000;  // number of latest access keys that were revoked or have expired
+    std::uint64_t max_inactive_access_keys = 1000;  // how many revoked or expired access keys are kept
   };
-  // Rows that may be deleted, oldest first, up to a limit; with an archive, only rows that the archive has.
+  // Rows that may be purged, oldest first. With an archive, only archived rows qualify.
   struct PurgeCandidates {
-    std::vector<std::uint64_t> release_ids;             // ids of releases
-    std::vector<std::uint64_t> tombstone_ids;           // of the configs of which nothing else is left after that
-    std::vector<std::uint64_t> change_request_numbers;  // numbers
+    std::vector<std::uint64_t> release_ids;
+    std::vector<std::uint64_t> tombstone_ids;  // of configs that have no other releases left after this purge
+    std::vector<std::uint64_t> change_request_numbers;
     std::string next_address;                           // `start_address` of the next call
     std::uint64_t max_audit_id = 0;                     // audit records up to this id
     std::vector<std::string> revoked_token_ids, access_key_ids;
     ArchiveProgress archive_progress;              // as last reported to the state
     std::chrono::milliseconds cluster_elapsed{0};  // the time of the cluster's clock
   };
-  // Looks at the releases of some thousand configs, from the key `start_address` on.
+  // Scans a few thousand configs from `start_address` on, and returns at most `limit` rows of each kind. Does not
+  // flush.
   Result<PurgeCandidates> find_purge_candidates(const RetentionPolicy& policy, Timestamp now, std::size_t limit,
                                                 const std::string& start_address = {}) const;
   Result<PurgeWatermark> get_purge_watermark() const;
-  // Releases of this key with a lower id are those of an earlier config, which was forgotten.
+  // Returns the ID below which releases at this address belong to an earlier config that was purged.
   Result<std::uint64_t> get_first_release_id(const ConfigAddress& address) const;
 
-  // By name.
+  // Returns the subscriptions sorted by name.
   Result<std::vector<Subscription>> list_subscriptions() const;
-  // Latest first, of those in the given state. not_found when there is no such subscription.
+  // Lists deliveries latest first, optionally only those in `state`. Fails with not_found if the subscription does not
+  // exist.
   Result<Page<NotificationDelivery>> list_deliveries(const std::string& subscription_name,
                                                      std::optional<NotificationDelivery::State> state,
                                                      const PageRequest& page) const;
 
-  // The error that the encoded log::Command would get if it were applied now. Otherwise the encoded log::Outcome, of
-  // which only `dependents` is complete. Changes nothing.
+  // Checks an encoded log::Command without changing anything. See dry_run_command() in apply/apply.h.
   Result<std::string> dry_run_command(std::string_view encoded_command) const;
 
-  // Totals that are cheap to calculate. From the last commit, so that they also work on a node that cannot write.
   struct RowCounts {
     std::uint64_t environments, applications, releases, drafts, users, access_keys, audit_records;
   };
+  // Returns totals that are cheap to compute. Does not flush, so it also works on a node that cannot write.
   Result<RowCounts> count_rows() const;
 
-  // A checksum of the whole state, to compare nodes: equal on all nodes that have applied the log up to the same entry.
-  // Reads everything.
+  // A checksum of the whole state. It is equal on all nodes at the same applied index.
   struct Checksum {
-    std::uint64_t applied_index = 0;  // Raft index of the latest command in it
+    std::uint64_t applied_index = 0;
     Revision revision = 0;
     std::string sha256;
   };
+  // Reads the entire state.
   Result<Checksum> compute_checksum() const;
 
  private:

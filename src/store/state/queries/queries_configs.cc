@@ -52,7 +52,7 @@ std::uint64_t first_release_since(Database& db, Revision revision) {
   return from;
 }
 
-// 0: no earlier version was published.
+// Returns 0 if the config was not published before this release.
 ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::uint64_t release,
                                       const ReleaseInfo& info) {
   if (info.deleted) return info.number;
@@ -75,7 +75,7 @@ Result<Page<ReleaseInfo>> Queries::list_releases(const ConfigAddress& address, c
     TRY(const std::uint64_t config, get_config_id(db, address));
     Page<ReleaseInfo> found;
     std::uint64_t last = 0;
-    // Versions and ids grow together; with this order the index is used without sorting.
+    // Release numbers and IDs increase together, so this order can use the index without sorting.
     RowCursor rows =
         select_columns<kReleaseTable,
                        ", id FROM release WHERE config = ? AND id < ? AND id > ? ORDER BY version DESC, id DESC">(

@@ -78,7 +78,7 @@ Result<std::string> Queries::get_revision_comment(Revision revision, const std::
 
 Result<bool> Queries::has_releases(const std::string& application) const {
   return query([&](Database& db) -> Result<bool> {
-    // Deleted configs keep their row. The environment, which is the first part of a key, may be deleted, too.
+    // Deleted configs keep their row. Their environment may be gone too, so enumerate environments from the addresses.
     const auto first_address_from = [&](const std::string& text) {
       RowCursor rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
       return rows.next() ? rows.get_string(0) : std::string();

@@ -30,8 +30,8 @@ std::set<std::string> collect_change_request_addresses(Database& db) {
   return addresses;
 }
 
-// A change request refers to its configs by their versions, and hides its comments if they are secret. So they stay as
-// long as it does.
+// Keeps the configs that a change request refers to. It needs their release numbers, and their secret flags to hide its
+// comments.
 void exclude_referenced_tombstones(Database& db, std::vector<std::uint64_t>& tombstones) {
   if (tombstones.empty()) return;
   const std::set<std::string> named = collect_change_request_addresses(db);
@@ -60,7 +60,8 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
     }
     const std::uint64_t config = configs.get_uint(1), release_number = configs.get_uint(2),
                         latest = configs.get_uint(3);
-    // All releases below this id go. Versions are counted, because a restore skips some.
+    // Releases below this ID are purged. Count releases instead of subtracting numbers, because a restore skips
+    // numbers.
     std::uint64_t first_retained = 0;
     if (release_number > policy.max_releases_per_config) {
       RowCursor rows = db.query(
@@ -70,7 +71,7 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
           config, policy.max_releases_per_config, release_number);
       if (rows.next()) first_retained = rows.get_uint(0);
     }
-    // The latest of the old ones stays: it was still published at the beginning of the time that is kept.
+    // Keep the latest expired release: it was still published at the start of the retention period.
     if (expired_revision != 0 && config != latest) {
       RowCursor rows =
           db.query("SELECT id, revision FROM release WHERE config = ? ORDER BY version, id LIMIT ?", config, limit + 1);
@@ -118,7 +119,7 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
     collect_purgeable_releases(db, policy, expired_revision, limit, start_address, found);
     exclude_referenced_tombstones(db, found.tombstone_ids);
     if (expired_revision != 0 && start_address.empty()) {
-      // The state has only the time at which one was closed. The revision of its contents guards against a wrong clock.
+      // Only the wall time of closing is stored, so the revision of the contents guards against a wrong clock.
       RowCursor rows =
           db.query("SELECT number FROM change_request WHERE revision <= ? AND updated < ? AND " CC_CAN_PURGE_REQUEST
                    " ORDER BY number LIMIT ?",

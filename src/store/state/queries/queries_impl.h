@@ -1,4 +1,4 @@
-// Shared by the queries.
+// Internals shared by the files that implement Queries.
 #pragma once
 
 #include <utility>
@@ -28,6 +28,7 @@ std::invoke_result_t<const QueryFn&, Database&> Queries::query(const QueryFn& qu
   return query_committed(query_fn);
 }
 
+// Like query(), but does not flush first.
 template <class QueryFn>
 std::invoke_result_t<const QueryFn&, Database&> Queries::query_committed(const QueryFn& query_fn) const {
   return catch_sqlite_errors(impl_->connections.file(), [&] {
@@ -36,7 +37,8 @@ std::invoke_result_t<const QueryFn&, Database&> Queries::query_committed(const Q
   });
 }
 
-// Like query(), for `query_fn(database, index)`. It is called once more if the index fails.
+// Like query(), but calls `query_fn(database, index)`. If reading the index fails, calls it again without an index, so
+// it must be safe to repeat.
 template <class QueryFn>
 std::invoke_result_t<const QueryFn&, Database&, const IndexReader&> Queries::query_indexed(
     const QueryFn& query_fn) const {

@@ -51,7 +51,7 @@ class ContentSearch {
   bool is_budget_exhausted() const { return cost_ >= kPageBudget; }
 
  private:
-  // In parsed bytes. Not in time, so that the pages do not depend on the load of the node.
+  // Costs are in parsed bytes rather than time, so that page boundaries do not depend on the node's load.
   static constexpr std::size_t kPageBudget = 1u << 20, kCostPerConfig = 50, kParseToScanCostRatio = 32;
 
   // Keeps the order of the lines, and one match for each.
@@ -76,7 +76,7 @@ class ContentSearch {
   std::size_t annotation_budget_ = 1u << 20, cost_ = 0;
 };
 
-// Key and id of the releases from `first` to `last` that are published. `only_secret`: and secret.
+// Selects the address and ID of the currently published releases with IDs from `first` to `last`.
 RowCursor select_published_range(Database& db, std::uint64_t first, std::uint64_t last, bool only_secret) {
   return db.query(
       "SELECT c.key, r.id FROM release r CROSS JOIN config c ON c.number = r.config "
@@ -107,7 +107,8 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexRead
   return found;
 }
 
-// "" if the index cannot help. The configs of one application are a range of keys, and the index lacks their secrets.
+// Returns "" if the index cannot help. One application's configs are an address range anyway, and their secret contents
+// are not indexed.
 std::string build_search_query(const ConfigFilter& filter) {
   if (!filter.application.empty()) return "";
   const bool has_text = filter.search_target != SearchTarget::passwords;
@@ -115,12 +116,12 @@ std::string build_search_query(const ConfigFilter& filter) {
                                   TextSearch(has_text ? filter.search_text : "").required_substrings());
 }
 
-// Calls `visitor` for the published configs after the key `after` that can match, in order of key, until it returns
-// false. `found`: releases that are candidates in any case.
+// Calls `visitor` in address order for the published configs after `after` that may match, until it returns false. The
+// releases in `found` are always candidates.
 void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilter& filter, const std::string& after,
                         std::vector<std::uint64_t> found,
                         const std::function<bool(std::string_view address, std::uint64_t release)>& visitor) {
-  // So many are looked up and sorted. Among more, a walk through the keys fills a page sooner.
+  // Up to this many candidates are looked up and sorted. With more, scanning the addresses fills a page sooner.
   constexpr std::uint64_t kMaxSortedCandidates = 2000;
   std::uint64_t last_indexed = 0;
   if (const std::string query = build_search_query(filter); !query.empty()) {
@@ -159,7 +160,7 @@ void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilt
   }
 }
 
-// Nothing if the config does not match.
+// Returns nullopt if the config does not match.
 std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter& filter, ContentSearch& search,
                                                 std::string_view address, std::uint64_t release, bool decrypt_secrets) {
   const bool reads_content = filter.search_target != SearchTarget::names;
@@ -195,7 +196,7 @@ Result<Page<ConfigSearchResult>> Queries::list_configs(const ConfigFilter& filte
   return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<ConfigSearchResult>> {
     Page<ConfigSearchResult> found;
     ContentSearch search(filter);
-    std::string last;  // the last key that was searched
+    std::string last;  // the last address searched
     bool timed_out = false;
     const bool searches_text = !filter.search_text.empty() && filter.search_target != SearchTarget::names &&
                                filter.search_target != SearchTarget::passwords;

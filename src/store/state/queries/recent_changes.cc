@@ -55,7 +55,7 @@ class ChangeLogReader {
  public:
   ChangeLogReader(Database& db, const RecentChangeFilter& filter) : db_(db), filter_(filter) {}
 
-  // The latest selected revision before this one, in one application or (null) anywhere; 0: none from `oldest` on.
+  // Returns the latest matching revision in [oldest, before), or 0. A null `scope` matches all applications.
   Revision previous(Revision before, const AppScope* scope, Revision oldest = 0) {
     const std::int64_t since = filter_.since ? to_unix_ms(*filter_.since) : -kMaxNumber;
     const std::int64_t until = filter_.until ? to_unix_ms(*filter_.until) : kMaxNumber;
@@ -74,7 +74,7 @@ class ChangeLogReader {
     return rows.next() && rows.get_int(1) >= since ? rows.get_uint(0) : 0;
   }
 
-  // Adds the rows of `change.revision`: those of one application, or (null) all within the scopes.
+  // Adds the rows of `change.revision` for one application, or for all within the filter if `scope` is null.
   void read(const AppScope* scope, RevisionSummary& change) {
 #define CC_CHANGE_COLUMNS                                                                                          \
   "SELECT environment, application, time, author, action, comment, emergency, change_request, first_id, configs, " \
@@ -90,7 +90,7 @@ class ChangeLogReader {
       const std::string environment = rows.get_string(0), application = rows.get_string(1);
       if (!is_in_scopes(filter_.scopes, environment, application)) continue;
       const bool is_release_row = rows.get_uint(8) != 0;
-      // The rollout that these releases have replaced.
+      // Skip the rollout that these releases replaced.
       if (change.has_releases && rows.get_string_view(4) == AuditAction::gray_abandon) continue;
       if (change.scopes.empty()) {
         change.has_releases = is_release_row;
@@ -234,7 +234,7 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
     }
     return true;
   };
-  // Emergencies are few, and have a list of their own in the state.
+  // Emergencies are rare and have their own SQL index.
   if (filter.emergency_only) {
     read_range(0, before_revision - 1);
     return found;

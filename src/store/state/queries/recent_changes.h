@@ -1,5 +1,5 @@
-// The revisions that have changed what instances read, latest first. The work for a page depends on its revisions and
-// on the applications that the scopes name: not on the number of releases, nor on the changes of other applications.
+// Lists the revisions that changed what instances read. The cost of a page depends on its revisions and on the
+// applications in scope, not on the number of releases or on changes to other applications.
 #pragma once
 
 #include <cstddef>
@@ -22,25 +22,27 @@ class IndexReader;
 struct RecentChangeFilter {
   ScopeSet scopes{{"", ""}};
   std::optional<Timestamp> since{}, until{};  // since <= time < until
-  std::string author{};                       // "": any
-  bool emergency_only = false;                // only emergencies
+  std::string author{};  // "" matches any
+  bool emergency_only = false;
 };
 
 struct ChangedConfig {
   std::string address{};
+  // A number is 0 if the config did not exist at that point. For a gray release, both are 0 or its base release.
   ReleaseNumber old_release_number = 0,
-                new_release_number = 0;  // 0: it does not exist. For a gray release both are 0, or its base
-  // As stored. Null if there is none, if it is no longer kept, or if the page has too many bytes of contents.
+                new_release_number = 0;
+  // The releases in their stored form. Null if there is none, if it was purged, or if the page's content budget is
+  // spent.
   ReleasePtr before{}, after{};
-  bool secret = false;  // before, after or now
-  bool superseded = false;
+  bool secret = false;  // the config was secret before or after the change, or is now
+  bool superseded = false;  // the config has changed again since
 };
 
-// See log::RecordFailure. For a gray release: why the leader has abandoned or paused it.
+// A failure from log::RecordFailure, or the reason why the leader abandoned or paused a gray release.
 struct ChangeFailure {
   std::string address{}, reason{};
   bool inconclusive = false;
-  bool superseded = false;  // the config, or the paused gray release
+  bool superseded = false;  // the config, or the paused gray release, has changed since
 };
 
 // The published release of a config, for the job that watches its instances.
@@ -52,11 +54,12 @@ struct PublishedConfigStatus {
   Revision content_id = 0;  // content_id()
   Timestamp published_at{};
   bool has_newer_gray = false;  // a gray release has changed since
+  // Set by a log::RecordFailure for any config of the same application and revision.
   FailureVerdict failure_verdict =
-      FailureVerdict::none;  // by log::RecordFailure, also for another config of its application and revision
+      FailureVerdict::none;
 };
 
-// One revision, as far as it is within the scopes.
+// The part of one revision that is within the filter's scopes.
 struct RevisionSummary {
   static constexpr std::size_t kMaxListedConfigs = 5;
 
@@ -65,15 +68,15 @@ struct RevisionSummary {
   std::string author{}, action{}, comment{}, emergency_reason{}, gray_name{};
   std::uint64_t change_request_number = 0;
   std::uint32_t gray_share = 0;
-  bool has_releases = false;       // false: it has only changed gray releases
+  bool has_releases = false;  // false if the revision changed only gray releases
   bool gray_active = false;        // that gray release has not ended
   std::set<std::string> scopes{};  // "prod/shop"
   std::uint64_t config_count = 0;
-  std::vector<ChangedConfig> configs{};    // the first ones
-  std::optional<ChangeFailure> failure{};  // of several applications: the first one, or the first conclusive one
+  std::vector<ChangedConfig> configs{};  // the first kMaxListedConfigs
+  std::optional<ChangeFailure> failure{};  // the first conclusive failure, or else the first one
 };
 
-// At most `limit` revisions that are older than `before_revision`.
+// Returns at most `limit` revisions older than `before_revision`, latest first.
 std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index,
                                                  const RecentChangeFilter& filter, Revision before_revision,
                                                  std::size_t limit);

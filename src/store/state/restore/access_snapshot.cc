@@ -1,4 +1,4 @@
-// Access is ended by the handlers of the usual commands, so all that depends on a user or a key ends with it.
+// Revokes access through the regular command handlers, so whatever depends on a user or an access key ends with it.
 #include "store/state/restore/access_snapshot.h"
 
 #include <algorithm>
@@ -74,8 +74,8 @@ std::map<std::string, AccessSnapshot::AccessKeyInfo> read_unrevoked_keys(Databas
   return result;
 }
 
-// By the name of the subscription.
-// The second hash is for a rotation, which changes the bytes of the receiver but not the revision.
+// Returns two hashes per subscription name. The second survives a key rotation, which changes the receiver's ciphertext
+// but not the revision.
 std::map<std::string, std::array<std::string, 2>> read_receiver_hashes(Database& database) {
   std::map<std::string, std::array<std::string, 2>> result;
   for (RowCursor rows =
@@ -103,7 +103,8 @@ AccessSnapshot::RoleGrant full_admin_grant(const std::string& user) {
   return {.grantee = user, .role = "admin"};
 }
 
-// Not by ChangeGrant, which protects the last administrator. ensure_administrator() does that afterwards.
+// Bypasses ChangeGrant, which protects the last administrator. This is safe because ensure_administrator() runs
+// afterwards.
 void remove_revoked_grants(ApplyContext& context, const AccessSnapshot& snapshot,
                            const std::set<std::string>& deleted_users) {
   for (const AccessSnapshot::RoleGrant& grant : read_role_grants(context.db)) {
@@ -178,7 +179,7 @@ Result<> restrict_users(ApplyContext& context, const AccessSnapshot& snapshot) {
   return {};
 }
 
-// The next login of a person of the provider or the directory would create the user anew, and enabled.
+// Without a disabled row, an external user's next login would recreate the user as enabled.
 Result<> add_disabled_external_users(ApplyContext& context, const AccessSnapshot& snapshot) {
   const auto known = read_accounts(context.db);
   for (const auto& [name, account] : snapshot.accounts_by_name) {
@@ -236,7 +237,8 @@ std::map<std::string, std::string> read_owners(Database& database) {
   return result;
 }
 
-// What has left its team does not return to it. The new team does not get it either: that could be an intruder's.
+// A resource that changed teams after the backup ends up with none: the old team lost it, and the new one could be an
+// intruder's.
 Result<> restrict_owners(ApplyContext& context, const AccessSnapshot& snapshot) {
   const auto still_owns = [&](const std::string& team, const std::string& owned) {
     const auto found = snapshot.owner_team_by_resource.find(owned);
@@ -320,7 +322,7 @@ AccessSnapshot read_access_snapshot(Database& database, Revision backup_revision
                           .team_members = read_team_members(database),
                           .team_grants = read_team_grants(database),
                           .owner_team_by_resource = read_owners(database)};
-  // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
+  // Do not use token_epoch: restoring an older backup raises it, although that backup has older passwords.
   for (RowCursor rows = database.query("SELECT name FROM user WHERE revision <= ?", backup_revision); rows.next();)
     snapshot.accounts_by_name.at(rows.get_string(0)).password_hash.clear();
   for (const auto& [name, hashes] : read_receiver_hashes(database))

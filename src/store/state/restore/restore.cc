@@ -22,10 +22,10 @@
 namespace cc::state {
 namespace {
 
-// As kRestoreSequenceGap, for versions and change requests, whose numbers people read and type.
+// A smaller kRestoreSequenceGap for release and change request numbers, which people read and type.
 constexpr std::uint64_t kRestoreNumberGap = 1'000'000;
-// Refused requests and logins have audit records, but no revision. So many of them can follow a comparison, and the
-// archive has them: their ids must not be reused.
+// Rejected requests and logins are audited without a revision, so up to this many may follow the comparison unnoticed.
+// The archive has them, so their IDs must not be reused.
 constexpr std::uint64_t kRestoreAuditIdGap = 1'000'000;
 // Rounded, so that it is the same on all nodes, although they may have applied a different number of entries.
 std::uint64_t compute_sequence_gap(LogIndex applied_index, LogIndex above) {
@@ -119,7 +119,7 @@ void restore_config(ApplyContext& context, const ChangesSinceBackup::ConfigChang
   release.warnings_json.clear();
   const bool is_absent = !current;
   add_release(context, current, std::move(release));
-  if (is_absent) {  // the tombstone of a config that did not exist yet gets the version that clients have seen
+  if (is_absent) {  // its tombstone gets the release number that clients have seen
     context.db.execute("UPDATE release SET version = ? WHERE id = ?", seen.release_number,
                        context.apply_state.last_release_id);
     context.db.execute("UPDATE config SET version = ? WHERE key = ?", seen.release_number, seen.address);
@@ -129,8 +129,8 @@ void restore_config(ApplyContext& context, const ChangesSinceBackup::ConfigChang
   context.outcome.clear_published();
 }
 
-// Publishes the configs again. Drafts, gray releases and change requests that are based on the latest release of their
-// config stay based on it: it has the same content, but another version.
+// Republishes the configs. Drafts, gray releases and change requests based on a config's latest release are rebased
+// onto the new one, which is safe because only the number differs.
 void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, const std::string& comment) {
   const ChangeItemRefs proposed = find_up_to_date_items(context);
   context.db.execute_script(
@@ -197,7 +197,7 @@ Result<> restore(Database& database, ApplyState& cursor, const RestoreOptions& o
                    to_unix_ms(options.backup_time));
   renotify_gray_releases(context);
   database.execute("UPDATE user SET token_epoch = ?", context.ensure_revision());
-  // One of them may be the reason for the restore.
+  // A scheduled publish or a gray step may be the reason for the restore, so neither must run again on its own.
   cancel_scheduled_publishes(context, "restored from the backup " + options.backup_name);
   pause_gray_steps(context);
   audit_restored_configs(context, changes, options.backup_name);
@@ -305,7 +305,7 @@ Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptio
     start_timeline(database, options.backup_time);
     write_position(database, cursor.position);
     database.execute_script("COMMIT");
-    // One file, without a -wal: it will be moved.
+    // Leave nothing in the -wal, because the file will be moved.
     database.execute_script("PRAGMA wal_checkpoint(TRUNCATE)");
     return cursor.position;
   });

@@ -1,6 +1,6 @@
-// Makes an old state the state of a cluster again, in a way that clients notice. The revision continues above all
-// earlier ones, versions are not reused, and all differences from what clients have seen become new releases. So each
-// watcher is notified and gets the differences. Access that has ended since stays ended: access_snapshot.h.
+// Turns a backup into a cluster's current state in a way that clients notice. Revisions continue above all earlier
+// ones, release numbers are not reused, and every difference from what clients have seen becomes a new release, which
+// wakes their watchers. Revoked access stays revoked (access_snapshot.h).
 #pragma once
 
 #include <string>
@@ -15,21 +15,21 @@
 
 namespace cc::state {
 
-// What a restore skips if it does not know the later changes. No client has seen numbers in this distance, except
-// after an earlier restore of the same backup.
+// How far revisions and IDs jump when the changes since the backup are unknown. No client has seen numbers that far
+// ahead, except after an earlier restore of the same backup.
 inline constexpr std::uint64_t kRestoreSequenceGap = 1'000'000'000;
 
-// The changes in a later state of the same cluster, compared with an earlier state.
+// The result of comparing a backup with a later state of the same cluster.
 struct ChangesSinceBackup {
   std::string cluster_id;
-  Revision backup_revision = 0;  // revision of the earlier state
-  Timestamp compared_at{};       // time of the comparison
-  // Of the later state: the last applied log entry, its revision, and the ids of its latest rows.
+  Revision backup_revision = 0;
+  Timestamp compared_at{};
+  // The position and the latest IDs of the later state.
   LogIndex applied_index = 0;
   Revision revision = 0;
   std::uint64_t last_release_id = 0, last_audit_id = 0;
   std::uint64_t last_change_request_number = 0;
-  ReleaseNumber release_number_floor = 0;  // of an earlier restore: new versions are higher
+  ReleaseNumber release_number_floor = 0;  // set by an earlier restore; new release numbers are higher
   struct ConfigChange {
     std::string address;
     ReleaseNumber release_number = 0;
@@ -38,8 +38,8 @@ struct ChangesSinceBackup {
     Timestamp time{};
     bool gray_only = false;  // its release is the same, but clients may have seen other gray releases
   };
-  std::vector<ConfigChange> config_changes;  // what a restore publishes again, by key
-  // The number of those that were published or deleted since then.
+  std::vector<ConfigChange> config_changes;  // the configs that a restore republishes, sorted by address
+  // Counts the configs that were published or deleted since the backup.
   std::size_t changed_config_count() const;
   struct NonConfigChange {
     std::string action, target, actor;
@@ -47,13 +47,13 @@ struct ChangesSinceBackup {
   };
   std::vector<NonConfigChange> non_config_changes;  // other changes: users, environments, drafts, …; oldest first
   AccessSnapshot access_snapshot;
-  // Set if the later state has forgotten deletions since then. `config_changes` lacks them, so a restore publishes all
-  // again.
+  // Set if the later state has purged deletions made after the backup. They are missing from `config_changes`, so the
+  // restore republishes every config.
   PurgeWatermark purge_watermark{};
 };
 
-// `state_file`: the later state; its node may be running. conflict if the two belong to different clusters, or if
-// `backup_position` is newer.
+// Compares the later state in `state_file`, whose node may be running, with a backup. Fails with conflict if they
+// belong to different clusters or the backup is newer.
 Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position,
                                                         Timestamp now);
 
@@ -61,24 +61,28 @@ struct RestoreOptions {
   // The changes that clients may have seen.
   enum class LaterChanges {
     none,             // the state stays unchanged
-    known,            // the changes in `known`
+    known,  // exactly those in `known_changes`
     unknown,          // all configs are published again, with much higher numbers
-    partially_known,  // the changes in `known_changes`, and perhaps more: as `unknown`, but access stays ended
+    partially_known,  // `known_changes` and maybe more; like `unknown`, but access stays revoked
   };
   LaterChanges later_changes = LaterChanges::unknown;
   ChangesSinceBackup known_changes = {};
-  std::string backup_name;  // name of the restored backup, for releases and the audit record
-  Timestamp backup_time{};  // time of the backup
-  // Position of the state that is replaced; empty if there is none. The new log begins above it, also when the replaced
-  // log had begun with this backup.
+  std::string backup_name;  // appears in release comments and audit records
+  Timestamp backup_time{};
+  // The position of the state being replaced, if any. The new log starts above it, even if the replaced log started
+  // from this same backup.
   AppliedPosition replaced_position = {};
 };
-// Converts the state in `state_file`, which must not be open, to one with which a new log begins: its position is the
-// beginning of that log, above every entry of the old one, and it begins a timeline (timeline.h). The same result on
-// all nodes for the same input. Ends all sessions, cancels scheduled publishes and pauses the steps of gray releases
-// when clients may have seen something newer. With a comparison, see also restrict_access_to_snapshot(). conflict when
-// `since` belongs to another state, or when the replaced state has changes that `later_changes` does not include: their
-// revisions would be used again, so clients would keep lost contents and miss later ones.
+// Rewrites the backup in `state_file`, which must not be open, as the initial state of a new log and a new timeline
+// (timeline.h). Returns its position, which is above every entry of the old log. The result is deterministic, so each
+// node can restore on its own.
+//
+// If clients may have seen later changes, this also ends all sessions, cancels scheduled publishes and pauses the steps
+// of gray releases. With `known_changes`, it calls restrict_access_to_snapshot().
+//
+// Fails with conflict if `known_changes` was computed for another backup, or if the replaced state has changes that
+// `later_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss later
+// ones.
 Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options);
 
 }  // namespace cc::state

@@ -15,17 +15,16 @@ class Database;
 struct Timeline {
   struct Ancestor {
     std::string id;
-    Timestamp ended_at{};  // when the next one began; until that has an id, when the restored backup was made
+    Timestamp ended_at{};  // start of the next timeline; the backup's time until that has an ID
   };
   std::string id{};                   // empty until its first command is applied
-  std::vector<Ancestor> ancestors{};  // those that it descends from, oldest first
+  std::vector<Ancestor> ancestors{};  // oldest first
 };
 
 Timeline read_timeline(Database& database);
 
-// For the restore of a backup from the time `backup_time`. The new timeline has no id yet: each node restores by
-// itself, so a random one would differ between them, and any other would be the same after a second restore of that
-// backup.
+// Starts a new timeline for a restore. Its ID is assigned later, because each node restores on its own: a random ID
+// would differ between nodes, and a derived one would repeat if the same backup were restored twice.
 void start_timeline(Database& database, Timestamp backup_time);
 
 // Derives the id of the current timeline from its first command, and returns it.

@@ -23,18 +23,20 @@ struct Schema {
 
 struct SchemaSet {
   SharedSortedList<Schema, &Schema::pattern> items{};
-  Revision latest_revision = 0;                                             // the highest revision; 0: no schemas
-  std::multimap<std::string_view, const Schema*> schemas_by_application{};  // "*" for each pattern with a * there
+  Revision latest_revision = 0;  // 0 if there are no schemas
+  // Points into `items`. Patterns with a wildcard in their application part are stored under "*".
+  std::multimap<std::string_view, const Schema*> schemas_by_application{};
 
-  // Those whose pattern matches the key, by pattern.
+  // Returns the schemas that apply to `address`, sorted by pattern. The pointers are valid as long as this set.
   std::vector<const Schema*> find_matching(const ConfigAddress& address) const;
 };
 
-// Limits for each application, because each node has all schemas in memory. The patterns for several count as one more.
+// Schemas are limited because every node keeps all of them in memory. Patterns that span applications share one extra
+// quota.
 inline constexpr std::uint64_t kMaxSchemasPerApplication = 1000;
-inline constexpr std::uint64_t kMaxSchemaBytesPerApplication = 16u << 20;  // total size in bytes
+inline constexpr std::uint64_t kMaxSchemaBytesPerApplication = 16u << 20;
 
-// Reads only those that `previous` does not have.
+// Returns all schemas, reading only those that are new or changed since `previous`.
 SchemaSet load_schemas(Database& database, const SchemaSet& previous);
 Revision read_latest_schema_revision(Database& database);
 

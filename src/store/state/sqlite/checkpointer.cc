@@ -20,7 +20,7 @@ const Logger kLog{"state"};
 // A long-running reader of an old state prevents the reuse of the log, whichever thread copies.
 constexpr auto kCheckpointTimeout = std::chrono::milliseconds(100);
 constexpr int kMaxInlineCheckpointPages = 8'000;  // pages that the committing thread copies
-constexpr int kTransactionsPerWal = 6;            // for which the write-ahead log has room
+constexpr int kTransactionsPerWal = 6;  // how many the write-ahead log should hold
 
 }  // namespace
 
@@ -56,7 +56,8 @@ void Checkpointer::on_commit() {
       wal_frames_ >= hard_limit_pages - std::max(limits_.soft_limit_pages / 2, max_transaction_frames_);
   if (wal_frames_ - frames_at_request_ < limits_.soft_limit_pages && !near_limit) return;
   frames_at_request_ = wal_frames_;
-  // After a long reader or a large import, copying takes seconds, and this thread also sends the heartbeats.
+  // Copy inline only if little is left. After a long read or a large import it takes seconds, and this thread also
+  // sends the Raft heartbeats.
   if (wal_frames_ >= hard_limit_pages && wal_frames_ - checkpointed_frames_ <= kMaxInlineCheckpointPages) {
     if (const TimedMutexLock checkpoint_lock(checkpoint_mutex_, kCheckpointTimeout); checkpoint_lock)
       checkpoint(writer_.handle());

@@ -1,12 +1,11 @@
-// Copies SQLite's write-ahead log back into the state's file, on a separate thread, so that applying commands does not
-// wait for it.
+// Checkpoints SQLite's write-ahead log (WAL) on a background thread, so that applying commands does not wait for it.
 //
-// SQLite can reuse the write-ahead log from the beginning only after a complete copy. While commits follow each other
-// quickly, the thread never completes one. So when the log is too long, the committing thread copies the rest itself.
-// That is little, because the thread copies after each commit by then.
+// SQLite can restart the WAL only after a complete checkpoint, which the background thread never achieves while commits
+// keep arriving. So when the WAL gets too long, the committing thread finishes the checkpoint itself. Little is left to
+// copy, because by then the background thread runs after every commit.
 //
-// A short log is faster, because the kernel reuses its pages in memory. But the committing thread copies one
-// transaction each time, so the log has room for several.
+// A short WAL is faster, because the kernel reuses its cached pages. But each restart makes the committing thread copy
+// one transaction, so the WAL is sized to hold several.
 #pragma once
 
 #include <atomic>
@@ -18,22 +17,23 @@
 
 namespace cc::state {
 
+// Owned by the thread that uses the writing connection.
 class Checkpointer {
  public:
-  // Pages of 4 KiB in the write-ahead log.
+  // Limits on the WAL, in pages of 4 KiB.
   struct Limits {
-    int soft_limit_pages = 1'000;  // number of new pages after which the thread copies them
-    // The committing thread copies after this number of pages; with large transactions after up to six times as many.
+    int soft_limit_pages = 1'000;  // this many new pages trigger a background checkpoint
+    // At this size the committing thread checkpoints. Large transactions raise the limit by up to six times.
     int hard_limit_pages = 4'000;
   };
-  // `writer`: the connection that commits; it no longer checkpoints by itself. Both must outlive this.
+  // Takes over checkpointing from `writer`, the connection that commits. `file` and `writer` must outlive this object.
   Checkpointer(const Path& file, Database& writer) : Checkpointer(file, writer, Limits{}) {}
   Checkpointer(const Path& file, Database& writer, Limits limits);
-  ~Checkpointer();  // waits for a running copy
+  ~Checkpointer();  // waits for a running checkpoint
   Checkpointer(const Checkpointer&) = delete;
   Checkpointer& operator=(const Checkpointer&) = delete;
 
-  // Called by the writer's thread, right after a commit.
+  // Call right after each commit. May block to finish a checkpoint.
   void on_commit();
 
  private:
@@ -44,13 +44,13 @@ class Checkpointer {
   Database& writer_;
   const Limits limits_;
   // Only used by the writer's thread:
-  int wal_frames_ = 0;              // in the write-ahead log after the last commit
-  int previous_wal_frames_ = 0;     // after the commit before
-  int max_transaction_frames_ = 0;  // frames, since the write-ahead log was restarted
-  int frames_at_request_ = 0;       // frames at the last request
+  int wal_frames_ = 0;  // WAL size after the last commit
+  int previous_wal_frames_ = 0;  // WAL size after the commit before that
+  int max_transaction_frames_ = 0;  // largest transaction since the WAL restarted
+  int frames_at_request_ = 0;  // WAL size when a checkpoint was last requested
 
-  std::atomic<int> checkpointed_frames_ = 0;  // frames, as of the last copy
-  TimedMutex checkpoint_mutex_;               // held while copying
+  std::atomic<int> checkpointed_frames_ = 0;  // as of the last checkpoint
+  TimedMutex checkpoint_mutex_;  // held during a checkpoint
   Mutex mutex_;
   CondVar wakeup_;
   bool checkpoint_requested_ GUARDED_BY(mutex_) = false;

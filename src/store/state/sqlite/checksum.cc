@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t kDigestChunkBytes = 1 << 20;
 
-// A hash of any amount of data in limited memory: each full piece is replaced by its hash.
+// Hashes any amount of data in bounded memory, by replacing each full chunk with its hash.
 class Digest {
  public:
   void add(std::string_view value) {

@@ -7,10 +7,9 @@
 
 namespace cc::state {
 
-// SHA-256, hex, over all rows of all tables in order of their keys. Columns named `message` and the messages of stored
-// outcomes are left out: they are not replicated (store/state/README.md). Compressed contents count as
-// what they contain.
-// requires: a transaction is open
+// Returns the hex SHA-256 of all rows of all tables in primary key order. Excludes what is not replicated
+// (store/state/README.md): columns named `message`, and the reason and values of stored outcomes. Contents are hashed
+// uncompressed. A transaction must be open, so that all tables are read at the same commit.
 std::string compute_state_checksum(Database& database);
 
 }  // namespace cc::state

@@ -1,4 +1,4 @@
-// Tells a node that its state file is corrupt, whichever connection of the process finds the damage.
+// Notifies a node that its state file is corrupt, whichever connection in the process detects it.
 #pragma once
 
 #include <functional>
@@ -10,14 +10,14 @@ namespace cc::state {
 
 class CorruptionListener {
  public:
-  // `on_corruption` runs for each report about `file`, on the thread that reports, until the watch is destroyed. It
-  // must not block, and must not use the state.
+  // `on_corruption` runs on the reporting thread for each report about `file`. It runs under a global lock, so it is
+  // never called once the destructor has returned. It must not block or use the state.
   CorruptionListener(const Path& file, std::function<void(const std::string& description)> on_corruption);
   ~CorruptionListener();
   CorruptionListener(const CorruptionListener&) = delete;
   CorruptionListener& operator=(const CorruptionListener&) = delete;
 
-  // Any thread. `description` is a sentence for the log.
+  // Notifies all listeners of `file`. `description` is meant for the log. Thread-safe.
   static void report(const Path& file, const std::string& description);
 
  private:

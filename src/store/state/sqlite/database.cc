@@ -50,7 +50,7 @@ Database::Database(const Path& file, OpenMode open_mode)
     std::error_code ignored;
     std::filesystem::permissions(file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
                                  ignored);
-    // For a new file: room for the checksums.
+    // In a new file, reserve space for the page checksums.
     execute_script(fmt::format("PRAGMA page_size = {}", kPageBytes));
     int reserved = kReservedPageBytes;
     sqlite3_file_control(handle(), "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
@@ -71,7 +71,7 @@ SQLite::Statement& Database::cached_statement(const char* sql) {
   return statement_cache_.emplace(sql, SQLite::Statement(database_, sql)).first->second;
 }
 
-// Not on a read-only connection: there a write must fail at once.
+// Always false on a read-only connection. Writes must fail immediately there, which dry runs rely on.
 bool Database::is_writing() const {
   return sqlite3_txn_state(handle(), nullptr) == SQLITE_TXN_WRITE;
 }

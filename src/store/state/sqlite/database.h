@@ -1,5 +1,5 @@
-// One connection to a state file, with its prepared statements. Not thread-safe. Inside src/store/state, errors of
-// SQLite are thrown as SQLite::Exception; catch_sqlite_errors() converts them to Errors at the border of the directory.
+// A thin wrapper around SQLite. Within src/store/state, SQLite errors are thrown as SQLite::Exception. The public entry
+// points convert them to Errors with catch_sqlite_errors().
 #pragma once
 
 #include <concepts>
@@ -29,7 +29,7 @@ inline Timestamp from_unix_ms(std::int64_t milliseconds) {
   return Timestamp(std::chrono::milliseconds(milliseconds));
 }
 
-// The rows of a cached statement. The destructor resets the statement for its next use.
+// Iterates over the rows of a statement, which must outlive the cursor. The destructor resets the statement for reuse.
 class RowCursor {
  public:
   explicit RowCursor(SQLite::Statement& statement) : statement_(&statement) {}
@@ -39,6 +39,7 @@ class RowCursor {
     if (statement_ != nullptr) statement_->tryReset();
   }
 
+  // Advances to the next row, or to the first on the first call. Returns false at the end.
   bool next() { return statement_->executeStep(); }
 
   std::int64_t get_int(int column) const { return statement_->getColumn(column).getInt64(); }
@@ -46,7 +47,8 @@ class RowCursor {
   bool get_bool(int column) const { return get_int(column) != 0; }
   Timestamp get_timestamp(int column) const { return from_unix_ms(get_int(column)); }
   bool is_null(int column) const { return statement_->getColumn(column).isNull(); }
-  std::string_view get_string_view(int column) const {  // valid until next(); text or bytes
+  // Returns a TEXT or BLOB value, or "" for NULL. The view is valid until next() or the cursor's destruction.
+  std::string_view get_string_view(int column) const {
     const SQLite::Column value = statement_->getColumn(column);
     const auto* bytes = static_cast<const char*>(value.getBlob());
     return bytes == nullptr ? std::string_view() : std::string_view(bytes, static_cast<std::size_t>(value.getBytes()));
@@ -58,17 +60,18 @@ class RowCursor {
   SQLite::Statement* statement_;
 };
 
+// One connection with its cache of prepared statements. Not thread-safe. Calls block on disk I/O.
 class Database {
  public:
   enum class OpenMode {
     write,       // creates the file when there is none
-    checkpoint,  // only copies the write-ahead log, and does not wait for the writer's transaction when it is opened
+    checkpoint,  // only for checkpoints; opening does not wait for the writer's transaction
     read,
   };
   Database(const Path& file, OpenMode open_mode);
 
-  // Runs a query. `sql` must be a literal, because its address identifies the prepared statement. Each literal can only
-  // be used once at a time.
+  // Runs a query with copies of `values` as its parameters. `sql` must be a literal, because its address is the key of
+  // the statement cache. For the same reason, only one cursor per literal may be open at a time.
   template <std::size_t N, class... Values>
   [[nodiscard]] RowCursor query(const char (&sql)[N], const Values&... values) {
     SQLite::Statement& statement = cached_statement(sql);
@@ -77,13 +80,13 @@ class Database {
     (bind_copy(statement, ++index, values), ...);
     return rows;
   }
-  // The number in the first row; 0 if there is no row.
+  // Returns the first column of the first row, or 0 if there is no row.
   template <std::size_t N>
   [[nodiscard]] std::uint64_t query_uint(const char (&sql)[N]) {
     RowCursor rows = query(sql);
     return rows.next() ? rows.get_uint(0) : 0;
   }
-  // Runs a change, and returns the number of changed rows.
+  // Runs a write and returns the number of changed rows. `sql` must be a literal, as for query().
   template <std::size_t N, class... Values>
   int execute(const char (&sql)[N], const Values&... values) {
     SQLite::Statement& statement = cached_statement(sql);
@@ -92,19 +95,19 @@ class Database {
     (bind_no_copy(statement, ++index, values), ...);
     return statement.exec();
   }
-  // A statement whose text is not a literal.
+  // Prepares an uncached statement, for SQL that is built at run time.
   [[nodiscard]] SQLite::Statement prepare(const std::string& sql) {
     deferred_writes_.flush_referenced_tables(sql);
     return {database_, sql};
   }
-  // Runs any number of statements without values.
+  // Runs any number of statements that have no parameters.
   void execute_script(const std::string& sql) {
     deferred_writes_.flush_all();
     database_.exec(sql);
   }
 
-  // In a transaction, these two writes are deferred until a statement names the table, or until execute_script(), which
-  // includes COMMIT. Then their errors are thrown. The parameters are those of DeferredWrites.
+  // In a write transaction, these two are buffered until a statement names the table or execute_script() runs, which
+  // includes COMMIT. That later call may throw their errors. See DeferredWrites for the parameters.
   void defer_insert(std::string_view table, std::initializer_list<ColumnValue> row);
   void defer_update(std::string_view table, std::string_view sql, const std::string& row_key,
                     std::initializer_list<std::uint64_t> values);
@@ -149,10 +152,10 @@ class Database {
   DeferredWrites deferred_writes_{handle()};
 };
 
-// Converts an error of SQLite to one of our codes, with advice.
+// Converts an SQLite exception to an Error that includes advice for the operator.
 Error sqlite_exception_to_error(const SQLite::Exception& exception, const Path& file);
 
-// Runs `operation`, which returns a Result, and converts exceptions of SQLite to Errors.
+// Runs `operation`, which returns a Result, and converts SQLite exceptions and std::bad_alloc to Errors.
 template <class Operation>
 auto catch_sqlite_errors(const Path& file, Operation&& operation) -> decltype(operation()) {
   try {

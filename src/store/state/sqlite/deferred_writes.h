@@ -1,7 +1,7 @@
-// Writes that are kept in memory and executed together. Every publish adds a row to three tables and updates one. One
-// statement for many rows takes a fraction of the time, and no response has to wait for it.
+// Buffers writes in memory and executes them in batches. Every publish writes to several tables; a multi-row statement
+// takes a fraction of the time, and no response has to wait for it.
 //
-// Part of Database, which executes them before any statement that could notice the difference.
+// Deferring is safe because Database flushes a table's writes before it runs any statement that names the table.
 #pragma once
 
 #include <concepts>
@@ -42,16 +42,17 @@ struct ColumnValue {
   std::string_view bytes{};
 };
 
-// Names of tables and SQL texts must be literals. Errors are thrown as SQLite::Exception; then some rows may be written
-// and others dropped, so the transaction must be rolled back.
+// Not thread-safe. The connection must outlive this object. Values are copied, but table names and SQL texts are not,
+// so they must be literals. After an SQLite::Exception only some rows may have been written, so the caller must roll
+// back the transaction.
 class DeferredWrites {
  public:
   explicit DeferredWrites(sqlite3* connection) : connection_(connection) {}
 
-  // Adds a row with all columns of the table.
+  // Buffers a row, which must have a value for every column of the table.
   void insert(std::string_view table, std::initializer_list<ColumnValue> row);
-  // `sql` updates one row of the table. Its parameters are `values`, then `row_key`. Replaces a deferred update with
-  // the same key. requires: all deferred writes of this table use this statement
+  // Buffers an update of one row, replacing any pending update with the same key. The parameters of `sql` are `values`
+  // followed by `row_key`. All deferred writes to this table must use the same statement.
   void update(std::string_view table, std::string_view sql, const std::string& row_key,
               std::initializer_list<std::uint64_t> values);
 
@@ -87,7 +88,7 @@ class DeferredWrites {
   Statement prepare(std::string_view sql);
   Statement prepare_insert(const PendingInserts& inserts, std::size_t row_count);
   void execute(sqlite3_stmt* statement);
-  void throw_if_error(int code);  // of SQLite; after an error, discards everything and throws
+  void throw_if_error(int code);  // discards all pending writes before it throws
   void flush(PendingInserts& inserts);
   void flush(PendingUpdates& updates);
 

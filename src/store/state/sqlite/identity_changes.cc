@@ -47,7 +47,7 @@ void track_identity_changes(Database& database) {
   };
   track("user", "user", "name");
   track("role_grant", "user", "user");
-  // The last use of a key is not in Identity, and changes no revision.
+  // A key's last use is not part of IdentityData, and does not change its revision.
   track("access_key", "key", "id", "old.last_used = new.last_used OR old.revision <> new.revision");
   track("revoked_token", "tokens");
   for (const auto* table : {"environment", "team", "team_member", "team_grant", "team_rule", "token_key"})
@@ -74,7 +74,7 @@ Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full
     if (kind == "tokens") update.has_revoked_tokens = true;
     if (kind == "all") update.is_full = true;
   }
-  // Their permissions can rest on those of their creator.
+  // Also reload the access keys of changed users, because a key's permissions can depend on its creator's.
   for (const std::string& user : update.changed_user_names) {
     for (RowCursor rows = database.query("SELECT id FROM access_key WHERE created_by = ? AND revoked = 0", user);
          rows.next();)

@@ -1,6 +1,6 @@
-// Finds out which users and access keys have changed, so that a node reloads only these. Triggers of the writing
-// connection note each row that any statement changes: no command can forget it. The notes are not in the file, and a
-// rollback undoes them.
+// Tracks which users and access keys have changed, so that a node reloads only those. Triggers on the writing
+// connection record every changed row, so no handler can forget to. They write to a temporary table, which is not part
+// of the file but is rolled back with the transaction.
 #pragma once
 
 #include "store/state/sqlite/database.h"
@@ -8,7 +8,7 @@
 
 namespace cc::state {
 
-// Call it once for a connection. At first, everything counts as changed.
+// Installs the triggers. Call it once per connection. Initially everything counts as changed.
 void track_identity_changes(Database& database);
 // See State::take_identity_update().
 Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full);

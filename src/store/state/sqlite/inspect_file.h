@@ -1,4 +1,5 @@
-// Inspects a state file that no node uses: counts its contents, and verifies all rows.
+// Inspects and verifies a state file without opening it as a State. Unless noted otherwise, no node may be using the
+// file. All functions block.
 #pragma once
 
 #include <cstdint>
@@ -17,32 +18,33 @@ struct StateSummary {
   std::int64_t schema_version = 0;
   AppliedPosition position;
   Timeline timeline{};
-  // Row counts; `config_count`: published ones.
+  // `config_count` includes only published configs.
   std::uint64_t config_count = 0, release_count = 0, environment_count = 0, application_count = 0, draft_count = 0,
                 user_count = 0, audit_record_count = 0;
+  // Compares only the revision, the cluster ID and the counts.
   friend bool operator==(const StateSummary&, const StateSummary&);
 };
 
-// corruption if the file is not a state, or this version cannot read it.
+// Fails with corruption if the file is not a state, or this version cannot read it.
 Result<StateSummary> summarize_state(const Path& state_file);
 // Reads only a few pages, so it usually works with a corrupt file.
 Result<AppliedPosition> read_position_from_file(const Path& state_file);
-// The node of the file may be running.
+// Safe to call while a node is using the file.
 Result<Timeline> read_timeline_from_file(const Path& state_file);
 
-// Verifies the structure of the file, and the content of each release against its checksum. Migrates the file to the
-// schema of this version. corruption names the damage; unavailable once `stop` is requested.
+// Migrates the file to the current schema, then verifies its structure and the checksum of every release. Fails with
+// corruption, describing the problem, or with unavailable once `stop` is requested.
 Result<StateSummary> verify_state(const Path& state_file, const std::stop_token& stop = {});
 
-// The keyring that encrypts the contents of secret configs (store/encryption/keyring.h); empty after
-// drop_unused_keyring().
+// Returns the wrapped keyring (store/encryption/keyring.h), which is empty after drop_unused_keyring(). Migrates the
+// file first.
 Result<std::string> read_keyring_from_file(const Path& state_file);
 
-// Empties the keyring if it encrypts only passwords and access keys: users then have no password, and access keys
-// cannot sign. The next leader creates a new one; until then, secrets are refused. Returns false if it was kept.
+// Clears the keyring if it encrypts only passwords and access keys, and returns whether it did. Users then have no
+// password, and access keys cannot sign. Secrets are rejected until the next leader creates a new keyring.
 Result<bool> drop_unused_keyring(const Path& state_file);
 
-// The published configs whose keys begin with `address_prefix`, by key.
+// Returns the published configs under `address_prefix`, sorted by address. Migrates the file first.
 Result<std::vector<ReleasePtr>> read_configs_from_file(const Path& state_file, const std::string& address_prefix);
 
 }  // namespace cc::state

@@ -1,4 +1,4 @@
-// Maintenance that keeps the state file small and fast, while its node is running.
+// Keeps the state file small and fast while its node is running. Each function opens its own connection and blocks.
 #pragma once
 
 #include <cstdint>
@@ -16,12 +16,11 @@ struct FileUsage {
 };
 Result<FileUsage> read_file_usage(const Path& file);
 
-// Updates the statistics that SQLite uses to choose an index. When much of the file is unused, returns the space to the
-// disk, a little at a time, so that a commit waits only some milliseconds. Returns the result. Ends early when `stop`
-// is requested.
+// Updates the query planner's statistics. If much of the file is unused, also shrinks it, in steps small enough to
+// delay a commit by only a few milliseconds. Returns the resulting usage. Stops early when `stop` is requested.
 Result<FileUsage> analyze_and_vacuum(const Path& file, const std::stop_token& stop);
 
-// Empties the write-ahead log, which has earlier contents of the pages. Does not wait: false while it is in use.
+// Truncates the write-ahead log, which holds old contents of pages. Returns false instead of waiting if it is in use.
 Result<bool> try_truncate_wal(const Path& file);
 
 }  // namespace cc::state

@@ -1,4 +1,4 @@
-// The schema of the state file, in numbered steps (sql/state/NNNN_name.sql, embedded).
+// Migrates the schema of the state file. The numbered steps are embedded from sql/state/NNNN_name.sql.
 #pragma once
 
 #include <cstdint>
@@ -15,16 +15,16 @@ namespace cc::state {
 
 using SchemaMigration = std::pair<std::string_view, std::string_view>;  // file name, SQL
 
-// The steps of this version, in order.
+// Returns this binary's migrations in order.
 std::span<const SchemaMigration> schema_migrations();
 
-// corruption if the file is not a state, or was written by a newer version. An empty file is accepted.
-// Changes nothing.
+// Fails with corruption if the file is not a state or was written by a newer version. Accepts an empty file. Changes
+// nothing.
 Result<> check_schema_supported(Database& database, const Path& file,
                                 std::span<const SchemaMigration> steps = schema_migrations());
 
-// Applies the steps that the file does not have yet, each in its own transaction. Same errors as
-// check_schema_supported(), and corruption if the state uses a version of the commands above
+// Applies the missing steps. Each commits together with its version number, so an interrupted migration resumes safely.
+// Fails like check_schema_supported(), and with corruption if the state's command version is above
 // `supported_command_version`.
 Result<> migrate_schema(Database& database, const Path& file,
                         std::uint32_t supported_command_version = max_supported_command_version(),

@@ -32,7 +32,7 @@ template <class Number>
 
 // --- the checksum; tests/harness/state_file.py has a copy ---
 
-// In independent lanes, which the processor computes at the same time. With sanitizers it would slow down all tests.
+// Uses six independent lanes, which the CPU computes in parallel. Sanitizing it would slow down all tests.
 [[clang::no_sanitize("address", "undefined")]] std::uint64_t hash_page(const char* page) {
   std::uint64_t a = 1, b = 2, c = 3, d = 4, e = 5, f = 6;
   static_assert(kPageContentBytes % 48 == 0);
@@ -66,7 +66,7 @@ bool is_page_intact(const char* page, std::uint64_t number) {
 
 // --- the VFS ---
 
-// The file of the default VFS follows it in memory.
+// The default VFS's file object follows this struct in memory.
 struct ChecksummedFile {
   sqlite3_file base;
   const char* name;  // valid until the file is closed

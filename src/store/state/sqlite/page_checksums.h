@@ -1,8 +1,8 @@
-// Checksums of all pages of a state file and of its write-ahead log: a VFS of SQLite writes them into the reserved
-// bytes at the end of each page, and verifies them at each read. A wrong checksum is SQLITE_CORRUPT, and is reported to
-// CorruptionListener.
+// An SQLite VFS that checksums every page of a state file and its write-ahead log. It stores the checksum in the
+// reserved bytes at the end of the page and verifies it on every read. A mismatch fails with SQLITE_CORRUPT and is
+// reported to CorruptionListener.
 //
-// Other programs, such as sqlite3, can read and checkpoint the file. A page that they change counts as corrupt.
+// Other programs, such as sqlite3, can read and checkpoint the file, but any page that they modify counts as corrupt.
 #pragma once
 
 #include "base/system/file.h"
@@ -12,12 +12,15 @@ namespace cc::state {
 // A new file must get this layout before its first page is written.
 inline constexpr int kPageBytes = 4096, kReservedPageBytes = 16;
 
-// The name of the VFS, which the first call registers.
+// Returns the name of the VFS, registering it on the first call. Thread-safe.
 const char* page_checksum_vfs_name();
 
-// Whether a crash has left a write-ahead log that is corrupt in a part that was already checkpointed. SQLite would
-// silently use the frames before the damage together with newer pages of the file. Damage in a later part only removes
-// the latest transactions, as a power failure does. requires: no connection writes to the file
+// Returns true if a crash left a write-ahead log that is corrupt in an already checkpointed part. SQLite would silently
+// mix the frames before the corruption with newer pages of the file. Corruption further on only loses the latest
+// transactions, like a power failure.
+//
+// Nothing may be writing the file, and this process must not have it open: closing the descriptors used here would
+// release SQLite's POSIX locks.
 bool has_corrupt_checkpointed_frames(const Path& file);
 
 }  // namespace cc::state

@@ -59,7 +59,8 @@ ReaderPool::~ReaderPool() = default;
 
 std::unique_ptr<ReaderPool::Connection> ReaderPool::open() const {
   auto connection = std::make_unique<Connection>();
-  // Before opening: if the file is replaced in between, the connection is only opened once more.
+  // Read the identity first. If the file is replaced in between, the worst case is a needless reopen, not a stale
+  // connection.
   connection->identity = read_file_identity(file_);
   connection->database = open_read_connection(file_);
   return connection;

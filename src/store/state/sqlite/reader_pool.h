@@ -1,5 +1,5 @@
-// Read-only connections to a state file. They work while the log thread writes it, and across restore(), which replaces
-// the file.
+// Read-only connections to a state file. They work while the log thread writes it, and the pool reopens them after
+// State::restore() has replaced the file.
 #pragma once
 
 #include <memory>
@@ -12,11 +12,11 @@
 
 namespace cc::state {
 
-// Locked shared while a connection is opened, and exclusively while a restored file is moved into place: in between,
-// the old file exists without its -wal, and must not be opened. One lock for all state files of the process.
+// Held shared while opening a connection, and exclusively while replacing a file, when the old file briefly exists
+// without its -wal and must not be opened. One mutex covers all state files in the process.
 SharedMutex& state_file_mutex();
 
-// Throws SQLite::Exception.
+// Opens a connection outside any pool. Throws SQLite::Exception on failure.
 std::unique_ptr<Database> open_read_connection(const Path& file);
 
 // A small pool of read-only connections. Thread-safe.
@@ -27,10 +27,9 @@ class ReaderPool {
 
   const Path& file() const { return file_; }
 
-  // Takes one connection, in a read transaction that sees one committed state; waits until one is free. The destructor
-  // of the lease ends the transaction and returns the connection. Throws SQLITE_INTERRUPT when the deadline passes
-  // while waiting or during a query.
   class Lease;
+  // Blocks until a connection is free, and starts a read transaction that sees one committed state. If the deadline
+  // passes, the wait or the running query throws an SQLite::Exception with SQLITE_INTERRUPT.
   Lease acquire(const Deadline& deadline);
 
  private:
@@ -47,6 +46,8 @@ class ReaderPool {
   std::size_t in_use_count_ GUARDED_BY(mutex_) = 0;
 };
 
+// Grants exclusive use of a connection. The destructor ends the transaction and returns the connection to the pool,
+// which must outlive the lease.
 class ReaderPool::Lease {
  public:
   Lease(ReaderPool& pool, std::unique_ptr<Connection> connection, const Deadline& deadline);

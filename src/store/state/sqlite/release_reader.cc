@@ -39,7 +39,7 @@ Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std
     do {
       Database& database = *reader->idle_connections_.emplace_back(open_read_connection(file));
       database.execute_script("BEGIN");
-      static_cast<void>(database.query_uint("SELECT revision FROM position"));  // the first read chooses the state
+      static_cast<void>(database.query_uint("SELECT revision FROM position"));  // pins the snapshot
     } while (reader->idle_connections_.size() < connection_count);
     Database& database = *reader->idle_connections_.front();
     reader->config_count_ = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0");

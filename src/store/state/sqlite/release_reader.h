@@ -1,4 +1,4 @@
-// Reads the published configs and tombstones of one committed state, in parts, while later commands are applied.
+// Reads the published configs and tombstones of one committed state in shards, while later commands are applied.
 #pragma once
 
 #include <cstddef>
@@ -20,20 +20,21 @@ class Database;
 // Thread-safe. It holds read transactions, so the write-ahead log grows as long as it exists.
 class ReleaseReader {
  public:
-  static constexpr std::size_t kConfigsPerShard = 256;  // about two milliseconds
+  static constexpr std::size_t kConfigsPerShard = 256;  // about two milliseconds of reading
 
-  // `connection_count`: so many parts can be read at once. requires: nothing is committed during this call
+  // Opens a reader that can read `connection_count` shards concurrently. Nothing may be committed during this call, or
+  // the connections could see different states.
   static Result<std::unique_ptr<ReleaseReader>> open(const Path& file, std::size_t connection_count);
   ~ReleaseReader();
 
-  // A part has the keys from its own entry up to the next one. The first entry is "".
+  // Shard i covers the addresses from entry i up to, but excluding, entry i + 1. The first entry is "".
   const std::vector<std::string>& shard_start_addresses() const { return shard_start_addresses_; }
   std::size_t config_count() const { return config_count_; }  // without tombstones
 
-  // `release` is the same object each time, and its members may be moved. `zstd_frame`: the content as zstd_compress()
-  // makes it, if the state has it so; else empty.
+  // `release` is reused between calls, and the visitor may move from its members. `zstd_frame` is the content as
+  // compressed by zstd_compress() if it is stored that way, and empty otherwise.
   using ReleaseVisitor = std::function<Result<>(Release& release, std::string_view zstd_frame)>;
-  // Calls `visitor` in order of key, until it returns an error.
+  // Calls `visitor` in address order until it returns an error. Blocks until a connection is free.
   Result<> read_shard(std::size_t shard_index, const ReleaseVisitor& visitor);
   Result<> read_all(const ReleaseVisitor& visitor);
 

@@ -1,10 +1,12 @@
-// Replaces the state's file by a copy of another SQLite file, so that a crash at any moment leaves either the old state
-// or the new one:
+// Replaces the state file with a copy of another one, so that a crash at any point leaves either the old state or the
+// new one:
 //
-//   1. the copy is made as <file>.incoming and synced              a crash: the old state; .incoming is removed
-//   2. .incoming is verified, then renamed to <file>.restored      this rename decides
-//   3. <file>-wal and -shm, which are the old state's, are removed  a crash: finished at the next start
-//   4. .restored is renamed to <file>
+//   1. Copy the source to <file>.incoming and sync it.
+//   2. Verify the copy and rename it to <file>.restored. This rename is the commit point.
+//   3. Remove <file>-wal and <file>-shm, which belong to the old state.
+//   4. Rename <file>.restored to <file>.
+//
+// After a crash before the commit point, recovery discards the copy. After a later one, it repeats steps 3 and 4.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +17,13 @@
 
 namespace cc::state {
 
-// Steps 1 and 2. corruption when the other file is not a valid state, unavailable once `stop` is requested: then
-// nothing has changed.
+// Performs steps 1 and 2. Fails with corruption if the source is not a valid state, or with unavailable once `stop` is
+// requested. In both cases nothing has changed.
 Result<> prepare_file_replacement(const Path& file, const Path& source_file, std::uint32_t supported_command_version,
                                   const std::stop_token& stop);
-// Steps 3 and 4. requires: no connection of this process writes to the file.
+// Performs steps 3 and 4. No connection in this process may be writing the file.
 Result<> commit_file_replacement(const Path& file);
-// At start: completes or discards an interrupted replacement.
+// Completes or discards an interrupted replacement. Call it before opening the file.
 Result<> recover_file_replacement(const Path& file);
 
 }  // namespace cc::state

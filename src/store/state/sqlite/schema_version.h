@@ -5,7 +5,7 @@
 
 namespace cc::state {
 
-// The schema version of new files, and the latest that can be read.
+// Returns the schema version of new files, which is also the latest that this binary can read.
 std::int64_t latest_schema_version();
 
 }  // namespace cc::state

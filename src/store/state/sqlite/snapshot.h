@@ -10,8 +10,8 @@
 
 namespace cc::state {
 
-// Holds the committed state on its own connection, until it is written or discarded. write() ends early, with
-// `unavailable` and an incomplete file, once `stop` is requested.
+// Pins the committed state in a read transaction on a new connection, until the snapshot is written or destroyed. Once
+// `stop` is requested, write_to() fails with unavailable and leaves an incomplete file.
 Result<std::unique_ptr<State::Snapshot>> open_snapshot(const Path& file, const std::stop_token& stop = {});
 
 }  // namespace cc::state

@@ -1,4 +1,4 @@
-// Statements of SQLite for a table of columns (store/state/tables/record_table.h):
+// Generates SQLite statements from a RecordTable (store/state/tables/record_table.h) at compile time:
 //
 //   std::optional<Cluster> found = find_row<kClusterTable, "WHERE name = ?">(db, name);
 #pragma once
@@ -14,7 +14,8 @@
 
 namespace cc::state {
 
-// A part of a statement, as an argument of a template: Database finds prepared statements by the address of their text.
+// An SQL fragment passed as a template argument. Each statement thus gets its own static text, whose address Database
+// uses as the key of its statement cache.
 template <std::size_t N>
 struct SqlLiteral {
   constexpr SqlLiteral(const char (&literal)[N]) { std::ranges::copy(literal, text); }
@@ -57,28 +58,28 @@ consteval SqlBuffer build_replace(const auto& table, const auto&... extra_column
 
 }  // namespace detail
 
-// "SELECT table.a, table.b" and then `Suffix`, which may begin with more columns.
+// Runs "SELECT table.a, table.b" followed by `Suffix`, which may start with more columns.
 template <const auto& Table, SqlLiteral... Suffix>
 [[nodiscard]] RowCursor select_columns(Database& db, const auto&... values) {
   static constexpr detail::SqlBuffer kSql = detail::build_select(Table, Suffix.text...);
   return db.query(kSql.text, values...);
 }
 
-// "SELECT table.a, table.b FROM table " and then `Suffix`.
+// Runs "SELECT table.a, table.b FROM table " followed by `Suffix`.
 template <const auto& Table, SqlLiteral Suffix>
 [[nodiscard]] RowCursor select_rows(Database& db, const auto&... values) {
   static constexpr detail::SqlBuffer kSql = detail::build_select(Table, " FROM ", Table.name, " ", Suffix.text);
   return db.query(kSql.text, values...);
 }
 
-// The first record that select_rows() finds.
+// Returns the first record that select_rows() finds, or nullopt.
 template <const auto& Table, SqlLiteral Suffix>
 auto find_row(Database& db, const auto&... values) {
   RowCursor rows = select_rows<Table, Suffix>(db, values...);
   return rows.next() ? std::optional(Table.read(rows)) : std::nullopt;
 }
 
-// All records that select_rows() finds.
+// Returns all records that select_rows() finds.
 template <const auto& Table, SqlLiteral Suffix>
 auto load_rows(Database& db, const auto&... values) {
   RowCursor rows = select_rows<Table, Suffix>(db, values...);
@@ -88,8 +89,8 @@ auto load_rows(Database& db, const auto&... values) {
   return found;
 }
 
-// Inserts the record, or replaces the row with its primary key. `ExtraColumns`: columns that are not in the table, such
-// as a content that lists do not read.
+// Inserts the record, or replaces the row with its primary key. `ExtraColumns` and `extra_values` supply columns that
+// `Table` omits, such as a content that lists do not read.
 template <const auto& Table, SqlLiteral... ExtraColumns>
 void put_row(Database& db, const auto& record, const auto&... extra_values) {
   static constexpr detail::SqlBuffer kSql = detail::build_replace(Table, ExtraColumns.text...);

@@ -31,7 +31,7 @@ Result<> require_application(ApplyContext& context, const std::string& name) {
   return fail(errors::ApplicationNotFound{.name = name});
 }
 
-// Without the address, which often contains a token.
+// Omits the receiver's URL, which often contains a token.
 std::string describe_subscription(const std::string& environment, const std::string& application,
                                   const std::string& events, std::string_view form, std::string_view language) {
   return to_json_string({{"environment", environment},
@@ -68,7 +68,7 @@ Result<> validate_subscription(ApplyContext& context, const log::PutSubscription
   return {};
 }
 
-// Each scope has its own limit, so its administrators can use up only their own places.
+// Each scope has its own limit, so its administrators cannot exhaust another scope's quota.
 Result<> check_subscription_quota(ApplyContext& context, const log::PutSubscription& op) {
   const std::uint64_t max = op.application().empty() ? 1000 : 250;
   RowCursor rows = context.db.query(

@@ -7,8 +7,8 @@
 
 namespace cc::state {
 
-// Without its owner, or the owner's permission, a subscription sends nothing. Refreshes continue: they have no details,
-// and applications need them.
+// A subscription is paused while its owner is deleted, disabled or unauthorized. Spring refreshes continue, because
+// they carry no details and applications depend on them.
 #define CC_SUBSCRIPTION_NEEDS_OWNER "form NOT LIKE 'spring-%'"
 #define CC_SUBSCRIPTION_HAS_NO_OWNER "(owner LIKE 'deleted/%' OR owner IN (SELECT u.name FROM user u WHERE u.disabled))"
 #define CC_SUBSCRIPTION_COLUMNS                                                                                  \
@@ -17,6 +17,7 @@ namespace cc::state {
   ", " CC_SUBSCRIPTION_HAS_NO_OWNER
 #define CC_DELIVERY_COLUMNS "first, last, changes, action, target, state, time, attempts, status, took, answer"
 
+// Reads a row selected with CC_SUBSCRIPTION_COLUMNS.
 inline Subscription read_subscription(Database& database, const RowCursor& rows) {
   // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
   const auto has_lost_permission = [&] {
@@ -44,6 +45,7 @@ inline Subscription read_subscription(Database& database, const RowCursor& rows)
           .paused = rows.get_bool(19) && (rows.get_bool(20) || has_lost_permission())};
 }
 
+// Reads a row selected with CC_DELIVERY_COLUMNS.
 inline NotificationDelivery read_delivery(const RowCursor& rows) {
   return {.first_audit_id = rows.get_uint(0),
           .last_audit_id = rows.get_uint(1),

@@ -9,9 +9,9 @@
 namespace cc::state {
 namespace {
 
-// The other records of a release take about as much, so compressing less would only cost time.
+// A release's other rows take about this much space, so compressing smaller contents would only cost time.
 constexpr std::uint64_t kMinCompressBytes = 1000;
-// Above any content. Limits what a corrupt frame can allocate.
+// Larger than any content. Limits what a corrupt frame can allocate.
 constexpr std::size_t kMaxDecompressedBytes = 256u << 20;
 
 struct ContentRow {
@@ -56,7 +56,7 @@ std::uint64_t convert_to_delta(Database& db, std::uint64_t release_id, std::uint
   return row->dependents + 1;
 }
 
-// The content that is a difference from that of `release_id`.
+// Returns the row that is stored as a delta against `release_id`, if any.
 std::optional<ContentRow> find_dependent(Database& db, std::uint64_t release_id) {
   RowCursor rows = db.query(
       "SELECT older.id FROM release this JOIN release older ON older.config = this.config AND older.version < "

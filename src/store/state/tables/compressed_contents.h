@@ -1,7 +1,7 @@
-// The table `compressed_content`: the larger contents of releases (decision 0044). The latest content of a config is
-// compressed alone, an older one as its difference from the next.
+// Stores large release contents in the table `compressed_content` (decision 0044). A config's latest content is a
+// standalone zstd frame, and older ones are reverse deltas against their successor.
 //
-// The rows are not the same on all nodes: they depend on the version of zstd, and on when a node got this table.
+// The rows are not replicated: they depend on the zstd version, and on when a node got this table.
 #pragma once
 
 #include <cstdint>
@@ -14,34 +14,35 @@
 
 namespace cc::state {
 
-// To read any content takes one frame and at most so many differences.
+// Reading any content takes one standalone frame and at most this many deltas.
 constexpr std::uint64_t kMaxDeltaChainLength = 31;
 
-// Whether its content belongs into this table. A secret is never compressed: the size would tell something about it.
+// Returns true if a content of this size may be stored in the table. Secrets never are, because the compressed size
+// would leak information.
 bool is_compressible(std::uint64_t size_bytes, bool secret);
-// Nor is a content with encrypted values: a rotation finds and replaces them in the table `release`.
+// Like is_compressible(), but also excludes contents with encrypted values, which a key rotation must be able to find
+// and replace in the table `release`.
 bool should_compress(std::string_view content, bool secret);
 
-// Adds the content of the release `release_id`.
-// `previous_release_id`: the release before it in the same config, if that may have a row. It becomes a difference if
-// that is smaller.
+// Stores the content of a release. Pass the config's previous release if that may have a row; it is converted to a
+// delta if this saves enough space.
 void add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
                             std::optional<std::uint64_t> previous_release_id);
 
-// Deletes the content of the release `release_id`, if it has a row. All other contents stay readable.
-// requires: the release is still in its table
+// Deletes the release's content, if it has a row. A delta based on it is first made standalone, so all other contents
+// stay readable. Call it before deleting the row in `release`.
 void delete_compressed_content(Database& db, std::uint64_t release_id);
 
-// Remembers the last content, so that going through the versions of a config from the latest takes one step each.
-// Use it within one transaction.
+// Caches the last content, so that reading a config's releases from latest to oldest decodes one frame each. Use it
+// within one transaction. Not thread-safe; `db` must outlive it.
 class CompressedContentReader {
  public:
   explicit CompressedContentReader(Database& db) : db_(db) {}
 
-  // Null if a row is missing or cannot be decompressed. Damage can also give wrong bytes: compare them with the
-  // checksum of the release. Valid until the next call.
+  // Returns the content, valid until the next call, or null if a row is missing or cannot be decompressed. Corruption
+  // can also produce wrong bytes, so the caller must verify the release's checksum.
   const std::string* read(std::uint64_t release_id);
-  // The frame of that content, if it has just been read and is compressed alone; else empty.
+  // Returns the zstd frame of the content just read if it is standalone, and "" otherwise.
   std::string_view cached_frame(std::uint64_t release_id) const {
     return release_id == last_id_ ? last_frame_ : std::string_view();
   }

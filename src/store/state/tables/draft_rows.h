@@ -1,4 +1,4 @@
-// Reads and removes rows of the table draft.
+// Reads and writes the table `draft`.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace cc::state {
 
-// Without the content.
+// Omits the content, which is read separately.
 inline constexpr auto kDraftTable = make_table<Draft, 1>(
     "draft", column("key", &Draft::address), column("format", &Draft::format), column("size", &Draft::size_bytes),
     column("base_version", &Draft::base_release), column("revision", &Draft::revision), column("md5", &Draft::md5),
@@ -28,11 +28,11 @@ struct PlannedDraft {
   std::optional<Draft> previous_draft;
   Draft draft;
 };
-// Checks a draft without changing anything. `secret`: it makes its config secret.
+// Validates a draft without changing anything. With `secret`, publishing the draft makes its config secret.
 Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool secret);
-// Saves the draft, and adds it to the outcome. Writes an audit record only for a new application or cluster.
+// Saves the draft and adds it to the outcome. Audits a newly created application; the caller audits the draft itself.
 void store_draft(ApplyContext& context, PlannedDraft& planned);
-// The fields `previous_draft` and `after` of audit records. `previous_draft` is "" if there was no draft.
+// These return the `before_json` and `after_json` of the audit record. The former is "" if there was no draft.
 std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned);
 std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned);
 

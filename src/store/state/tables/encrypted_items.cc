@@ -73,7 +73,7 @@ std::string_view find_guard_in_cell(std::string_view cell) {
   return cell.substr(0, cell.find('"'));
 }
 
-// `rows`: of EncryptedColumn::select.
+// `rows` must come from EncryptedColumn::select.
 EncryptedItem read_encrypted_item(ItemKind kind, const RowCursor& rows) {
   EncryptedItem item{.kind = kind,
                      .key = rows.get_string(0),

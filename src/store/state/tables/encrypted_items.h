@@ -1,5 +1,5 @@
-// Everything in the state that depends on a key of the keyring. A new encrypted column needs a line in
-// encrypted_items.cc: otherwise it becomes unreadable when its key is retired.
+// Finds and replaces all data encrypted with the keyring. Add every new encrypted column to kEncryptedColumns in
+// encrypted_items.cc, or it becomes unreadable when its key is retired.
 #pragma once
 
 #include <functional>
@@ -11,11 +11,11 @@
 
 namespace cc::state {
 
-// Calls `visitor` for all items. Its first error ends that.
+// Calls `visitor` for every item. Stops at its first error and returns it.
 Result<> visit_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& visitor);
 
-// Stores the bytes of the item, and their checksums where these are kept. Does nothing unless the stored bytes have the
-// SHA-256 `expected_sha256`, and the same length.
+// Replaces the item's stored bytes and their checksums. Does nothing unless the stored bytes have the same length and
+// the binary digest `expected_sha256`, so it cannot overwrite a change made since the item was read.
 void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view expected_sha256);
 
 }  // namespace cc::state

@@ -18,7 +18,7 @@ std::optional<Application> find_application(Database& db, const std::string& nam
 // Calls `visitor` for the applications after this name, until it returns false.
 void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor);
 
-// "" is any environment or application.
+// An empty `environment` or `application` matches any.
 std::vector<Cluster> load_clusters(Database& db, const std::string& environment, const std::string& application);
 
 }  // namespace cc::state

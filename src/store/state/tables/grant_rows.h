@@ -1,4 +1,4 @@
-// The permissions of users according to their own grants and their teams.
+// Computes users' permissions from their direct grants and their teams.
 #pragma once
 
 #include <optional>
@@ -11,20 +11,21 @@
 
 namespace cc::state {
 
-// `rows` has the columns role, environment, application and team. Unknown roles are left out.
+// `rows` must have the columns role, environment, application and team. Skips unknown roles.
 std::vector<Grant> read_grant_rows(RowCursor rows);
 
-// With only the name, the groups and the user's own grants. nullopt if the user is disabled or does not exist.
+// Returns the user with only the name, groups and direct grants set, or nullopt if the user is disabled or does not
+// exist.
 std::optional<User> find_enabled_user(Database& database, const std::string& name);
 
-// The user's own grants and those of its teams. Empty for a user who is disabled or does not exist.
+// Returns the user's direct and team grants, or none if the user is disabled or does not exist.
 std::vector<Grant> load_effective_grants(Database& database, const std::string& user);
 
-// Whether the grants give the permission for all of this scope. An empty name stands for all. `config_name`: its name.
+// Returns true if `grants` give the permission for the entire scope. An empty part of the scope stands for all.
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
                 std::string_view environment, std::string_view application, std::string_view config_name = {});
 
-// Whether there is such a user, who is disabled or lacks the permission for this scope.
+// Returns true if the user exists, and is disabled or does not have the permission for this scope.
 bool is_user_denied(Database& database, const std::string& user, Permission permission, std::string_view environment,
                     std::string_view application);
 

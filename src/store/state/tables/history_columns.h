@@ -6,7 +6,8 @@
 
 namespace cc::state {
 
-// In the order of the state's table. Without the key, which the state has in the table `config`.
+// The order must match the state's table, because rows are inserted by position. Omits the address, which the state
+// stores in the table `config`.
 inline constexpr auto kReleaseTable = make_table<ReleaseInfo, 1>(
     "release", column("version", &ReleaseInfo::number), column("revision", &ReleaseInfo::revision),
     column("deleted", &ReleaseInfo::deleted), column("format", &ReleaseInfo::format),
@@ -19,7 +20,7 @@ inline constexpr auto kReleaseTable = make_table<ReleaseInfo, 1>(
     column("declared_type", &ReleaseInfo::declared_type),
     column("encrypted_data_key", &ReleaseInfo::encrypted_data_key));
 
-// The state has two tables, each with a part of these columns: store/state/tables/audit_columns.h.
+// The state splits these records over two tables, each with a subset of the columns. See audit_columns.h.
 inline constexpr auto kAuditTable =
     make_table<AuditRecord, 1>("audit", column("id", &AuditRecord::id), column("time", &AuditRecord::time),
                                column("actor", &AuditRecord::actor), column("address", &AuditRecord::client_ip),

@@ -9,8 +9,8 @@
 namespace cc::state {
 
 std::vector<std::string> load_token_keys(Database& database);  // sorted
-Result<std::vector<User>> load_users(Database& database);      // by name
-// Those of these users and keys that exist.
+Result<std::vector<User>> load_users(Database& database);  // sorted by name
+// These two skip names and IDs that do not exist.
 Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names);
 std::vector<AccessKey> load_access_keys(Database& database, std::span<const std::string> ids);
 std::vector<RevokedToken> load_revoked_tokens(Database& database);

@@ -1,4 +1,4 @@
-// The mappings of names, as stored in the state.
+// Reads the name mappings stored in the state.
 #pragma once
 
 #include "model/name_mappings.h"

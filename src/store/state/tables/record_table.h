@@ -1,10 +1,10 @@
-// Records as rows. A constant table names the column of each member of a struct:
+// Maps structs to rows. A constexpr table names the column of each member:
 //
 //   constexpr auto kClusterTable = make_table<Cluster>("cluster", column("name", &Cluster::name), …);
 //
-// The statements follow from it, for SQLite (store/state/sqlite/table_statements.h) and for PostgreSQL
-// (server/archive/columns.h). A table that lacks a member of its struct does not compile. `rows` is always a Rows,
-// which this header does not include, so that the archive does not depend on SQLite.
+// Statements are generated from it for SQLite (store/state/sqlite/table_statements.h) and PostgreSQL
+// (server/archive/columns.h). A table that misses a member of its struct does not compile. `rows` is always a
+// RowCursor, but is declared `auto` so that the archive does not depend on SQLite.
 #pragma once
 
 #include <concepts>
@@ -25,8 +25,9 @@
 
 namespace cc::state {
 
-// A codec says how a member is stored: read() sets it from a column, write() returns a value for Database::run().
-// This one is for texts, numbers, flags, times and formats. An absent value is NULL.
+// A codec defines how a member is stored: read() sets it from a column, and write() returns a value for
+// Database::execute(). This default codec handles strings, integers, booleans, timestamps and formats, and stores
+// nullopt as NULL.
 struct PlainCodec {
   static void read(const auto& rows, int index, std::string& value) { value = rows.get_string_view(index); }
   static void read(const auto& rows, int index, Timestamp& value) { value = rows.get_timestamp(index); }
@@ -55,7 +56,7 @@ struct PlainCodec {
   }
 };
 
-// For a list of texts that are not empty, and do not contain the separator.
+// Stores a list of strings in one column. The strings must not be empty or contain the separator.
 template <char Separator>
 struct ListCodec {
   static std::vector<std::string> parse(std::string_view text) {
@@ -110,7 +111,7 @@ struct RecordTable {
   std::string_view name;
   std::tuple<Columns...> columns;
 };
-// `OmittedMemberCount`: the number of members that are not in this table.
+// `OmittedMemberCount` is the number of members that deliberately have no column.
 template <class Record, std::size_t OmittedMemberCount = 0, class... Columns>
 constexpr RecordTable<Record, Columns...> make_table(std::string_view name, Columns... columns) {
   static_assert(boost::pfr::tuple_size_v<Record> == sizeof...(Columns) + OmittedMemberCount,
@@ -118,7 +119,7 @@ constexpr RecordTable<Record, Columns...> make_table(std::string_view name, Colu
   return {name, {columns...}};
 }
 
-// For a copy that has only some members of the record.
+// Like make_table(), but without the completeness check, for a copy that stores only some members.
 template <class Record, class... Columns>
 constexpr RecordTable<Record, Columns...> make_partial_table(std::string_view name, Columns... columns) {
   return {name, {columns...}};

@@ -34,7 +34,7 @@ std::string describe_release(const auto& release, std::string_view format, std::
   return fmt::to_string(text);
 }
 
-// As far as the archive has them.
+// Skips releases that still have to be archived.
 void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, ReleaseNumber last) {
   std::vector<std::uint64_t> ids;
   for (RowCursor rows =
@@ -96,7 +96,7 @@ void read_release(CompressedContentReader& content_reader, const RowCursor& rows
       release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
-  // SQLite detects only damage to its own structure.
+  // SQLite detects only corruption of its own structures.
   if (!release.deleted && sha256_hex(release.content.unchecked_bytes()) != release.sha256) {
     throw SQLite::Exception(
         fmt::format("the content of {} release {} is not what was published", release.address_text, release.number),
@@ -208,7 +208,7 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
                        release.number, release.deleted, id, release.create_revision, release.consul_flags);
   }
 
-  // Versions that a restore has skipped do not count.
+  // Release numbers that a restore skipped do not count.
   if (release.number > context.apply_state.sequence_floors.release_number + context.options.max_releases_per_config)
     delete_releases_up_to(context, config_id, release.number - context.options.max_releases_per_config);
 

@@ -1,4 +1,4 @@
-// How the rules of environments and teams are stored.
+// Column codecs for the rules of environments and teams.
 #pragma once
 
 #include <optional>
@@ -38,7 +38,7 @@ struct RequiredStepsCodec {
   }
 };
 
-// Without the column `team`.
+// Omits the column `team`, which callers supply separately.
 inline constexpr auto kTeamRulesTable = make_table<TeamRules>(
     "team_rule", column("environment", &TeamRules::environment), column("approvals", &TeamRules::approvals),
     column<FreezesCodec>("freezes", &TeamRules::freezes), column<RequiredStepsCodec>("steps", &TeamRules::steps));

@@ -1,4 +1,4 @@
-// Teams, with their members, grants and rules.
+// Reads teams with their members, grants and rules.
 #pragma once
 
 #include <optional>
@@ -10,11 +10,11 @@
 
 namespace cc::state {
 
-std::vector<Team> load_teams(Database& database);  // by name
+std::vector<Team> load_teams(Database& database);  // sorted by name
 std::optional<Team> find_team(Database& database, const std::string& name);
-// The rules of one team, by environment.
+// Returns the team's rules, sorted by environment.
 std::vector<TeamRules> load_team_rules(Database& database, const std::string& team);
-// The teams to which the user belongs, with only what Memberships needs for this user.
+// Returns the user's teams, with only the data that MembershipIndex needs for this user.
 std::vector<Team> load_user_teams(Database& database, const User& user);
 
 }  // namespace cc::state

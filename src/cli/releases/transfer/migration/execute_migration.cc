@@ -37,7 +37,7 @@ Result<> validate_migration_options(const Session& session, const ImportOptions&
   return {};
 }
 
-// Before the first change, and not after half of them.
+// Checked up front, so that the migration does not fail halfway.
 Result<> check_target_rules(MigrationContext& context) {
   if (!context.session.emergency_reason.empty()) return {};
   TRY(const auto targets, context.session.list_all(contract::kListEnvironments));
@@ -126,7 +126,7 @@ class Migrator {
         json, [&] { return table.render() + context_.report.to_text() + tr("nothing was changed") + "\n"; });
   }
 
-  // An application is locked before its configs come.
+  // Restrict access to an application before importing its configs.
   Result<> execute() {
     for (const auto& [name, environment] : environments_) {
       const EnvironmentUpdate created{.name = environment.name, .description = environment.description};
@@ -175,7 +175,7 @@ Result<VerificationReport> verify_plan(const MigrationContext& context, const im
   return verify_migration(context.session, sources, left_behind);
 }
 
-// The move stays, whatever the verification finds.
+// A failed verification does not undo the migration.
 Result<int> finish_migration(const MigrationContext& context, const importers::SourceOptions& credentials) {
   Result<VerificationReport> verification = verify_plan(context, credentials);
   boost::json::object json = context.report.to_json();

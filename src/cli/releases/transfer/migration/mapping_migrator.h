@@ -1,4 +1,4 @@
-// The mappings of a move from Nacos. They decide where each config goes, so they are known before anything changes.
+// Migrates the name mappings for Nacos. They determine each config's address, so they are planned before any change.
 #pragma once
 
 #include <string>
@@ -12,17 +12,19 @@ namespace cc::cli {
 
 class MappingMigrator {
  public:
+  // `context` must outlive the migrator.
   MappingMigrator(MigrationContext& context, NameMappings current);
 
   const NameMappings& planned_mappings() const { return planned_; }
-  // Refuses mappings that would lead clients away from a config that was changed here.
+  // Fails if the planned mappings would redirect clients away from a config that was modified locally.
   Result<> check_conflicts(const EnvironmentMigration& environment) const;
-  // Asks before instances lose a config. Requires: the environments exist.
+  // Saves the planned mappings. Prompts for confirmation if instances would lose a config.
+  // requires: the environments exist
   Result<> apply();
 
  private:
   struct Change {
-    Mapping desired;  // an empty target: it is deleted
+    Mapping desired;  // an empty target deletes the mapping
     std::string current_target;
   };
   Result<> put_mapping(const Mapping& mapping);

@@ -36,7 +36,7 @@ bool has_local_configs(const EnvironmentMigration& environment, const std::strin
 }
 
 // Creates users or teams, and returns those that can be used. One that only has the same name here is somebody else.
-// The free names are claimed first, so that a move knows its own ones after an interruption.
+// The free names are claimed first, so that a migration recognizes its own after an interruption.
 template <class Planned>
 Result<NameSet> create_principals(MigrationContext& context, const std::string& kind,
                                   const std::map<std::string, Planned>& planned, const NameSet& existing,
@@ -145,7 +145,7 @@ Result<> migrate_applications(MigrationContext& context, const NameSet& teams) {
   return {};
 }
 
-// Also removes those that a move has added, and that the plan no longer has.
+// Also removes those that a migration has added, and that the plan no longer has.
 Result<> migrate_members(MigrationContext& context, const Team& team, const NameSet& users) {
   const importers::PlannedTeam& planned = context.plan.teams.at(team.name);
   std::map<std::string, std::string> existing;
@@ -169,7 +169,7 @@ Result<> migrate_members(MigrationContext& context, const Team& team, const Name
   return {};
 }
 
-// Likewise, in the environments that move.
+// Likewise, in the environments being migrated.
 Result<> migrate_roles(MigrationContext& context, const Team& team, const NameSet& teams,
                        const EnvironmentMigrations& environments) {
   std::set<Grant> desired;
@@ -218,7 +218,7 @@ Result<> migrate_shared_configs(MigrationContext& context, const std::string& te
   return {};
 }
 
-// The server keeps a secret revoked that was revoked once.
+// A secret that was revoked once stays revoked on the server.
 Result<> migrate_access_keys(MigrationContext& context, const std::string& environment, const std::string& application,
                              const importers::ClientAuthInfo& access) {
   const std::string prefix = fmt::format("key/{}/{}/", environment, application);

@@ -1,4 +1,4 @@
-// The steps of a move that decide who may read and change the configs.
+// The migration steps that determine who may read and change the configs.
 #pragma once
 
 #include <map>
@@ -9,14 +9,14 @@
 
 namespace cc::cli {
 
-// Whether a move has created the user or the team. `kind`: "user" or "team".
+// Returns true if a migration created the user or team. `kind` is "user" or "team".
 bool is_created_by_migration(const ImportMarkStore& marks, const std::string& kind, const std::string& name);
 
-// Users, teams, applications and roles. Fills MigrationContext::applications.
+// Migrates users, teams, applications and roles. Fills MigrationContext::applications.
 Result<> migrate_ownership(MigrationContext& context, const std::map<std::string, std::string>& password_hashes,
                            const EnvironmentMigrations& environments);
 
-// Access keys, and reading without one.
+// Migrates access keys and anonymous read access.
 Result<> migrate_client_access(MigrationContext& context, const EnvironmentMigration& environment);
 
 }  // namespace cc::cli

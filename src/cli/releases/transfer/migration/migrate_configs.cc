@@ -24,7 +24,7 @@
 namespace cc::cli {
 namespace {
 
-// Of one revision.
+// Per revision.
 constexpr std::size_t kMaxBatchReleases = 2000, kMaxBatchBytes = 4u << 20;
 
 bool fits_one_revision(std::span<const importers::SourceConfig> configs) {
@@ -124,7 +124,7 @@ class ConfigMigrator {
     return context_.marks.flush();
   }
 
-  // Halves what is too large or is refused, until the config that causes it is alone.
+  // Bisects a batch that is too large or is rejected, until the offending config is isolated.
   Result<> publish(std::span<importers::SourceConfig> configs) {
     if (configs.empty()) return {};
     if (configs.size() == 1 || fits_one_revision(configs)) {
@@ -256,7 +256,7 @@ class ConfigMigrator {
   MigrationReport::Counts& counts_;
   GrayReleaseImporter grays_;
   ImportOptions options_;
-  std::set<std::string> source_addresses_;                          // addresses
+  std::set<std::string> source_addresses_;
   std::set<std::string> synced_addresses_;                          // the addresses that have the old server's content
   std::set<std::pair<std::string, std::string>> missing_clusters_;  // with their applications
   std::map<std::string, Draft> drafts_;

@@ -1,4 +1,4 @@
-// The configs of one environment of a move, with their clusters, histories, drafts and gray releases.
+// Migrates the configs of one environment, with their clusters, histories, drafts and gray releases.
 #pragma once
 
 #include "base/result.h"
@@ -6,8 +6,9 @@
 
 namespace cc::cli {
 
-// In small revisions, one after the other, so that other changes get their turn. Reads no history of a config that
-// already has its content here. Requires: migrate_ownership()
+// Commits small batches in sequence, so that other changes are not starved. Does not fetch the history of configs that
+// are already up to date.
+// requires: migrate_ownership() has run
 Result<> migrate_configs(MigrationContext& context, const EnvironmentMigration& environment);
 
 }  // namespace cc::cli

@@ -1,4 +1,5 @@
-// The move of a whole Apollo or Nacos: apply URL --plan FILE, then apply FILE. Both return the exit status.
+// Migrates a whole Apollo or Nacos server in two steps: `apply URL --plan FILE`, then `apply FILE`. Both functions
+// block until they are done, and return the exit status.
 #pragma once
 
 #include "base/result.h"
@@ -7,9 +8,9 @@
 
 namespace cc::cli {
 
-// Changes neither server.
+// Writes the plan file, without changing either server.
 Result<int> plan_migration(Session& session, const ImportOptions& options);
-// Ends with the verification. After an error or an interruption, the same call continues.
+// Executes the plan and verifies the result. After an error or interruption, calling it again resumes the migration.
 Result<int> execute_migration(Session& session, ImportOptions options);
 
 }  // namespace cc::cli

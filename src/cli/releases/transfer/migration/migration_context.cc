@@ -83,7 +83,7 @@ bool MigrationContext::allows_anonymous_read(const EnvironmentMigration& environ
 Result<bool> MigrationContext::reconcile(const std::string& name, const std::string& desired,
                                          const std::string& current, const std::function<Result<>()>& apply) {
   if (current != desired) {
-    if (desired.empty() && marks.get(name).empty()) return false;  // no move has brought it
+    if (desired.empty() && marks.get(name).empty()) return false;  // not created by a migration
     if (!options.force && marks.get(name) != mark_digest(current)) {
       report.add_locally_modified(name);
       return false;
@@ -93,7 +93,7 @@ Result<bool> MigrationContext::reconcile(const std::string& name, const std::str
     ++report.other_change_count;
   }
   TRYV(marks.set(name, mark_digest(desired)));
-  // At once: after an interruption, a change without its mark would be made again, although it was undone here.
+  // Flush now. If an interruption lost the mark, the next run would repeat the change even if a user had undone it.
   if (current != desired) TRYV(marks.flush());
   return true;
 }

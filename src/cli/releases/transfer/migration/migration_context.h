@@ -1,4 +1,4 @@
-// What the steps of one run of a move share.
+// State shared by the steps of one migration run. The source is the old server; "local" refers to config-center.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@
 
 namespace cc::cli {
 
-// Read from the old server at a time, and the most in one revision.
+// Maximum number of configs that are read from the source at once, or committed in one revision.
 inline constexpr std::size_t kMaxBatchConfigs = 200;
 
 struct MigrationReport {
@@ -31,7 +31,7 @@ struct MigrationReport {
 
   std::map<std::string, Counts> counts_by_environment;
   std::size_t other_change_count = 0;
-  NamesByReason problems;  // they fail the move
+  NamesByReason problems;  // any problem fails the migration
   NamesByReason notes;
 
   void add_locally_modified(const std::string& name);
@@ -39,13 +39,13 @@ struct MigrationReport {
   boost::json::object to_json() const;
 };
 
-// One environment, in the old server and here before this run.
+// The source and local state of one environment before this run.
 struct EnvironmentMigration {
   std::string name, description;
   importers::SourceEnvironment source{};                        // only the configs that the plan selects
-  std::set<std::string> source_addresses{};                     // the addresses of all its configs
-  std::map<std::string, std::string> target_md5_by_address{};   // of the configs here, by address
-  std::map<std::string, MigratedConfig> migrated_by_address{};  // by address
+  std::set<std::string> source_addresses{};  // all source configs, whether selected or not
+  std::map<std::string, std::string> target_md5_by_address{};  // the local configs
+  std::map<std::string, MigratedConfig> migrated_by_address{};
 
   ConfigAddress target_address(const importers::SourceConfig& config) const {
     return {name, config.application, config.cluster, config.name};
@@ -54,28 +54,32 @@ struct EnvironmentMigration {
 
 using EnvironmentMigrations = std::map<std::string, EnvironmentMigration>;  // by name
 
+// `session`, `options` and `plan` must outlive the context. Not thread-safe.
 struct MigrationContext {
   Session& session;
   const ImportOptions& options;
   const importers::MigrationPlan& plan;
   ImportMarkStore marks{session, plan.product_name()};
   MigrationReport report{};
-  std::map<std::string, Application> applications{};  // those of the plan that exist here
+  std::map<std::string, Application> applications{};  // the planned applications that exist locally
 
-  // Brings one fact, such as the team of an application, from `current` to `desired`, unless it was changed here since
-  // a move has set it. "" means that it does not exist. Returns whether it is as wanted now.
+  // Calls `apply` to change one property, such as an application's team, from `current` to `desired`. "" means absent.
+  // The import mark `name` has a digest of the value that was last migrated. If `current` differs from that, it was
+  // modified locally and is left alone, except with --force. Returns true if the property now has the desired value.
   Result<bool> reconcile(const std::string& name, const std::string& desired, const std::string& current,
                          const std::function<Result<>()>& apply);
-  // The same for a fact that is true or false.
+  // Like reconcile(), but for something that either exists or does not.
   Result<bool> ensure_exists(const std::string& name, bool exists, const std::function<Result<>()>& create) {
     return reconcile(name, "yes", exists ? "yes" : "", create);
   }
-  // Whether clients need no credential. Requires: the old server and the plan have the application.
+  // Returns true if clients need no credential.
+  // requires: both the source and the plan have the application
   bool allows_anonymous_read(const EnvironmentMigration& environment, const std::string& application) const;
-  // Reports a refusal as a problem and returns false, so that the other steps go on. Fails if they cannot work either.
+  // Returns true if `result` is a success. Otherwise records a problem and returns false, so that other steps can
+  // continue. Propagates unavailable, timeout and unauthenticated, which would fail those steps too.
   Result<bool> check_step_result(const std::string& name, const Result<>& result);
 
-  // A change for reconcile().
+  // Returns an `apply` callback for reconcile() that sends the request. It must not outlive the context.
   template <class Request, class Response>
   std::function<Result<>()> make_request_action(const contract::Operation<Request, Response>& operation,
                                                 const std::type_identity_t<Request>& request) {
@@ -84,7 +88,7 @@ struct MigrationContext {
   std::function<Result<>()> make_request_action(http::ClientRequest request);
 };
 
-// The names of all environments, applications, teams or users.
+// Fetches the names of all environments, applications, teams or users.
 template <class Item>
 Result<std::set<std::string>> list_names(Session& session,
                                          const contract::Operation<PageRequest, Page<Item>>& operation) {
@@ -95,7 +99,7 @@ Result<std::set<std::string>> list_names(Session& session,
   return names;
 }
 
-// Whether the plan leaves the config behind.
+// Returns true if the config matches one of the plan's exclude patterns.
 bool is_excluded(const importers::MigrationPlan& plan, const importers::SourceConfig& config);
 
 }  // namespace cc::cli

@@ -52,7 +52,7 @@ struct EnvironmentSize {
   std::size_t configs = 0, drafts = 0, gray_releases = 0;
 };
 
-// Reads each config, so that the plan can name what cannot come along.
+// Reads each config, so that the plan can name what cannot be migrated.
 Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string& name,
                                          const importers::SourceOptions& credentials, const NameMappings& mappings) {
   TRY(importers::SourceEnvironment old, importers::list_source_environment(plan, name, credentials, mappings));

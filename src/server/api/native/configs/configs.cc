@@ -22,7 +22,7 @@ namespace {
 
 constexpr std::string_view kConfigsPathPrefix = "/v1/configs/";
 
-// Only when the path is the key without escapes, and the request has no cookie: it may be the login of a user.
+// Applies only if the path is the address without escapes, and there is no cookie, which could be a user's login.
 ReleasePtr find_for_fast_read(service::ServiceContext& services, const http::Request& request) {
   const std::string_view path = request.path();
   if (!path.starts_with(kConfigsPathPrefix) || path.contains('%') || !request.header("Cookie").empty()) return nullptr;

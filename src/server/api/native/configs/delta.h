@@ -1,4 +1,4 @@
-// Sends a content as its difference from one that the client has: docs/reference/api.md, "Differences".
+// Sends content as a delta against content that the client already has. See "Differences" in docs/reference/api.md.
 #pragma once
 
 #include <optional>
@@ -15,11 +15,11 @@ struct CompressionDictionary {
   std::string sha256;  // in hex
   std::optional<ReleaseNumber> release_number;
 };
-// Nothing unless the request asks for a difference. Malformed headers are ignored, as RFC 9651 requires.
+// Returns nullopt unless the client requests a delta. Malformed headers are ignored, as RFC 9651 requires.
 std::optional<CompressionDictionary> parse_dictionary_headers(const http::Request& request);
 
-// The result of `full_response`. If that is the content of a release, a difference takes its place where this is
-// possible and pays. `owner`: of the request.
+// Awaits `full_response`. If its body is a release's content, replaces it with a delta where that is possible and
+// worthwhile. `owner` is the request's owner.
 Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner,
                                          InstanceIdentity instance, CompressionDictionary dictionary,
                                          Task<http::Response> full_response);

@@ -17,7 +17,7 @@
 namespace cc::api::native {
 namespace {
 
-// Each form of the request refuses the parameters of the others.
+// Each form of the request rejects the parameters of the others.
 Result<> validate_releases_query(const http::Request& request, std::vector<std::string_view> known) {
   known.insert(known.end(), {"consistency", "min_revision"});
   return validate_query(request, known);
@@ -48,7 +48,7 @@ std::string_view diff_kind_name(DiffLine::Kind kind) {
 // A comparison as the body of a response, written at the speed of the client.
 class DiffStream {
  public:
-  // `unified`: in the format of `get_diff -u`, otherwise JSON.
+  // With `unified` the output has the format of `diff -u`. Otherwise it is JSON.
   DiffStream(service::DiffContents sides, std::string_view address, const service::DiffSide& from,
              const service::DiffSide& to, bool unified)
       : sides_(std::move(sides)),
@@ -112,7 +112,7 @@ Task<Result<http::Response>> get_diff(service::ServiceContext& services, const s
   CO_TRY(const service::DiffSide to, service::DiffSide::parse(std::string_view(span).substr(dots + 2)));
   if (output != "unified" && output != "json") co_return fail(errors::InvalidDiffOutput{.output = output});
   const std::string name = address.to_string();
-  // An estimate: the requested versions may be larger than the published one.
+  // This is an estimate: the requested releases may be larger than the published one.
   const ReleasePtr published = services.view.find(name);
   CO_TRYV(request.reserve_response_memory(http::Chunk::kTargetBytes + (published ? 2 * published->content.size() : 0)));
   CO_TRY(service::DiffContents sides, co_await service::load_diff_contents(services, ctx, address, from, to));

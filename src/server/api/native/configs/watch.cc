@@ -62,7 +62,7 @@ std::string changes_json(const service::Watch::Changes& found) {
   return json::serialize(contract::to_json(body));
 }
 
-// The name has only the first release, so that the answer after the next import replaces this one.
+// The entry's name includes only the first release, so that the response after the next import replaces this one.
 service::ResponseCacheKey changes_cache_key(const service::Watch::Changes& found) {
   service::ResponseCacheKey all_sources;
   for (const ReleasePtr& release : found.releases)

@@ -7,7 +7,7 @@
 
 namespace cc::api::native {
 
-// A change of only the instances and steps of this gray release. Errors: those of contract::steps_of().
+// Builds a change that sets only the gray release's instances and steps. Fails if contract::to_gray_steps() does.
 Result<service::GrayChange> make_gray_change(const std::string& name, const contract::GrayTargeting& targeting);
 
 }  // namespace cc::api::native
