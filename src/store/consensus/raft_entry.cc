@@ -52,7 +52,7 @@ Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry) {
     TRY(const std::string_view content, parse_frame_payload(entry.bytes));
     const std::optional<FrameType> frame = parse_frame_type(entry.bytes);
     if (frame == FrameType::command) return std::nullopt;
-    list = frame == FrameType::conf_change ? take_cc_bytes(cc_change_context(to_ffi_bytes(content)))
+    list = frame == FrameType::conf_change ? take_cc_bytes(cc_conf_change_context(to_ffi_bytes(content)))
                                            : std::string(content);
   }
   TRY(MemberList members, MemberList::decode(list));
@@ -64,11 +64,11 @@ std::string encode_conf_state(const MemberList& members) {
   std::vector<MemberId> learners;
   for (const Member& member : members.items)
     (member.type == MemberType::voter ? voters : learners).push_back(member.id);
-  return take_cc_bytes(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
+  return take_cc_bytes(cc_encode_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
-std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to) {
-  std::vector<cc_change> changes;
+std::vector<cc_conf_change> diff_members(const MemberList& from, const MemberList& to) {
+  std::vector<cc_conf_change> changes;
   for (const Member& member : from.items) {
     if (to.find(member.id) == nullptr) changes.push_back({.kind = CC_REMOVE, .id = member.id});
   }

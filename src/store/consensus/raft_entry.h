@@ -31,7 +31,7 @@ Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry);
 // Encodes the voters and learners for cc_snapshot::members.
 std::string encode_conf_state(const MemberList& members);
 // Returns the raft-rs changes that turn `from` into `to`, removals first.
-std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to);
+std::vector<cc_conf_change> diff_members(const MemberList& from, const MemberList& to);
 
 // The state of a log on disk, for cc_raft_new().
 struct InitialRaftState {

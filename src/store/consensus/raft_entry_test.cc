@@ -34,8 +34,8 @@ Entry list(const MemberList& members, Term term = 1) {
   return owned({.term = term, .kind = EntryKind::membership}, members.encode());
 }
 Entry make_change_entry(const MemberList& from, const MemberList& to) {
-  const std::vector<cc_change> changes = diff_members(from, to);
-  const cc_bytes data = cc_change_data(changes.data(), changes.size(), to_ffi_bytes(to.encode()));
+  const std::vector<cc_conf_change> changes = diff_members(from, to);
+  const cc_bytes data = cc_encode_conf_change(changes.data(), changes.size(), to_ffi_bytes(to.encode()));
   Entry entry = to_disk_entry({.index = 0, .term = 1, .kind = CC_MEMBERS, .data = data, .members = {}});
   cc_bytes_free(data);
   return entry;
@@ -119,11 +119,11 @@ TEST(RestartPoint, IsTheSnapshotWithoutALog) {
 
 TEST(RaftEntry, RoundTrips) {
   const MemberList before = make_voters({1, 2}), after = make_voters({1, 2, 3});
-  const std::vector<cc_change> changes = diff_members(before, after);
+  const std::vector<cc_conf_change> changes = diff_members(before, after);
   ASSERT_THAT(changes, SizeIs(1));
   EXPECT_EQ(changes[0].id, 3u);
   const std::string context = after.encode();
-  const cc_bytes data = cc_change_data(changes.data(), 1, {context.data(), context.size()});
+  const cc_bytes data = cc_encode_conf_change(changes.data(), 1, {context.data(), context.size()});
   const Entry change = to_disk_entry({.index = 2, .term = 7, .kind = CC_MEMBERS, .data = data, .members = {}});
   EXPECT_EQ(change.bytes.size() % 8, 0u);
   EXPECT_EQ(decode_membership_entry(change), after);

@@ -109,9 +109,9 @@ Result<> RaftNode::load(Index applied_index) {
       .id = self_,
       .election_ticks = static_cast<std::uint64_t>(std::max<std::int64_t>(election_ticks, kHeartbeatTicks + 1)),
       .heartbeat_ticks = kHeartbeatTicks,
-      .message_bytes = engine_options_.max_message_bytes,
-      .messages_on_the_way = engine_options_.max_inflight_messages,
-      .proposed_bytes =
+      .max_message_bytes = engine_options_.max_message_bytes,
+      .max_inflight_messages = engine_options_.max_inflight_messages,
+      .max_uncommitted_bytes =
           engine_options_.max_message_bytes + 2 * options_.max_pending_bytes,  // ProposalQueue's limit is lower.
       .seed = engine_options_.seed};
   const std::string members = encode_conf_state(members_);
@@ -179,10 +179,10 @@ void RaftNode::tick() {
   // Offers a snapshot again to members that did not get it.
   const auto retry_timeout = kSnapshotRetryTimeouts * options_.election_timeout;
   for (auto it = snapshot_offered_at_.begin(); it != snapshot_offered_at_.end();) {
-    cc_member member{};
-    const bool is_pending = cc_raft_member(raft_.get(), it->first, &member) && member.snapshot;
+    cc_progress member{};
+    const bool is_pending = cc_raft_progress(raft_.get(), it->first, &member) && member.snapshot;
     const bool late = clock_.now() - it->second >= retry_timeout;
-    if (is_pending && late) fail_on_error(cc_raft_snapshot_sent(raft_.get(), it->first, false));
+    if (is_pending && late) fail_on_error(cc_raft_report_snapshot(raft_.get(), it->first, false));
     it = !is_pending || late ? snapshot_offered_at_.erase(it) : std::next(it);
   }
   process_ready();
@@ -200,7 +200,7 @@ void RaftNode::mark_alive(MemberId member) {
   if (!is_running() || member == 0) return;
   if (role() == Role::leader) last_contacts_[member] = clock_.now();
   if (status_.leader == member) last_leader_contact_ = clock_.now();
-  fail_on_error(cc_raft_alive(raft_.get(), member));
+  fail_on_error(cc_raft_report_alive(raft_.get(), member));
 }
 
 void RaftNode::step(MemberId from, std::string_view message) {
@@ -222,7 +222,7 @@ bool RaftNode::is_allowed_from_observer(std::string_view message) const {
 
 void RaftNode::on_hello(MemberId member) {
   if (!is_running()) return;
-  fail_on_error(cc_raft_unreachable(raft_.get(), member));
+  fail_on_error(cc_raft_report_unreachable(raft_.get(), member));
   process_ready();
 }
 
@@ -263,7 +263,7 @@ void RaftNode::flush() {
 // Handles the work that raft-rs returns, until there is none left.
 void RaftNode::process_ready() {
   while (!failure_ && !closing_) {
-    ReadyPtr ready(cc_raft_take(raft_.get()));
+    ReadyPtr ready(cc_raft_take_ready(raft_.get()));
     if (!ready) break;
     handle_ready(std::move(ready));
   }
@@ -277,7 +277,7 @@ void RaftNode::process_ready() {
           last_index());
   }
   latency_monitor_.on_log_advanced(status_.last, status_.commit);
-  snapshotter_.set_copy_requested(status_.snapshot_wanted, status_.last);
+  snapshotter_.set_copy_requested(status_.needs_snapshot, status_.last);
   if (role() != Role::leader) pending_change_index_ = 0;
 }
 
@@ -287,16 +287,16 @@ void RaftNode::handle_ready(ReadyPtr ready) {
   if (failure_) return;
   // Only a leader has these. Its followers may write an entry before it does, because it counts itself only when the
   // entry is on its own disk (section 10.2.1 of Ongaro's thesis).
-  for (const cc_message& message : std::span(ready->now, ready->now_n))
+  for (const cc_message& message : std::span(ready->messages, ready->message_count))
     send(message);
-  for (const cc_entry& entry : std::span(ready->committed, ready->committed_n))
+  for (const cc_entry& entry : std::span(ready->committed, ready->committed_count))
     apply(entry);
-  read_states_.insert(read_states_.end(), ready->reads, ready->reads + ready->reads_n);
-  if (ready->entries_n > 0) last_term_ = ready->entries[ready->entries_n - 1].term;
+  read_states_.insert(read_states_.end(), ready->reads, ready->reads + ready->read_count);
+  if (ready->entry_count > 0) last_term_ = ready->entries[ready->entry_count - 1].term;
   if (ready->snapshot.index > 0) last_term_ = ready->snapshot.term;
   // Even a Ready without entries waits for earlier writes, because its responses may acknowledge them.
   unpersisted_readies_.push_back(std::move(ready));
-  if (persisting_count_ == 0 && unpersisted_readies_.size() == 1 && unpersisted_readies_.front()->entries_n == 0 &&
+  if (persisting_count_ == 0 && unpersisted_readies_.size() == 1 && unpersisted_readies_.front()->entry_count == 0 &&
       unpersisted_readies_.front()->snapshot.index == 0)
     advance_persisted(1);
 }
@@ -316,7 +316,7 @@ void RaftNode::persist_ready() {
   std::size_t ready_count = 0;
   for (const ReadyPtr& ready : unpersisted_readies_) {
     if (ready->snapshot.index > 0 || entries.size() >= kMaxEntriesPerWrite) break;
-    if (ready->entries_n > 0) {
+    if (ready->entry_count > 0) {
       const Index first = ready->entries[0].index;
       CHECK(first <= last_stored_index_ + 1, first, last_stored_index_);
       if (first <= last_stored_index_) {
@@ -326,11 +326,11 @@ void RaftNode::persist_ready() {
         unapplied_changes_.erase(unapplied_changes_.lower_bound(first), unapplied_changes_.end());
         storage_.truncate(first);
       }
-      for (const cc_entry& entry : std::span(ready->entries, ready->entries_n)) {
+      for (const cc_entry& entry : std::span(ready->entries, ready->entry_count)) {
         entries.push_back(to_disk_entry(entry));
         if (entry.kind == CC_MEMBERS) unapplied_changes_.insert(entry.index);
       }
-      last_stored_index_ = first + ready->entries_n - 1;
+      last_stored_index_ = first + ready->entry_count - 1;
     }
     ++ready_count;
   }
@@ -376,9 +376,9 @@ void RaftNode::advance_persisted(std::size_t ready_count) {
   for (; ready_count > 0 && !failure_ && !closing_; --ready_count) {
     const ReadyPtr ready = std::move(unpersisted_readies_.front());
     unpersisted_readies_.pop_front();
-    for (const cc_message& message : std::span(ready->after, ready->after_n))
+    for (const cc_message& message : std::span(ready->persisted_messages, ready->persisted_message_count))
       send(message);
-    fail_on_error(cc_raft_written(raft_.get(), ready->number));
+    fail_on_error(cc_raft_on_persisted(raft_.get(), ready->number));
   }
 }
 
@@ -442,11 +442,11 @@ bool RaftNode::can_accept_proposals() const {
 }
 
 bool RaftNode::has_pending_membership_change() const {
-  return !status_.may_change || applied_.index < pending_change_index_;
+  return !status_.can_change_membership || applied_.index < pending_change_index_;
 }
 
 void RaftNode::request_read_index(std::uint64_t context) {
-  fail_on_error(cc_raft_read(raft_.get(), context));
+  fail_on_error(cc_raft_read_index(raft_.get(), context));
   process_ready();
 }
 
@@ -523,11 +523,11 @@ void RaftNode::fill_status(Status& status) const {
     Status::MemberStatus& server = status.members[i];
     const MemberId id = members_.items[i].id;
     const bool self = id == self_;
-    cc_member progress{};
+    cc_progress progress{};
     server.site = self ? options_.site : members_.items[i].site;
     server.reachable = self || (is_leader && is_recently_active(id));
     server.match_index = self                                                      ? status_.written
-                         : is_leader && cc_raft_member(raft_.get(), id, &progress) ? progress.match
+                         : is_leader && cc_raft_progress(raft_.get(), id, &progress) ? progress.match
                                                                                    : 0;
   }
 }

@@ -132,7 +132,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // be applied before the read is served. `context` must be unique across all nodes. The response can be lost silently;
   // retry with a new context.
   void request_read_index(std::uint64_t context);
-  std::vector<cc_read> take_read_states() { return std::exchange(read_states_, {}); }
+  std::vector<cc_read_state> take_read_states() { return std::exchange(read_states_, {}); }
 
   // Starts a snapshot, after which the log is compacted. Returns false if another is being written or received; retry
   // in the next poll.
@@ -161,7 +161,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   Index commit_index() const { return status_.commit; }
   // Returns true if this node is the leader and has committed an entry of its own term. Until then, its commit index
   // may be outdated (section 8 of the Raft paper).
-  bool has_committed_in_term() const { return role() == Role::leader && status_.reads; }
+  bool has_committed_in_term() const { return role() == Role::leader && status_.has_committed_in_term; }
   Index applied_index() const { return missing_state_ ? 0 : applied_.index; }  // Passed to the delegate so far.
   Index snapshot_index() const {
     return snapshotter_.has_snapshot() ? snapshotter_.latest().index : 0;
@@ -261,9 +261,9 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   std::map<MemberId, SteadyTime> last_contacts_;
   SteadyTime last_leader_contact_{};
   std::optional<EarlyElection> early_election_;  // while no leader is known
-  std::vector<cc_read> read_states_;
+  std::vector<cc_read_state> read_states_;
 
-  std::uint64_t cached_entry_bytes_ = 0;  // Bytes applied since the last cc_raft_forget_applied().
+  std::uint64_t cached_entry_bytes_ = 0;  // Bytes applied since the last cc_raft_evict_applied().
   Snapshotter snapshotter_;
   SnapshotReceiver snapshot_receiver_;
   std::map<MemberId, SteadyTime> snapshot_offered_at_;  // when a snapshot was offered, by member

@@ -33,7 +33,7 @@ void RaftNode::request_missing_state() {
   } else if (const MemberId next = choose_successor(); next != 0) {
     no_successor_ = {};
     kLog.info("this node has no state; transferring leadership", {{"to", find_node_id(next).text()}});
-    fail_on_error(cc_raft_transfer(raft_.get(), next));
+    fail_on_error(cc_raft_transfer_leader(raft_.get(), next));
   } else {
     report_no_successor();
   }
@@ -46,9 +46,9 @@ MemberId RaftNode::choose_successor() {
   MemberId earliest = 0;
   Index first = status_.first;
   for (const Member& member : members_.items) {
-    cc_member progress{};
+    cc_progress progress{};
     const bool can_lead = member.type == MemberType::voter && member.id != self_ && is_recently_active(member.id) &&
-                          cc_raft_member(raft_.get(), member.id, &progress) && progress.match == status_.last;
+                          cc_raft_progress(raft_.get(), member.id, &progress) && progress.match == status_.last;
     if (!can_lead) continue;
     const std::optional<Index> log_start = delegate_.first_index_if_state_missing(member.id);
     if (!log_start) {
@@ -60,7 +60,7 @@ MemberId RaftNode::choose_successor() {
   }
   // In turn, because one of them may not reach a majority.
   if (!with_state.empty()) return with_state[transfer_attempts_++ % with_state.size()];
-  return status_.snapshot_wanted ? earliest : 0;
+  return status_.needs_snapshot ? earliest : 0;
 }
 
 // Empty if a node with a state is catching up, and will take over.
@@ -68,8 +68,8 @@ std::string RaftNode::no_successor_reason() const {
   NodeId observer, too_old;
   for (const Member& member : members_.items) {
     if (!is_recently_active(member.id) || !has_state(member.id)) continue;
-    cc_member progress{};
-    if (status_.snapshot_wanted && cc_raft_member(raft_.get(), member.id, &progress) &&
+    cc_progress progress{};
+    if (status_.needs_snapshot && cc_raft_progress(raft_.get(), member.id, &progress) &&
         progress.match + 1 < status_.first) {
       too_old = member.node_id;
     } else if (member.type == MemberType::observer) {

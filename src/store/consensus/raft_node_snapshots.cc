@@ -38,10 +38,10 @@ void RaftNode::take_snapshot_if_due(bool force) {
 bool RaftNode::has_lagging_member(Index index) const {
   if (role() != Role::leader) return false;
   return std::ranges::any_of(members_.items, [&](const Member& member) {
-    cc_member progress{};
+    cc_progress progress{};
     const auto contact = last_contacts_.find(member.id);
     if (contact == last_contacts_.end() || clock_.now() - contact->second >= kLaggingMemberGracePeriod) return false;
-    return cc_raft_member(raft_.get(), member.id, &progress) && (progress.snapshot || progress.match < index);
+    return cc_raft_progress(raft_.get(), member.id, &progress) && (progress.snapshot || progress.match < index);
   });
 }
 
@@ -82,7 +82,7 @@ void RaftNode::evict_entries_if_single_node() {
       is_writing_snapshot())
     return;
   cached_entry_bytes_ = 0;
-  fail_on_error(cc_raft_forget_applied(raft_.get()));
+  fail_on_error(cc_raft_evict_applied(raft_.get()));
   process_ready();
 }
 

@@ -100,7 +100,7 @@ void RequestRouter::process_reads(RaftNode& raft, SteadyTime now) {
     read_requested_at_ = now;
     raft.request_read_index(context);
   }
-  for (const cc_read& read_state : raft.take_read_states()) {
+  for (const cc_read_state& read_state : raft.take_read_states()) {
     // A response meant for the process before a restart can have any context, and its index is too old.
     if (read_state.context >= next_read_context_) continue;
     const auto later = pending_reads_.upper_bound(read_state.context);

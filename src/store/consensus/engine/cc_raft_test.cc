@@ -34,13 +34,13 @@ std::string take(cc_bytes bytes) {
 }
 
 std::string encode_members(const std::vector<std::uint64_t>& voters, const std::vector<std::uint64_t>& learners = {}) {
-  return take(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
+  return take(cc_encode_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
 // "1 2 (3)": voters 1 and 2, learner 3. "1 2 old 1": the voters change from 1 to 1 and 2.
 std::string describe(std::string_view members) {
   std::string out;
-  cc_members_each(view(members), &out, [](void* text, std::uint64_t id, bool voter, bool old) {
+  cc_for_each_member(view(members), &out, [](void* text, std::uint64_t id, bool voter, bool old) {
     std::string& described = *static_cast<std::string*>(text);
     const std::string number = std::to_string(id);
     described += (described.empty() ? "" : " ") + (old ? "old " + number : voter ? number : "(" + number + ")");
@@ -78,9 +78,9 @@ class Member {
     const cc_raft_options options{.id = id,
                                   .election_ticks = 10,
                                   .heartbeat_ticks = 2,
-                                  .message_bytes = 1 << 20,
-                                  .messages_on_the_way = 16,
-                                  .proposed_bytes = 1 << 20,
+                                  .max_message_bytes = 1 << 20,
+                                  .max_inflight_messages = 16,
+                                  .max_uncommitted_bytes = 1 << 20,
                                   .seed = id};
     raft.reset(cc_raft_new(&options, 1, 0, start.commit, &snapshot, entries.data(), entries.size()));
     if (raft) work();
@@ -91,21 +91,21 @@ class Member {
     cc_raft_announce_commit(raft.get());
     take_work();
   }
-  // Does the work that cc_raft_take() returns.
+  // Does the work that cc_raft_take_ready() returns.
   void take_work() {
-    while (const std::unique_ptr<cc_ready, decltype(&cc_ready_free)> ready{cc_raft_take(raft.get()), cc_ready_free}) {
-      for (std::size_t i = 0; i < ready->now_n; ++i)
-        send(ready->now[i]);
-      for (std::size_t i = 0; i < ready->committed_n; ++i) {
+    while (const std::unique_ptr<cc_ready, decltype(&cc_ready_free)> ready{cc_raft_take_ready(raft.get()), cc_ready_free}) {
+      for (std::size_t i = 0; i < ready->message_count; ++i)
+        send(ready->messages[i]);
+      for (std::size_t i = 0; i < ready->committed_count; ++i) {
         const cc_entry& entry = ready->committed[i];
         applied.push_back({entry.index, entry.term, copy(entry.data), entry.kind});
         if (entry.kind == CC_MEMBERS) members = copy(entry.members);
       }
       writes_snapshot = writes_snapshot || (snapshots_take_forever && ready->snapshot.index > 0);
       if (writes_snapshot) continue;
-      for (std::size_t i = 0; i < ready->after_n; ++i)
-        send(ready->after[i]);
-      cc_raft_written(raft.get(), ready->number);
+      for (std::size_t i = 0; i < ready->persisted_message_count; ++i)
+        send(ready->persisted_messages[i]);
+      cc_raft_on_persisted(raft.get(), ready->number);
     }
   }
   void send(const cc_message& message) { sent.push_back({id, message.to, message.kind, copy(message.bytes)}); }
@@ -218,8 +218,8 @@ TEST_F(RaftCommit, IndexIsSentAloneIfNoEntriesFollow) {
 }
 
 TEST(RaftInterface, AppliesMembershipChangesOfALogFromAnotherEngine) {
-  const std::vector<cc_change> changes{{CC_ADD_VOTER, 2}, {CC_ADD_LEARNER, 3}};
-  const std::string change = take(cc_change_data(changes.data(), changes.size(), view("the addresses")));
+  const std::vector<cc_conf_change> changes{{CC_ADD_VOTER, 2}, {CC_ADD_LEARNER, 3}};
+  const std::string change = take(cc_encode_conf_change(changes.data(), changes.size(), view("the addresses")));
   const Member member({.commit = 3, .log = {{2, 1, "a command"}, {3, 1, change, CC_MEMBERS}}});
   ASSERT_EQ(member.applied.size(), 2);
   EXPECT_EQ(member.applied[0].data, "a command");
@@ -230,11 +230,11 @@ TEST(RaftInterface, AppliesMembershipChangesOfALogFromAnotherEngine) {
 TEST(RaftInterface, RejectsAChangeDuringAnotherOne) {
   Member member({});
   member.campaign();
-  const std::vector<cc_change> changes{{CC_ADD_VOTER, 2}};
-  EXPECT_TRUE(member.status().may_change);
-  EXPECT_EQ(cc_raft_change(member.raft.get(), changes.data(), changes.size(), {}), 3);
-  EXPECT_FALSE(member.status().may_change);
-  EXPECT_EQ(cc_raft_change(member.raft.get(), changes.data(), changes.size(), {}), 0);
+  const std::vector<cc_conf_change> changes{{CC_ADD_VOTER, 2}};
+  EXPECT_TRUE(member.status().can_change_membership);
+  EXPECT_EQ(cc_raft_propose_conf_change(member.raft.get(), changes.data(), changes.size(), {}), 3);
+  EXPECT_FALSE(member.status().can_change_membership);
+  EXPECT_EQ(cc_raft_propose_conf_change(member.raft.get(), changes.data(), changes.size(), {}), 0);
 }
 
 TEST(RaftInterface, StartsWithALogThatOverlapsTheSnapshot) {
@@ -310,7 +310,7 @@ TEST_F(RaftPanic, StopsTheEngineWithAReason) {
   EXPECT_THAT(cc_raft_error(empty.raft.get()), HasSubstr("out of range"));
 
   EXPECT_FALSE(cc_raft_tick(empty.raft.get()));
-  EXPECT_EQ(cc_raft_take(empty.raft.get()), nullptr);
+  EXPECT_EQ(cc_raft_take_ready(empty.raft.get()), nullptr);
   EXPECT_EQ(empty.propose("another"), 0);
   EXPECT_EQ(empty.status().role, 0);
   EXPECT_TRUE(cc_raft_tick(leader.raft.get())) << "other engines of the process work on";
@@ -389,9 +389,9 @@ TEST_F(RaftLeaderLost, LeaderRemainsWhileAMajorityHearsFromIt) {
 
 TEST_F(RaftLeaderLost, SignsOfLifeTakeThePlaceOfHeartbeats) {
   for (int i = 0; i < 100; ++i) {
-    cc_raft_alive(leader.raft.get(), 2);
-    cc_raft_alive(second.raft.get(), 1);
-    cc_raft_alive(third.raft.get(), 2);
+    cc_raft_report_alive(leader.raft.get(), 2);
+    cc_raft_report_alive(second.raft.get(), 1);
+    cc_raft_report_alive(third.raft.get(), 2);
     for (Member* const member : {&leader, &second, &third})
       member->tick(1);
   }
@@ -406,7 +406,7 @@ TEST_F(RaftLeaderLost, SignsOfLifeTakeThePlaceOfHeartbeats) {
 TEST_F(RaftLeaderLost, EntryIsSentOnceToAFollowerThatHasReconnected) {
   leader.tick(2);
   exchange(leader, second);
-  cc_raft_unreachable(leader.raft.get(), 2);
+  cc_raft_report_unreachable(leader.raft.get(), 2);
   leader.tick(2);
   second.receive(last_to(leader, 2).value());
   const Member::Message late_response = last_to(second, 1).value();
@@ -441,7 +441,7 @@ TEST(RaftInterface, IgnoresALateTransferWhileASnapshotIsWritten) {
   leader.tick(20);
   exchange(leader, follower);
   ASSERT_TRUE(leader.is_leader());
-  cc_raft_transfer(leader.raft.get(), 2);
+  cc_raft_transfer_leader(leader.raft.get(), 2);
   leader.work();
   const Member::Message late = last_to(leader, 2).value();
   leader.sent.clear();

@@ -52,16 +52,16 @@ std::vector<Status::JoinRequest> PeerDiscovery::join_requests(const MemberList& 
 void RaftNode::reconcile_voters() {
   if (has_pending_membership_change()) return;
   for (const Member& member : members_.items) {
-    cc_member progress{};
-    if (!cc_raft_member(raft_.get(), member.id, &progress)) {
-      const cc_change add_learner{.kind = CC_ADD_LEARNER, .id = member.id};
-      pending_change_index_ = cc_raft_change(raft_.get(), &add_learner, 1, to_ffi_bytes(members_.encode()));
+    cc_progress progress{};
+    if (!cc_raft_progress(raft_.get(), member.id, &progress)) {
+      const cc_conf_change add_learner{.kind = CC_ADD_LEARNER, .id = member.id};
+      pending_change_index_ = cc_raft_propose_conf_change(raft_.get(), &add_learner, 1, to_ffi_bytes(members_.encode()));
       return process_ready();
     }
     // A log longer than ours is not from this cluster: that node was restored on its own.
     const bool caught_up = is_recently_active(member.id) && !progress.snapshot && progress.match <= status_.last &&
                            progress.match + kMaxPromotionLag >= status_.last;
-    if (member.type != MemberType::joining || member.id == self_ || !caught_up || !status_.reads) continue;
+    if (member.type != MemberType::joining || member.id == self_ || !caught_up || !status_.has_committed_in_term) continue;
     if (!delegate_.can_vote(member.node_id)) continue;
     MemberList next = members_;
     std::ranges::find(next.items, member.id, &Member::id)->type = MemberType::voter;

@@ -49,7 +49,7 @@ Result<Index> RaftNode::propose_members(const MemberList& new_members) {
   if (role() != Role::leader || has_pending_membership_change()) {
     return fail(errors::MembershipChangeInProgress{});
   }
-  const std::vector<cc_change> changes = diff_members(members_, new_members);
+  const std::vector<cc_conf_change> changes = diff_members(members_, new_members);
   const std::string list = new_members.encode();
   Index index = 0;
   if (changes.empty()) {
@@ -57,7 +57,7 @@ Result<Index> RaftNode::propose_members(const MemberList& new_members) {
     const cc_bytes data = to_ffi_bytes(entry.bytes);
     index = cc_raft_propose(raft_.get(), &data, 1);
   } else {
-    index = cc_raft_change(raft_.get(), changes.data(), 1, to_ffi_bytes(list));
+    index = cc_raft_propose_conf_change(raft_.get(), changes.data(), 1, to_ffi_bytes(list));
   }
   if (index == 0) return fail(errors::MembershipChangeNotPossibleNow{});
   pending_change_index_ = index;
@@ -92,10 +92,10 @@ Result<> RaftNode::continue_as_sole_voter(const MemberList& new_members) {
 std::vector<NodeId> RaftNode::transfer_candidates() const {
   std::vector<std::pair<Index, NodeId>> found;
   for (const Member& member : members_.items) {
-    cc_member progress{};
+    cc_progress progress{};
     const bool is_voter = member.type == MemberType::voter && member.id != self_;
     if (is_voter && has_state(member.id) && !delegate_.is_slow(member.node_id) && is_recently_active(member.id) &&
-        cc_raft_member(raft_.get(), member.id, &progress))
+        cc_raft_progress(raft_.get(), member.id, &progress))
       found.emplace_back(progress.match, member.node_id);
   }
   std::ranges::sort(found, std::greater());
@@ -124,7 +124,7 @@ Result<> RaftNode::transfer_leadership(const NodeId& to) {
   }
   if (!has_state(member->id)) return fail(errors::NodeWithoutStateCannotLead{.node = to.text()});
   if (delegate_.is_slow(member->node_id)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
-  fail_on_error(cc_raft_transfer(raft_.get(), member->id));
+  fail_on_error(cc_raft_transfer_leader(raft_.get(), member->id));
   process_ready();
   return {};
 }

@@ -27,17 +27,17 @@ pub extern "C" fn cc_raft_set_panic_hook(hook: Option<extern "C" fn(*const c_cha
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn cc_members(voters: *const u64, n: usize, learners: *const u64, m: usize) -> CBytes {
+pub unsafe extern "C" fn cc_encode_members(voters: *const u64, n: usize, learners: *const u64, m: usize) -> CBytes {
     CBytes::leak(encode(&ConfState::from((slice(voters, n).to_vec(), slice(learners, m).to_vec()))))
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn cc_change_data(changes: *const CChange, n: usize, context: CBytes) -> CBytes {
+pub unsafe extern "C" fn cc_encode_conf_change(changes: *const CChange, n: usize, context: CBytes) -> CBytes {
     CBytes::leak(encode(&to_conf_change(changes, n, context)))
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn cc_change_context(data: CBytes) -> CBytes {
+pub unsafe extern "C" fn cc_conf_change_context(data: CBytes) -> CBytes {
     CBytes::leak(
         ConfChangeV2::parse_from_bytes(data.as_slice()).map(|change| change.context.to_vec()).unwrap_or_default(),
     )
@@ -51,15 +51,15 @@ pub unsafe extern "C" fn cc_bytes_free(bytes: CBytes) {
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn cc_members_each(
+pub unsafe extern "C" fn cc_for_each_member(
     members: CBytes,
     context: *mut c_void,
-    each: extern "C" fn(*mut c_void, u64, bool, bool),
+    visit: extern "C" fn(*mut c_void, u64, bool, bool),
 ) {
     let Ok(members) = ConfState::parse_from_bytes(members.as_slice()) else { return };
-    members.voters.iter().for_each(|id| each(context, *id, true, false));
-    members.learners.iter().for_each(|id| each(context, *id, false, false));
-    members.voters_outgoing.iter().for_each(|id| each(context, *id, false, true));
+    members.voters.iter().for_each(|id| visit(context, *id, true, false));
+    members.learners.iter().for_each(|id| visit(context, *id, false, false));
+    members.voters_outgoing.iter().for_each(|id| visit(context, *id, false, true));
 }
 
 #[no_mangle]
@@ -76,9 +76,9 @@ pub unsafe extern "C" fn cc_raft_new(
         id: options.id,
         election_tick: options.election_ticks as usize,
         heartbeat_tick: options.heartbeat_ticks as usize,
-        max_size_per_msg: options.message_bytes,
-        max_inflight_msgs: options.messages_on_the_way as usize,
-        max_uncommitted_size: options.proposed_bytes,
+        max_size_per_msg: options.max_message_bytes,
+        max_inflight_msgs: options.max_inflight_messages as usize,
+        max_uncommitted_size: options.max_uncommitted_bytes,
         ..Default::default()
     };
     let hard_state = HardState { term, vote, commit, ..Default::default() };
@@ -128,7 +128,7 @@ pub extern "C" fn cc_raft_forget_leader(engine: &mut Engine, leader: u64) -> boo
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_alive(engine: &mut Engine, member: u64) -> bool {
+pub extern "C" fn cc_raft_report_alive(engine: &mut Engine, member: u64) -> bool {
     run(engine, |engine| engine.record_contact(member))
 }
 
@@ -149,17 +149,17 @@ pub unsafe extern "C" fn cc_raft_allows_from_observer(engine: &Engine, message: 
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_written(engine: &mut Engine, number: u64) -> bool {
+pub extern "C" fn cc_raft_on_persisted(engine: &mut Engine, number: u64) -> bool {
     run(engine, |engine| engine.on_persisted(number))
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_unreachable(engine: &mut Engine, member: u64) -> bool {
+pub extern "C" fn cc_raft_report_unreachable(engine: &mut Engine, member: u64) -> bool {
     run(engine, |engine| engine.node.report_unreachable(member))
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_snapshot_sent(engine: &mut Engine, member: u64, arrived: bool) -> bool {
+pub extern "C" fn cc_raft_report_snapshot(engine: &mut Engine, member: u64, arrived: bool) -> bool {
     let status = if arrived { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
     run(engine, |engine| engine.node.report_snapshot(member, status))
 }
@@ -175,7 +175,7 @@ pub unsafe extern "C" fn cc_raft_compact(engine: &mut Engine, snapshot: &CSnapsh
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_forget_applied(engine: &mut Engine) -> bool {
+pub extern "C" fn cc_raft_evict_applied(engine: &mut Engine) -> bool {
     run(engine, |engine| {
         let log = &engine.node.raft.raft_log;
         let until = log.applied.min(log.persisted);
@@ -191,7 +191,7 @@ pub unsafe extern "C" fn cc_raft_propose(engine: &mut Engine, commands: *const C
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn cc_raft_change(
+pub unsafe extern "C" fn cc_raft_propose_conf_change(
     engine: &mut Engine,
     changes: *const CChange,
     n: usize,
@@ -207,17 +207,17 @@ pub extern "C" fn cc_raft_announce_commit(engine: &mut Engine) -> bool {
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_transfer(engine: &mut Engine, to: u64) -> bool {
+pub extern "C" fn cc_raft_transfer_leader(engine: &mut Engine, to: u64) -> bool {
     run(engine, |engine| engine.node.transfer_leader(to))
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_read(engine: &mut Engine, context: u64) -> bool {
+pub extern "C" fn cc_raft_read_index(engine: &mut Engine, context: u64) -> bool {
     run(engine, |engine| engine.node.read_index(context.to_be_bytes().to_vec()))
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_take(engine: &mut Engine) -> *mut CReady {
+pub extern "C" fn cc_raft_take_ready(engine: &mut Engine) -> *mut CReady {
     engine.catch_panic(null_mut(), |engine| {
         engine.take_ready().map_or(null_mut(), |batch| Box::into_raw(CReady::new(batch)))
     })
@@ -246,14 +246,14 @@ pub extern "C" fn cc_raft_status(engine: &Engine, out: &mut CStatus) {
         applied: raft.raft_log.applied,
         transferee: raft.lead_transferee.unwrap_or(0),
         election_elapsed: raft.election_elapsed as u64,
-        may_change: is_leader && !engine.has_pending_conf_change() && raft.lead_transferee.is_none(),
-        snapshot_wanted: engine.node.store().snapshot_needed.get(),
-        reads: is_leader && raft.commit_to_current_term(),
+        can_change_membership: is_leader && !engine.has_pending_conf_change() && raft.lead_transferee.is_none(),
+        needs_snapshot: engine.node.store().snapshot_needed.get(),
+        has_committed_in_term: is_leader && raft.commit_to_current_term(),
     };
 }
 
 #[no_mangle]
-pub extern "C" fn cc_raft_member(engine: &Engine, id: u64, out: &mut CMember) -> bool {
+pub extern "C" fn cc_raft_progress(engine: &Engine, id: u64, out: &mut CMember) -> bool {
     let members = engine.node.raft.prs();
     let Some(progress) = members.get(id) else { return false };
     *out = CMember {
