@@ -23,6 +23,7 @@ namespace cc {
 namespace {
 
 constexpr std::chrono::milliseconds kCancelPollInterval{200};
+constexpr std::chrono::milliseconds kExitPollInterval{2};  // A program usually exits right after closing its output.
 
 class PipeEnd {
  public:
@@ -129,6 +130,12 @@ Result<pid_t> spawn_process(const std::vector<std::string>& arguments, const Env
   return child;
 }
 
+// Does not reap the child, so its process id cannot be reused before wait_for_exit().
+bool is_child_running(pid_t child) {
+  siginfo_t info{};
+  return ::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid == 0;
+}
+
 int wait_for_exit(pid_t child) {
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
@@ -152,7 +159,8 @@ Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std
   set_nonblocking(err.read);
   ProcessResult result;
   write_available(in.write, stdin_text);
-  while (out.read.is_open() || err.read.is_open()) {
+  const auto is_output_open = [&] { return out.read.is_open() || err.read.is_open(); };
+  while (is_output_open() || is_child_running(child)) {
     if (deadline.is_expired()) {
       ::kill(-child, SIGKILL);
       wait_for_exit(child);
@@ -162,7 +170,8 @@ Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std
     std::array<pollfd, 3> ends{{{.fd = out.read.fd(), .events = POLLIN, .revents = 0},
                                 {.fd = err.read.fd(), .events = POLLIN, .revents = 0},
                                 {.fd = in.write.fd(), .events = POLLOUT, .revents = 0}}};
-    ::poll(ends.data(), ends.size(), static_cast<int>(std::min(kCancelPollInterval, deadline.remaining()).count()));
+    const auto interval = is_output_open() ? kCancelPollInterval : kExitPollInterval;
+    ::poll(ends.data(), ends.size(), static_cast<int>(std::min(interval, deadline.remaining()).count()));
     if (ends[0].revents != 0) read_available(out.read, result.stdout_text);
     if (ends[1].revents != 0) read_available(err.read, result.stderr_text);
     if (ends[2].revents != 0) write_available(in.write, stdin_text);

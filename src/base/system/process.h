@@ -23,8 +23,8 @@ using EnvironmentVariables = std::map<std::string, std::string>;
 // Runs a program without a shell, and blocks until it exits. `arguments[0]` is its path, or a name to look up in PATH.
 // Arguments are visible to other users, so pass secrets in `variables` or `stdin_text`.
 //
-// A non-zero exit code is not an error. Fails with not_found if the program does not exist. If `deadline` expires while
-// its stdout or stderr is still open, kills its whole process group and fails with timeout.
+// A non-zero exit code is not an error. Fails with not_found if the program does not exist. If `deadline` expires,
+// kills the program's whole process group and fails with timeout.
 Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std::string_view stdin_text,
                                   const Deadline& deadline, const EnvironmentVariables& variables = {});
 

@@ -50,5 +50,12 @@ TEST(Process, EndsAtTheDeadlineWithItsChildren) {
   EXPECT_EQ(finished.error().code, Code::timeout);
 }
 
+TEST(Process, EndsAtTheDeadlineEvenAfterClosingItsOutput) {
+  const SystemClock clock;
+  const auto finished = run_process({"sh", "-c", "exec >&- 2>&-; sleep 60"}, "", {clock, clock.now() + 200ms});
+  ASSERT_FALSE(finished);
+  EXPECT_EQ(finished.error().code, Code::timeout);
+}
+
 }  // namespace
 }  // namespace cc
