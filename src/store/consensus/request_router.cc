@@ -364,6 +364,7 @@ void RequestRouter::expire_requests(SteadyTime now, const std::optional<Error>& 
   std::vector<Proposal> proposals;
   const auto is_expired = [now](const auto& pending) { return pending.deadline <= now; };
   std::vector<PendingMembershipChange> changes = extract_if(changes_, is_expired);
+  std::vector<PendingMembershipChange> forwarded_changes;
   std::vector<ReadBarrier> barriers = extract_if(barriers_, is_expired);
   for (auto& [context, waiting] : pending_reads_)
     std::ranges::move(extract_if(waiting, is_expired), std::back_inserter(barriers));
@@ -380,7 +381,7 @@ void RequestRouter::expire_requests(SteadyTime now, const std::optional<Error>& 
     } else {
       auto& pending = std::get<PendingMembershipChange>(it->second);
       expired = is_expired(pending);
-      if (expired) changes.push_back(std::move(pending));
+      if (expired) forwarded_changes.push_back(std::move(pending));
     }
     it = expired ? in_flight_by_id_.erase(it) : std::next(it);
   }
@@ -389,6 +390,8 @@ void RequestRouter::expire_requests(SteadyTime now, const std::optional<Error>& 
     barrier.on_done(std::unexpected(error));
   for (PendingMembershipChange& pending : changes)
     pending.on_done(std::unexpected(change_timeout_error(pending, error)));
+  for (PendingMembershipChange& pending : forwarded_changes)
+    pending.on_done(fail(errors::MembershipChangeNotConfirmed{}));
 }
 
 }  // namespace cc::consensus

@@ -17,6 +17,7 @@
 #include <gtest/gtest.h>
 
 #include "base/log.h"
+#include "store/consensus/errors.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/simulation/cluster.h"
 
@@ -151,6 +152,21 @@ TEST(SimulatedFollower, HearsNoLeaderInAMessageThatRaftIgnores) {
 
   ASSERT_EQ(follower.raft()->leader(), leader.id());
   if (follower.raft()->last_leader_contact() != last_contact) FAIL() << "the follower takes it for a heartbeat";
+}
+
+TEST(SimulatedFollower, DoesNotClaimThatAForwardedMembershipChangeNeverStarted) {
+  std::string_view reason;
+  CalmCluster calm;
+  Node& leader = *calm.cluster.leader();
+  Node& follower = calm.follower();
+  leader.clock.block(kStepsPerElectionTimeout / 2);
+  follower.replica()->change_membership({.kind = MembershipChange::Kind::remove, .node_id = follower.id()},
+                                        10 * kStepDuration,
+                                        [&](const Result<>& result) { reason = result ? "" : result.error().reason; });
+  calm.cluster.run(kStepsPerElectionTimeout);
+
+  EXPECT_EQ(leader.raft()->members().items.size(), 2U) << "the leader applies the change after the timeout";
+  EXPECT_EQ(reason, errors::MembershipChangeNotConfirmed::kReason);
 }
 
 // Whether a follower stays current for longer than a lease, only by the offers of a leader that then hangs.
