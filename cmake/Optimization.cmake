@@ -36,10 +36,10 @@ set(CC_HOT_FILES base/* documents/formats/* model/* monitoring/request_stats net
 set(CC_WARM_FILES
   documents/diff/* documents/edit/* documents/keys/* documents/lint/* documents/merge/* documents/promote/*
   documents/schema/* documents/search/*
-  store/state/index/* store/state/queries/address_range store/state/queries/queries_audit store/state/queries/queries_history
+  store/state/index/* store/state/queries/address_scanner store/state/queries/queries_audit store/state/queries/queries_history
   store/state/queries/queries_search server/service/configs/compare
   contract/operation contract/record contract/codec contract/configs/publish_response contract/configs/releases
-  server/node/admission server/node/io_thread server/node/state_machine server/node/preemption_policy)
+  server/node/admission server/node/io_thread server/node/state_machine server/node/thread_preemption_policy)
 
 foreach(level HOT WARM)
   set(CC_${level}_SOURCES "")

@@ -72,7 +72,7 @@ def render_header(file, entries):
     for entry in entries:
         fields = field_names(entry.english)
         values = ", ".join(f"&{name}" for name in fields)
-        members = f"ErrorValue {', '.join(fields)}; " if fields else ""
+        members = f"MessageArg {', '.join(fields)}; " if fields else ""
         result, factory = ("LocalizedMessage", "localized_message") if entry.code == "phrase" else ("Error", "error")
         lines.append(
             f'struct {type_name(entry.reason)} {{ static constexpr std::string_view kReason = "{entry.reason}"; {members}'

@@ -78,12 +78,12 @@ inline void use_library(std::string text, std::string_view view, std::uint64_t n
 }
 
 inline Task<Result<>> use_asio(asio::io_context& io, asio::thread_pool& pool, Result<> result) {
-  const asio::any_io_executor of_io = io.get_executor(), of_pool = pool.get_executor();
-  asio::ip::tcp::socket socket(of_io);
+  const asio::any_io_executor io_executor = io.get_executor(), pool_executor = pool.get_executor();
+  asio::ip::tcp::socket socket(io_executor);
   asio::steady_timer timer(io, std::chrono::seconds(1));
   boost::system::error_code error;
   co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, error));
-  co_await run_on_executor(of_pool, [] {});
+  co_await run_on_executor(pool_executor, [] {});
   co_return result;
 }
 

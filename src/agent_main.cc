@@ -11,7 +11,7 @@ constexpr cc::cli::CommandGroup kGroups[] = {{"Commands", kCommands}};
 }  // namespace
 
 int main(int argc, char** argv) {
-  cc::http::prepare_static_binary();
+  cc::http::disable_dynamic_module_loading();
   return cc::cli::run_cli(
       argc, argv,
       {.description = "Files and environment variables from configs of a config-center server.",

@@ -20,7 +20,7 @@ namespace {
 // The time zones and the CA certificates of the system are preferred: they get its updates.
 void prepare_portable_program(const cc::Path& directory) {
   ::prctl(PR_SET_NAME, "config-center");  // for ps and pgrep, which would show the loader
-  cc::http::prepare_static_binary();
+  cc::http::disable_dynamic_module_loading();
   cc::utf8_locale();
   if (::access("/usr/share/zoneinfo/Europe", R_OK) != 0) ::setenv("TZDIR", (directory / "zoneinfo").c_str(), 0);
   if (const std::string file = cc::http::find_system_ca_bundle(directory / "ca-certificates.crt"); !file.empty())
@@ -30,6 +30,6 @@ void prepare_portable_program(const cc::Path& directory) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (const auto directory = cc::portable_runtime_dir()) prepare_portable_program(*directory);
+  if (const auto directory = cc::bundled_runtime_dir()) prepare_portable_program(*directory);
   return cc::cli::run_cli(argc, argv);
 }

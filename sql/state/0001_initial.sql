@@ -282,7 +282,7 @@ CREATE TABLE change_request (
   revision INTEGER NOT NULL,  -- of the commit that set its contents
   due INTEGER NOT NULL,       -- when the leader publishes it; 0: it is not scheduled
   body BLOB NOT NULL,         -- log.ChangeRequest
-  owner TEXT NOT NULL         -- whose quotas it uses: src/server/identity/owner.h
+  owner TEXT NOT NULL         -- whose quotas it uses: src/server/identity/quota_owner.h
 ) STRICT;
 CREATE INDEX change_request_due ON change_request (due) WHERE due <> 0;
 CREATE INDEX change_request_open ON change_request (owner) WHERE status IN ('open', 'sent_back');

@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "agent/config_watcher.h"
-#include "agent/file_manager.h"
+#include "agent/file_reconciler.h"
 #include "agent/kubernetes/kubernetes_client.h"
 #include "agent/kubernetes/object_reconciler.h"
 #include "agent/logger.h"
-#include "agent/output_tracker.h"
+#include "agent/apply_status_tracker.h"
 #include "agent/status_reporter.h"
 #include "base/clock.h"
 
@@ -57,8 +57,8 @@ class OutputManager {
     has_new_configs_ = true;
     for (const FileSettings& file : settings_.files)
       tracker_.mark_applying(file.path.string(), file.selectors, configs_);
-    for (const ObjectSettings& object : settings_.objects)
-      tracker_.mark_applying(object.resource.to_string(), object.all_selectors(), configs_);
+    for (const KubeObjectSettings& object : settings_.objects)
+      tracker_.mark_applying(object.resource.to_string(), object.all_config_selectors(), configs_);
     reporter_.report(tracker_.reports());
   }
 
@@ -71,7 +71,7 @@ class OutputManager {
     }
     if (signal_targets_due_ && steady_now() >= *signal_targets_due_) {
       signal_targets_due_.reset();
-      if (files_.poll_signal_targets()) signal_targets_due_ = steady_now() + kSignalTargetPollInterval;
+      if (files_.poll_signaled_processes()) signal_targets_due_ = steady_now() + kSignalTargetPollInterval;
       report_files();
     }
     if (objects_due_ && steady_now() >= *objects_due_) update_objects();
@@ -93,7 +93,7 @@ class OutputManager {
   bool is_rolling_out() const { return objects_state_.requeue_at.has_value(); }
   bool is_applied() const {
     return files_ok_ && objects_state_.all_written &&
-           std::ranges::all_of(settings_.objects, [&](const ObjectSettings& object) {
+           std::ranges::all_of(settings_.objects, [&](const KubeObjectSettings& object) {
              return objects_.object_status(object.resource).state == ApplyState::applied;
            });
   }
@@ -102,9 +102,9 @@ class OutputManager {
   void update_files() {
     files_ok_ = files_.sync_files(configs_);
     // A program that waits for the ready file cannot be notified, and reads the files at its start.
-    if (!ready_) files_.cancel_pending_commands();
+    if (!ready_) files_.cancel_pending_hooks();
     report_files();  // a refusal does not wait for the commands of other files
-    files_ok_ &= files_.run_pending_commands();
+    files_ok_ &= files_.run_pending_hooks();
     report_files();
   }
 
@@ -118,8 +118,8 @@ class OutputManager {
     objects_due_.reset();
     if (settings_.objects.empty()) return;
     objects_state_ = objects_.reconcile(configs_, std::exchange(has_new_configs_, false));
-    for (const ObjectSettings& object : settings_.objects)
-      tracker_.set_status(object.resource.to_string(), object.all_selectors(), configs_,
+    for (const KubeObjectSettings& object : settings_.objects)
+      tracker_.set_status(object.resource.to_string(), object.all_config_selectors(), configs_,
                           objects_.object_status(object.resource));
     reporter_.report(tracker_.reports());
     if (objects_state_.all_written) objects_backoff_.reset();
@@ -131,11 +131,11 @@ class OutputManager {
   const AgentSettings& settings_;
   StatusReporter& reporter_;
   const bool once_;
-  FileManager files_;
+  FileReconciler files_;
   ObjectReconciler objects_;
   bool ready_;
   ConfigSet configs_;
-  OutputTracker tracker_;
+  ApplyStatusTracker tracker_;
   bool files_ok_ = false, has_new_configs_ = false;
   ObjectReconciler::ReconcileResult objects_state_;
   RetryBackoff files_backoff_, objects_backoff_;
@@ -152,7 +152,7 @@ bool ready_file_exists(const Path& ready_file) {
 Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool run_once,
                        int stop_fd) {
   if (!settings.objects.empty()) TRYV(KubernetesClient::in_cluster());
-  const std::vector<std::string> selectors = settings.all_selectors();
+  const std::vector<std::string> selectors = settings.all_config_selectors();
   auto initial = load_initial_configs(servers, selectors, cache, settings.start_timeout, stop_fd);
   while (!initial && !run_once && is_retryable(initial.error()) && !is_readable(stop_fd)) {
     log.error("no server responds; files are not updated", {{"reason", initial.error()}});
@@ -163,7 +163,7 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
     if (is_readable(stop_fd)) return true;
     return fail(std::move(initial).error());
   }
-  if (!initial->from_disk) save_or_warn(cache, initial->configs);
+  if (!initial->is_from_disk_cache) save_or_warn(cache, initial->configs);
   StatusReporter reporter(servers.options());
   OutputManager outputs(settings, cache.directory(), reporter, run_once);
   outputs.set_configs(initial->configs);
@@ -174,7 +174,7 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
       if (is_readable(stop_fd)) break;
       TRYV(outputs.run_due_tasks());
     }
-    if (initial->from_disk) reporter.report({});  // do not wait for a server again
+    if (initial->is_from_disk_cache) reporter.report({});  // do not wait for a server again
     return outputs.is_applied();
   }
   // The watcher keeps long-polling while a check or command runs, so that this instance is not considered lost.
@@ -182,7 +182,7 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
   do {
     if (auto latest = watcher.take_update()) outputs.set_configs(*std::move(latest));
     TRYV(outputs.run_due_tasks());
-    wait_readable({stop_fd, watcher.change_fd()}, outputs.time_until_due());
+    wait_readable({stop_fd, watcher.update_event_fd()}, outputs.time_until_due());
   } while (!is_readable(stop_fd));
   return true;
 }

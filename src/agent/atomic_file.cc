@@ -19,7 +19,7 @@ namespace {
 
 constexpr unsigned kModeBits = 07777;
 
-std::unexpected<Error> file_error(const ErrorValue& operation, const Path& path, int error) {
+std::unexpected<Error> file_error(const MessageArg& operation, const Path& path, int error) {
   const Code code = error == ENOSPC || error == EDQUOT    ? Code::exhausted
                     : error == EACCES || error == EPERM   ? Code::permission_denied
                     : error == ENOENT || error == ENOTDIR ? Code::not_found
@@ -100,7 +100,7 @@ Result<> parse_file_owner(std::string_view text, FilePermissions& permissions) {
   return {};
 }
 
-Result<AtomicFile> AtomicFile::write(const Path& path, std::string_view content, const FilePermissions& permissions) {
+Result<AtomicFile> AtomicFile::stage(const Path& path, std::string_view content, const FilePermissions& permissions) {
   const Path target = resolve_symlinks(path);
   Path temp_path = target.parent_path() / (".new-" + target.filename().string());
   if (target.extension() != path.extension()) temp_path += path.extension();
@@ -131,7 +131,7 @@ Result<> AtomicFile::commit() {
   return sync_directory(target_path_.parent_path());
 }
 
-Result<FileBackup> FileBackup::read(const Path& path) {
+Result<FileBackup> FileBackup::capture(const Path& path) {
   FileBackup backup;
   backup.target_path_ = resolve_symlinks(path);
   std::error_code error;
@@ -148,7 +148,7 @@ Result<> FileBackup::restore() const {
     return {};
   }
   if (is_file_up_to_date(target_path_, *content_, permissions_)) return {};
-  TRY(AtomicFile old, AtomicFile::write(target_path_, *content_, permissions_));
+  TRY(AtomicFile old, AtomicFile::stage(target_path_, *content_, permissions_));
   return old.commit();
 }
 

@@ -31,7 +31,7 @@ Result<> parse_file_owner(std::string_view text, FilePermissions& permissions);
 // because check commands infer the format from it. Follows symbolic links.
 class AtomicFile {
  public:
-  static Result<AtomicFile> write(const Path& path, std::string_view content, const FilePermissions& permissions);
+  static Result<AtomicFile> stage(const Path& path, std::string_view content, const FilePermissions& permissions);
   ~AtomicFile();  // deletes the new file unless commit() was called
   AtomicFile(AtomicFile&& other) noexcept
       : target_path_(std::move(other.target_path_)), temp_path_(std::exchange(other.temp_path_, Path())) {}
@@ -52,7 +52,7 @@ class AtomicFile {
 // An in-memory copy of a file's content, mode and owner, or a record that the file did not exist.
 class FileBackup {
  public:
-  static Result<FileBackup> read(const Path& path);
+  static Result<FileBackup> capture(const Path& path);
   Result<> restore() const;  // Restores the file atomically.
 
  private:

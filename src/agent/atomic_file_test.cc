@@ -28,7 +28,7 @@ class AtomicFileTest : public ::testing::Test {
 
 TEST_F(AtomicFileTest, KeepsTheOldContentUntilReplaced) {
   ASSERT_TRUE(write_file(path_, "old", 0640));
-  auto next = AtomicFile::write(path_, "new", {});
+  auto next = AtomicFile::stage(path_, "new", {});
   ASSERT_TRUE(next) << next.error().message;
   EXPECT_EQ(read_file(path_), "old");
   EXPECT_EQ(read_file(next->temp_path()), "new");
@@ -40,15 +40,15 @@ TEST_F(AtomicFileTest, KeepsTheOldContentUntilReplaced) {
 
 TEST_F(AtomicFileTest, RemovesTheNewFileIfNotReplaced) {
   ASSERT_TRUE(write_file(path_, "old"));
-  ASSERT_TRUE(AtomicFile::write(path_, "new", {}));
+  ASSERT_TRUE(AtomicFile::stage(path_, "new", {}));
   EXPECT_EQ(read_file(path_), "old");
   EXPECT_EQ(files(), 1u);
 }
 
 TEST_F(AtomicFileTest, SetsTheMode) {
-  ASSERT_TRUE(AtomicFile::write(path_, "new", {.default_mode = 0600})->commit());
+  ASSERT_TRUE(AtomicFile::stage(path_, "new", {.default_mode = 0600})->commit());
   EXPECT_EQ(file_mode(path_), 0600u);
-  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0644})->commit());
+  ASSERT_TRUE(AtomicFile::stage(path_, "new", {.mode = 0644})->commit());
   EXPECT_EQ(file_mode(path_), 0644u);
 }
 
@@ -56,24 +56,24 @@ TEST_F(AtomicFileTest, FollowsSymbolicLinks) {
   ASSERT_TRUE(write_file(path_, "old"));
   const Path link = directory_.path() / "link";
   ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
-  ASSERT_TRUE(AtomicFile::write(link, "new", {})->commit());
+  ASSERT_TRUE(AtomicFile::stage(link, "new", {})->commit());
   EXPECT_TRUE(std::filesystem::is_symlink(link));
   EXPECT_EQ(read_file(path_), "new");
 }
 
 TEST_F(AtomicFileTest, KeepsTheExtensionForChecks) {
-  EXPECT_EQ(AtomicFile::write(path_, "new", {})->temp_path().filename(), ".new-shop.conf");
+  EXPECT_EQ(AtomicFile::stage(path_, "new", {})->temp_path().filename(), ".new-shop.conf");
   ASSERT_TRUE(write_file(path_, "old"));
   const Path link = directory_.path() / "link.yaml";
   ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
-  EXPECT_EQ(AtomicFile::write(link, "new", {})->temp_path().extension(), ".yaml");
+  EXPECT_EQ(AtomicFile::stage(link, "new", {})->temp_path().extension(), ".yaml");
 }
 
 TEST_F(AtomicFileTest, RestoresABackup) {
-  const auto missing_backup = FileBackup::read(path_);
+  const auto missing_backup = FileBackup::capture(path_);
   ASSERT_TRUE(write_file(path_, "old", 0640));
-  const auto old_backup = FileBackup::read(path_);
-  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0600})->commit());
+  const auto old_backup = FileBackup::capture(path_);
+  ASSERT_TRUE(AtomicFile::stage(path_, "new", {.mode = 0600})->commit());
   ASSERT_TRUE(old_backup->restore());
   EXPECT_TRUE(is_file_up_to_date(path_, "old", {.mode = 0640}));
   ASSERT_TRUE(missing_backup->restore());
@@ -81,7 +81,7 @@ TEST_F(AtomicFileTest, RestoresABackup) {
 }
 
 TEST_F(AtomicFileTest, ReportsErrorsOfTheSystem) {
-  const auto next = AtomicFile::write(directory_.path() / "none" / "a", "x", {});
+  const auto next = AtomicFile::stage(directory_.path() / "none" / "a", "x", {});
   ASSERT_FALSE(next);
   EXPECT_THAT(next.error().message, HasSubstr("No such file or directory"));
 }

@@ -30,27 +30,27 @@ std::uint64_t numeric_header(const http::ClientResponse& response, std::string_v
   return parse_uint(response.header(header), header).value_or(0);
 }
 
-api_client::DeltaBase delta_base(const ConfigSet& known, const std::string& address) {
-  const auto it = known.by_address.find(address);
-  if (it == known.by_address.end() || it->second.is_secret) return {};
+api_client::DeltaBase delta_base(const ConfigSet& known_configs, const std::string& address) {
+  const auto it = known_configs.by_address.find(address);
+  if (it == known_configs.by_address.end() || it->second.is_secret) return {};
   return {.release_number = it->second.release_number, .content = it->second.content};
 }
 
 // Reads a config at `revision` or later.
 Result<FetchedConfig> read_config(ServerPool& servers, const std::string& address, Revision revision,
-                                  const ConfigSet& known) {
+                                  const ConfigSet& known_configs) {
   const auto request = api_client::with_consistency(
       api_client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_config_address(address))}),
       {.consistency = {}, .min_revision = std::to_string(revision)});
   TRY(http::ClientResponse response,
-      api_client::read_with_delta(make_sender(servers), request, delta_base(known, address)));
+      api_client::read_with_delta(make_sender(servers), request, delta_base(known_configs, address)));
   if (!response.header("X-Config-Masked").empty()) {
     return fail(errors::AgentSecretDenied{.key = address});
   }
   // The program would take it for the password.
   if (!find_encrypted_value(response.body).empty()) return fail(errors::AgentValueDenied{.key = address});
   return FetchedConfig{.address = address,
-                       .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
+                       .format = parse_format(response.header("X-Config-Format")).value_or(ConfigFormat::text),
                        .revision = numeric_header(response, "X-Config-Revision"),
                        .release_number = numeric_header(response, "X-Config-Release"),
                        .is_secret = response.header("X-Config-Secret") == "true",
@@ -58,20 +58,20 @@ Result<FetchedConfig> read_config(ServerPool& servers, const std::string& addres
 }
 
 // Fetches the changed configs and any published in the meantime, so that configs published together are updated
-// together. The server sends deltas against `known` where it can.
+// together. The server sends deltas against `known_configs` where it can.
 Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string> selectors,
-                                api_client::ChangeBatch batch, const ConfigSet& known) {
-  ConfigSet configs = known;
+                                api_client::ChangeBatch batch, const ConfigSet& known_configs) {
+  ConfigSet configs = known_configs;
   for (int round = 0;; ++round) {
     if (batch.is_snapshot) configs.by_address.clear();
     if (batch.position.timeline != configs.position.timeline) configs.is_timeline_confirmed = false;
-    configs.is_timeline_confirmed |= !batch.is_stale;
+    configs.is_timeline_confirmed |= !batch.is_from_stale_node;
     configs.position = batch.position;
     // Fetched content can be newer than its event. A node that is behind it would report older content next round.
     Revision latest = batch.position.revision;
     for (const contract::WatchEvent& change : batch.changes) {
       auto config = change.deleted ? Result<FetchedConfig>(fail(Code::not_found, ""))
-                                   : read_config(servers, change.address, change.revision, known);
+                                   : read_config(servers, change.address, change.revision, known_configs);
       if (config) {
         latest = std::max(latest, config->revision);
         configs.by_address.insert_or_assign(change.address, *std::move(config));
@@ -85,9 +85,9 @@ Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string
     TRY(batch,
         api_client::wait_for_changes(make_sender(servers), watch_items(selectors), configs.position, {}, latest));
   }
-  if (api_client::has_timeline_changed(known.position, configs.position)) {
+  if (api_client::has_timeline_changed(known_configs.position, configs.position)) {
     log.warn("the cluster was restored or replaced; all configs were read again",
-             {{"revision", configs.position.revision}, {"before", known.position.revision}});
+             {{"revision", configs.position.revision}, {"before", known_configs.position.revision}});
   }
   return configs;
 }
@@ -120,16 +120,16 @@ std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::
   return found;
 }
 
-Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
+Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs) {
   TRY(api_client::ChangeBatch snapshot,
-      api_client::read_snapshot(make_sender(servers), watch_items(selectors), known.position));
-  return apply_changes(servers, selectors, std::move(snapshot), known);
+      api_client::fetch_watch_snapshot(make_sender(servers), watch_items(selectors), known_configs.position));
+  return apply_changes(servers, selectors, std::move(snapshot), known_configs);
 }
 
-Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
+Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs) {
   TRY(api_client::ChangeBatch batch, api_client::wait_for_changes(make_sender(servers), watch_items(selectors),
-                                                                  known.position, api_client::kLongPollTimeout));
-  return apply_changes(servers, selectors, std::move(batch), known);
+                                                                  known_configs.position, api_client::kLongPollTimeout));
+  return apply_changes(servers, selectors, std::move(batch), known_configs);
 }
 
 }  // namespace cc::agent

@@ -16,7 +16,7 @@ namespace cc::agent {
 
 struct FetchedConfig {
   std::string address;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   Revision revision = 0;
   ReleaseNumber release_number = 0;
   bool is_secret = false;
@@ -38,10 +38,10 @@ Result<> validate_selector(std::string_view selector);
 // several selectors takes the position of the last.
 std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors);
 
-// Fetches the configs that match `selectors`, omitting missing ones. Blocks. `known` is the result of an earlier fetch,
+// Fetches the configs that match `selectors`, omitting missing ones. Blocks. `known_configs` is the result of an earlier fetch,
 // or empty. It serves as the base for deltas, and the result is no older than it (see api_client/watch.h).
-Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known);
-// Blocks for up to a minute until `known` is out of date, and returns the current configs.
-Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known);
+Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs);
+// Blocks for up to a minute until `known_configs` is out of date, and returns the current configs.
+Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs);
 
 }  // namespace cc::agent

@@ -63,7 +63,7 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
     if (!cached) {
       // A proxy's error response can be an entire page.
       const Error& error = configs.error();
-      const ErrorValue cause = error.message.contains('\n') ? ErrorValue(first_line(error)) : ErrorValue(error);
+      const MessageArg cause = error.message.contains('\n') ? MessageArg(first_line(error)) : MessageArg(error);
       return fail(error.code, errors::AgentWithoutConfigs{.cause = cause, .copy = cached.error()});
     }
     log.warn(configs.error().is<errors::ServerOlderThanClient>()
@@ -72,7 +72,7 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
              {{"revision", cached->position.revision},
               {"copies", cache.directory().string()},
               {"reason", first_line(configs.error())}});
-    return InitialConfigs{.configs = *std::move(cached), .from_disk = true};
+    return InitialConfigs{.configs = *std::move(cached), .is_from_disk_cache = true};
   }
 }
 
@@ -82,8 +82,8 @@ ConfigWatcher::ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std:
       reporter_(reporter),
       selectors_(std::move(selectors)),
       cache_(std::move(cache)),
-      change_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
-      thread_([this, configs = std::move(initial.configs), from_disk = initial.from_disk](const std::stop_token& stop) {
+      update_event_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      thread_([this, configs = std::move(initial.configs), from_disk = initial.is_from_disk_cache](const std::stop_token& stop) {
         servers_.set_disconnect_callback([this] { reporter_.resend_all(); });
         run(stop, configs, from_disk);
         servers_.set_disconnect_callback({});
@@ -93,13 +93,13 @@ ConfigWatcher::~ConfigWatcher() {
   thread_.request_stop();
   servers_.interrupt();
   thread_.join();
-  ::close(change_fd_);
+  ::close(update_event_fd_);
 }
 
 std::optional<ConfigSet> ConfigWatcher::take_update() {
   std::uint64_t count = 0;
   const MutexLock lock(mutex_);
-  if (::read(change_fd_, &count, sizeof count) < 0) count = 0;  // it was not readable
+  if (::read(update_event_fd_, &count, sizeof count) < 0) count = 0;  // it was not readable
   return std::exchange(latest_, std::nullopt);
 }
 
@@ -108,7 +108,7 @@ void ConfigWatcher::publish_update(const ConfigSet& configs) {
   const MutexLock lock(mutex_);
   latest_ = configs;
   const std::uint64_t increment = 1;
-  if (::write(change_fd_, &increment, sizeof increment) < 0) return;  // it is already readable
+  if (::write(update_event_fd_, &increment, sizeof increment) < 0) return;  // it is already readable
 }
 
 void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool from_disk) {
@@ -118,7 +118,7 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
   for (bool failing = from_disk; !stop.stop_requested();) {
     if (failing) {
       interruptible_sleep(servers_.retry_after(), stop);
-      backoff.wait(stop);
+      backoff.sleep(stop);
     }
     const bool full_resync = from_disk || steady_now() >= resynced_at + kFullResyncInterval;
     auto next =

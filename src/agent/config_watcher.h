@@ -16,7 +16,7 @@ namespace cc::agent {
 
 struct InitialConfigs {
   ConfigSet configs;
-  bool from_disk = false;  // True if the configs came from the disk cache instead of a server.
+  bool is_from_disk_cache = false;  // True if the configs came from the disk cache instead of a server.
 };
 
 // Fetches the configs that match `selectors`. Blocks. While all servers are unreachable or older than the cache,
@@ -41,7 +41,7 @@ class ConfigWatcher {
   ConfigWatcher& operator=(const ConfigWatcher&) = delete;
 
   // Returns a descriptor, owned by the watcher, that is readable while an update is available.
-  int change_fd() const { return change_fd_; }
+  int update_event_fd() const { return update_event_fd_; }
   // Returns the latest configs, or nullopt if they have not changed since the last call.
   std::optional<ConfigSet> take_update();
 
@@ -53,7 +53,7 @@ class ConfigWatcher {
   StatusReporter& reporter_;
   const std::vector<std::string> selectors_;
   const DiskCache cache_;
-  const int change_fd_;
+  const int update_event_fd_;
   Mutex mutex_;
   std::optional<ConfigSet> latest_ GUARDED_BY(mutex_);
   std::jthread thread_;

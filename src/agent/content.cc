@@ -34,7 +34,7 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
   for (const std::string& warning : merged.warnings)
     options.on_warning(warning);
   TRY(const FlatKeyValues keys,
-      settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
+      settings.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, options.resolve_placeholders));
   if (settings.render_mode == RenderMode::from_template) {
     TRY(const std::string text, read_file(settings.template_file));
     std::map<std::string, std::string_view> contents;
@@ -45,12 +45,12 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
     return rendered;
   }
   if (settings.render_mode == RenderMode::json)
-    return render_merged_document(merged.documents, Format::json, merged.keys, keys);
+    return render_merged_document(merged.documents, ConfigFormat::json, merged.key_values, keys);
   if (settings.render_mode == RenderMode::yaml)
-    return render_merged_document(merged.documents, Format::yaml, merged.keys, keys);
+    return render_merged_document(merged.documents, ConfigFormat::yaml, merged.key_values, keys);
   if (settings.render_mode == RenderMode::properties) return format_properties(keys);
-  const RenderedVariables variables =
-      to_env_file_variables(keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_keys});
+  const RenderedEnvVariables variables =
+      to_env_file_variables(keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_format_keys});
   for (const std::string& warning : variables.warnings)
     options.on_warning(warning);
   return render_env_file(variables);

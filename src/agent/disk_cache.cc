@@ -69,7 +69,7 @@ Result<CacheEntry> read_cache_entry(const Path& file) {
     for (const boost::json::value& item : root.at("configs").as_array()) {
       FetchedConfig config{
           .address = std::string(item.at("key").as_string()),
-          .format = parse_format(std::string_view(item.at("format").as_string())).value_or(Format::text),
+          .format = parse_format(std::string_view(item.at("format").as_string())).value_or(ConfigFormat::text),
           .revision = item.at("revision").to_number<Revision>(),
           .release_number = item.at("version").to_number<ReleaseNumber>(),
           .is_secret = item.at("secret").as_bool(),

@@ -47,20 +47,20 @@ std::string to_dotnet_name(std::string_view key) {
 
 }  // namespace
 
-Result<VariableStyle> parse_variable_style(std::string_view text) {
-  if (text == "spring") return VariableStyle::spring;
-  if (text == "dotnet") return VariableStyle::dotnet;
-  if (text == "unchanged") return VariableStyle::verbatim;
+Result<EnvNameStyle> parse_env_name_style(std::string_view text) {
+  if (text == "spring") return EnvNameStyle::spring;
+  if (text == "dotnet") return EnvNameStyle::dotnet;
+  if (text == "unchanged") return EnvNameStyle::verbatim;
   return fail(errors::AgentVariableStyleUnknown{.text = text});
 }
 
-std::string VariableNaming::to_name(std::string_view key) const {
-  return prefix + to_variable_name(key, verbatim_keys.contains(key) ? VariableStyle::verbatim : style);
+std::string EnvNamingRules::to_env_name(std::string_view key) const {
+  return prefix + to_env_variable_name(key, verbatim_keys.contains(key) ? EnvNameStyle::verbatim : style);
 }
 
-std::string to_variable_name(std::string_view key, VariableStyle style) {
-  if (style == VariableStyle::verbatim) return std::string(key);
-  if (style == VariableStyle::dotnet) return to_dotnet_name(key);
+std::string to_env_variable_name(std::string_view key, EnvNameStyle style) {
+  if (style == EnvNameStyle::verbatim) return std::string(key);
+  if (style == EnvNameStyle::dotnet) return to_dotnet_name(key);
   std::string name;
   for (const char c : key) {
     if (c >= 'a' && c <= 'z') {
@@ -74,9 +74,9 @@ std::string to_variable_name(std::string_view key, VariableStyle style) {
   return name;
 }
 
-Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& keys, const PlaceholderOptions& options) {
+Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_values, const PlaceholderOptions& options) {
   std::map<std::string_view, const FlatKeyValue*> by_name;
-  for (const FlatKeyValue& entry : keys)
+  for (const FlatKeyValue& entry : key_values)
     by_name.emplace(entry.key, &entry);
   std::map<std::string, FlatKeyValue> used;
   const auto find_variable = [&](const std::string& name) -> const FlatKeyValue* {
@@ -84,10 +84,10 @@ Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& keys, c
     // With "$", it is not taken for a key that refers to itself.
     return value == nullptr ? nullptr : &used.try_emplace(name, FlatKeyValue{"$" + name, value}).first->second;
   };
-  return resolve_placeholders(keys, [&](std::string_view name) -> const FlatKeyValue* {
+  return resolve_placeholders(key_values, [&](std::string_view name) -> const FlatKeyValue* {
     if (const auto key = by_name.find(name); key != by_name.end()) {
-      if (options.override_naming)
-        if (const FlatKeyValue* from_env = find_variable(options.override_naming->to_name(name))) return from_env;
+      if (options.env_override_naming)
+        if (const FlatKeyValue* from_env = find_variable(options.env_override_naming->to_env_name(name))) return from_env;
       // PORT: ${PORT:80} can only mean the variable.
       const std::string& value = key->second->value;
       if (!value.contains(fmt::format("${{{}:", name)) && !value.contains(fmt::format("${{{}}}", name)))
@@ -99,17 +99,17 @@ Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& keys, c
     std::string spelling(name);
     const FlatKeyValue* found = find_variable(spelling);
     if (found != nullptr || !options.use_relaxed_binding) return found;
-    found = find_variable(to_variable_name(spelling));
+    found = find_variable(to_env_variable_name(spelling));
     std::ranges::replace(spelling, '-', '_');
-    return found != nullptr ? found : find_variable(to_variable_name(spelling));
+    return found != nullptr ? found : find_variable(to_env_variable_name(spelling));
   });
 }
 
-RenderedVariables to_env_variables(const FlatKeyValues& keys, const VariableNaming& naming) {
-  RenderedVariables variables;
+RenderedEnvVariables to_env_variables(const FlatKeyValues& key_values, const EnvNamingRules& naming) {
+  RenderedEnvVariables variables;
   std::map<std::string, std::string_view> key_by_name;
-  for (const auto& [key, value, type] : keys) {
-    const std::string name = naming.to_name(key);
+  for (const auto& [key, value, type] : key_values) {
+    const std::string name = naming.to_env_name(key);
     if (name.empty()) continue;
     if (!is_valid_env_name(std::string_view(name).substr(naming.prefix.size())) && name != naming.prefix) {
       variables.warnings.push_back(fmt::format(
@@ -135,8 +135,8 @@ RenderedVariables to_env_variables(const FlatKeyValues& keys, const VariableNami
   return variables;
 }
 
-RenderedVariables to_env_file_variables(const FlatKeyValues& keys, const VariableNaming& naming) {
-  RenderedVariables variables = to_env_variables(keys, naming);
+RenderedEnvVariables to_env_file_variables(const FlatKeyValues& key_values, const EnvNamingRules& naming) {
+  RenderedEnvVariables variables = to_env_variables(key_values, naming);
   std::erase_if(variables.values, [&](const auto& entry) {
     const bool has_separator = entry.first.find_first_of(".-") != std::string::npos;
     if (!has_separator && (entry.first.front() < '0' || entry.first.front() > '9')) return false;
@@ -147,7 +147,7 @@ RenderedVariables to_env_file_variables(const FlatKeyValues& keys, const Variabl
   return variables;
 }
 
-std::string render_env_file(const RenderedVariables& variables) {
+std::string render_env_file(const RenderedEnvVariables& variables) {
   std::string out;
   for (const auto& [name, value] : variables.values) {
     out += fmt::format("{}={}\n", name, quote_env_value(value));

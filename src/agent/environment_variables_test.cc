@@ -14,32 +14,32 @@ using ::testing::IsEmpty;
 using ::testing::Pair;
 
 TEST(VariableName, MatchesTheNamesOfSpringBoot) {
-  EXPECT_EQ(to_variable_name("spring.main.log-startup-info"), "SPRING_MAIN_LOGSTARTUPINFO");
-  EXPECT_EQ(to_variable_name("my.service[0].other"), "MY_SERVICE_0_OTHER");
-  EXPECT_EQ(to_variable_name("hosts[12]"), "HOSTS_12");
-  EXPECT_EQ(to_variable_name("acme.myProject.firstName"), "ACME_MYPROJECT_FIRSTNAME");
+  EXPECT_EQ(to_env_variable_name("spring.main.log-startup-info"), "SPRING_MAIN_LOGSTARTUPINFO");
+  EXPECT_EQ(to_env_variable_name("my.service[0].other"), "MY_SERVICE_0_OTHER");
+  EXPECT_EQ(to_env_variable_name("hosts[12]"), "HOSTS_12");
+  EXPECT_EQ(to_env_variable_name("acme.myProject.firstName"), "ACME_MYPROJECT_FIRSTNAME");
 }
 
 TEST(VariableName, KeepsUnderscoresAndReplacesOtherCharacters) {
-  EXPECT_EQ(to_variable_name("db_password"), "DB_PASSWORD");
-  EXPECT_EQ(to_variable_name("a b/c"), "A_B_C");
-  EXPECT_EQ(to_variable_name("größe"), "GR__E");
+  EXPECT_EQ(to_env_variable_name("db_password"), "DB_PASSWORD");
+  EXPECT_EQ(to_env_variable_name("a b/c"), "A_B_C");
+  EXPECT_EQ(to_env_variable_name("größe"), "GR__E");
 }
 
 TEST(Variables, UsesTheLaterOfTwoKeysWithOneName) {
-  const RenderedVariables variables = to_env_variables({{"max-threads", "1"}, {"maxThreads", "2"}});
+  const RenderedEnvVariables variables = to_env_variables({{"max-threads", "1"}, {"maxThreads", "2"}});
   EXPECT_THAT(variables.values, ElementsAre(Pair("MAXTHREADS", "2")));
   EXPECT_THAT(variables.warnings, ElementsAre(HasSubstr("\"maxThreads\" and not from \"max-threads\"")));
 }
 
 TEST(Variables, AddsThePrefix) {
-  const RenderedVariables variables = to_env_variables({{"server.port", "80"}}, {.prefix = "SHOP_"});
+  const RenderedEnvVariables variables = to_env_variables({{"server.port", "80"}}, {.prefix = "SHOP_"});
   EXPECT_THAT(variables.values, ElementsAre(Pair("SHOP_SERVER_PORT", "80")));
   EXPECT_THAT(variables.warnings, IsEmpty());
 }
 
 TEST(Variables, OmitsDangerousNamesAndInvalidValues) {
-  const RenderedVariables variables = to_env_variables({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}});
+  const RenderedEnvVariables variables = to_env_variables({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}});
   EXPECT_THAT(variables.values, IsEmpty());
   EXPECT_EQ(variables.warnings.size(), 2u);
 }
@@ -56,32 +56,32 @@ TEST(Placeholders, UseVariablesOfThisProcess) {
   EXPECT_EQ(first({{"a", "${cctest.db-host:x}"}}, {.use_relaxed_binding = true}), "set");
   const FlatKeyValues with_key{{"a", "${db.host}"}, {"db.host", "key"}};
   EXPECT_EQ(first(with_key, {.use_relaxed_binding = true}), "key");
-  EXPECT_EQ(first(with_key, {.override_naming = VariableNaming{.prefix = "CCTEST_"}}), "set");
+  EXPECT_EQ(first(with_key, {.env_override_naming = EnvNamingRules{.prefix = "CCTEST_"}}), "set");
   ::unsetenv("CCTEST_DB_HOST");
   ::unsetenv("CONFIG_CENTER_CCTEST");
 }
 
 TEST(VariablesFile, OmitsNamesThatBeginWithADigit) {
   const FlatKeyValues keys{{"2fa.enabled", "true"}, {"pool2", "5"}};
-  const RenderedVariables variables = to_env_file_variables(keys);
+  const RenderedEnvVariables variables = to_env_file_variables(keys);
   EXPECT_EQ(render_env_file(variables), "POOL2=\"5\"\n");
   EXPECT_THAT(variables.warnings, ElementsAre(HasSubstr("2FA_ENABLED is not set")));
   EXPECT_TRUE(to_env_variables(keys).values.contains("2FA_ENABLED")) << "a program can read it";
 }
 
 TEST(VariablesFile, QuotesForShellsAndSystemd) {
-  const RenderedVariables variables = to_env_variables({{"a", R"(say "$HOME" \ `x`)"}, {"b", "two\nlines"}});
+  const RenderedEnvVariables variables = to_env_variables({{"a", R"(say "$HOME" \ `x`)"}, {"b", "two\nlines"}});
   EXPECT_EQ(render_env_file(variables), "A=\"say \\\"\\$HOME\\\" \\\\ \\`x\\`\"\nB=\"two\nlines\"\n");
 }
 
 // findings/env-file-json.sh
 TEST(VariablesFile, UsesSingleQuotesThatNodejsAndDotenvReadToo) {
-  const RenderedVariables variables = to_env_variables({{"limits", R"({"max": 10})"}, {"password", "pa$$`"}});
+  const RenderedEnvVariables variables = to_env_variables({{"limits", R"({"max": 10})"}, {"password", "pa$$`"}});
   EXPECT_EQ(render_env_file(variables), "LIMITS='{\"max\": 10}'\nPASSWORD='pa$$`'\n");
 }
 
 TEST(VariablesFile, UsesDoubleQuotesForAValueWithASingleQuote) {
-  const RenderedVariables variables = to_env_variables({{"a", R"(it's "$5")"}, {"b", "it's"}});
+  const RenderedEnvVariables variables = to_env_variables({{"a", R"(it's "$5")"}, {"b", "it's"}});
   EXPECT_EQ(render_env_file(variables), "A=\"it's \\\"\\$5\\\"\"\nB=\"it's\"\n");
 }
 

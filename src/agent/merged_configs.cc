@@ -39,11 +39,11 @@ class DocumentSelector {
     if (!can_flatten(config->second.format)) {
       return fail(errors::AgentFormatWithoutKeys{.key = address, .format = to_string(config->second.format)});
     }
-    // select_sources() searches only for names with a known extension.
+    // select_property_sources() searches only for names with a known extension.
     const std::optional<std::string_view> stem = config_name_stem(address);
     const std::string searched = stem ? address : address + ".yml";
     TRY(SelectedDocuments documents,
-        run_query({.application_prefixes = {{""}}, .config_stems = {stem ? std::string(*stem) : address}},
+        run_query({.application_prefixes = {{""}}, .config_base_names = {stem ? std::string(*stem) : address}},
                   [&](const std::string& name) { return name == searched ? find_documents(address) : nullptr; }));
     for (SelectedDocument& entry : documents)
       entry.address = address;
@@ -61,7 +61,7 @@ class DocumentSelector {
     }
     if (directories.empty()) return SelectedDocuments();
     // The first of several is like the shared application: the others can import its configs.
-    SourceQuery query{.shared_prefixes = {directories.front()}};
+    PropertySourceQuery query{.shared_prefixes = {directories.front()}};
     for (const std::string& directory : directories | std::views::drop(1))
       query.application_prefixes.push_back({directory});
     visited_.clear();
@@ -91,16 +91,16 @@ class DocumentSelector {
   }
 
   // Profiles that the configs add stay active for later calls.
-  Result<SelectedDocuments> run_query(SourceQuery query, const DocumentLookup& find) {
+  Result<SelectedDocuments> run_query(PropertySourceQuery query, const DocumentLookup& find) {
     query.profiles = profiles_;
-    TRY(SourceSelection selection, select_sources(query, find));
+    TRY(PropertySourceSelection selection, select_property_sources(query, find));
     if (error_) return fail(*error_);
     profiles_ = std::move(selection.profiles);
     return std::move(selection.documents);
   }
 
   // Skips configs that were already selected.
-  Result<SelectedDocuments> select_unvisited(SourceQuery query) {
+  Result<SelectedDocuments> select_unvisited(PropertySourceQuery query) {
     return run_query(std::move(query), [this](const std::string& address) {
       return visited_.insert(address).second ? find_documents(address) : nullptr;
     });
@@ -120,7 +120,7 @@ class DocumentSelector {
     std::vector<std::pair<std::string, std::optional<std::string_view>>> remaining;
     std::set<std::string_view> stems;
     for (const FetchedConfig* config : select_configs(configs_, std::span(&directory, 1))) {
-      if (config->format == Format::text && format_from_extension(config->address) == Format::env) {
+      if (config->format == ConfigFormat::text && format_from_extension(config->address) == ConfigFormat::env) {
         warnings.push_back(
             fmt::format("{} is left out, because its format is text; publish it with --format env", config->address));
       }
@@ -147,7 +147,7 @@ class DocumentSelector {
         continue;
       }
       TRY(const SelectedDocuments found,
-          stem ? select_unvisited({.application_prefixes = {{directory}}, .config_stems = {std::string(*stem)}})
+          stem ? select_unvisited({.application_prefixes = {{directory}}, .config_base_names = {std::string(*stem)}})
                : select_by_address(address));
       visited_.insert(address);
       documents.insert(documents.end(), found.begin(), found.end());
@@ -157,7 +157,7 @@ class DocumentSelector {
 
   const ConfigSet& configs_;
   const bool has_profiles_;
-  std::vector<std::string> profiles_ = SourceQuery().profiles;
+  std::vector<std::string> profiles_ = PropertySourceQuery().profiles;
   std::map<std::string, FlatDocuments> flattened_;
   std::set<std::string> visited_;
   std::optional<Error> error_;
@@ -177,7 +177,7 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
     selected.insert(selected.begin(), found.begin(), found.end());
     selectors = selectors.subspan(std::max<std::size_t>(prefixes, 1));
   }
-  MergedConfigs merged{.keys = {}, .documents = {}, .warnings = std::move(selector.warnings)};
+  MergedConfigs merged{.key_values = {}, .documents = {}, .warnings = std::move(selector.warnings)};
   std::vector<const FlatDocument*> documents;
   std::vector<FlatDocumentRef> with_formats;
   for (const SelectedDocument& entry : selected) {
@@ -187,13 +187,13 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
     documents.push_back(entry.document);
     with_formats.push_back({config.format, entry.document});
   }
-  merged.keys = merge_documents(documents);
-  merged.env_keys = collect_env_file_keys(with_formats);
+  merged.key_values = merge_documents(documents);
+  merged.env_format_keys = collect_env_file_keys(with_formats);
   return merged;
 }
 
-Result<FlatKeyValues> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve) {
-  return resolve(escape_placeholders(merged.keys, merged.env_keys));
+Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, const PlaceholderResolver& resolve) {
+  return resolve(escape_placeholders(merged.key_values, merged.env_format_keys));
 }
 
 }  // namespace cc::agent

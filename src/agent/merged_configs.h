@@ -16,18 +16,18 @@ namespace cc::agent {
 
 // Refers to the ConfigSet that it was merged from, which must outlive it.
 struct MergedConfigs {
-  FlatKeyValues keys;                 // placeholders are not replaced
+  FlatKeyValues key_values;                 // placeholders are not replaced
   std::vector<MergeInput> documents;  // the first wins
   std::vector<std::string> warnings;  // Messages about skipped configs.
-  KeyNames env_keys{};                // the keys whose values come from the format env
+  KeyNames env_format_keys{};                // the keys whose values come from the format env
 };
 
 using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;
 // Returns the keys with their placeholders replaced by `resolve`. Values from configs in env format are left as is.
-Result<FlatKeyValues> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve);
+Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, const PlaceholderResolver& resolve);
 
 // Merges the selected configs; later selectors win. Consecutive prefixes act like the applications of one server
-// request: select_sources() chooses their `application` configs, which take precedence over the other configs of a
+// request: select_property_sources() chooses their `application` configs, which take precedence over the other configs of a
 // prefix. NAME-PROFILE.yml is skipped if the profile is inactive and either NAME is `application`, or `profiles` is not
 // empty and another config has the same NAME.
 //

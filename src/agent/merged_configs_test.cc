@@ -14,7 +14,7 @@ class MergedConfigsTest : public ::testing::Test {
 
   void put(const std::string& name, const std::string& yaml) {
     const std::string key = "dev/" + name;
-    configs_.by_address[key] = {.address = key, .format = Format::yaml, .content = yaml};
+    configs_.by_address[key] = {.address = key, .format = ConfigFormat::yaml, .content = yaml};
   }
   Values values(std::vector<std::string> names, const std::vector<std::string>& profiles = {}) {
     for (std::string& name : names)
@@ -22,7 +22,7 @@ class MergedConfigsTest : public ::testing::Test {
     const MergedConfigs merged = merge_configs(configs_, names, profiles).value();
     warnings_ = merged.warnings;
     Values found;
-    for (const FlatKeyValue& entry : merged.keys)
+    for (const FlatKeyValue& entry : merged.key_values)
       if (!entry.key.starts_with("spring.")) found[entry.key] = entry.value;
     return found;
   }

@@ -76,7 +76,7 @@ bool ProcessGroup::is_empty() const {
   return leader_ == 0 || (exit_status_ && ::kill(-leader_, 0) != 0);
 }
 
-bool ProcessGroup::has_terminal() const {
+bool ProcessGroup::owns_terminal() const {
   return terminal_fd_ >= 0 && leader_ != 0 && ::tcgetpgrp(terminal_fd_) == leader_;
 }
 

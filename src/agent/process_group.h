@@ -38,7 +38,7 @@ class ProcessGroup {
   bool is_empty() const;
   // Returns whether the group owns the terminal, so that keys such as Ctrl-C reach only the program. Remains true after
   // the program exits.
-  bool has_terminal() const;
+  bool owns_terminal() const;
 
  private:
   void handle_stop_signal(int signal) const;

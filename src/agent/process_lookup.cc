@@ -30,7 +30,7 @@ std::optional<pid_t> find_parent_pid_if_named(const Path& directory, std::string
 
 }  // namespace
 
-std::vector<pid_t> find_main_processes(std::string_view name) {
+std::vector<pid_t> find_top_level_processes(std::string_view name) {
   std::map<pid_t, pid_t> parents;
   std::error_code error;
   for (std::filesystem::directory_iterator it("/proc", error), end; !error && it != end; it.increment(error)) {

@@ -10,6 +10,6 @@ namespace cc::agent {
 
 // Returns the other running processes whose name or executable is `name`. Skips those whose parent also matches,
 // because they are workers that the parent controls.
-std::vector<pid_t> find_main_processes(std::string_view name);
+std::vector<pid_t> find_top_level_processes(std::string_view name);
 
 }  // namespace cc::agent

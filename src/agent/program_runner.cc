@@ -11,11 +11,11 @@
 #include <random>
 #include <utility>
 
-#include "agent/action.h"
+#include "agent/hook.h"
 #include "agent/config_watcher.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
-#include "agent/fallback_tracker.h"
+#include "agent/last_good_config_tracker.h"
 #include "agent/logger.h"
 #include "agent/merged_configs.h"
 #include "agent/process_group.h"
@@ -27,7 +27,7 @@ namespace cc::agent {
 namespace {
 
 using std::chrono::milliseconds;
-using EnvMap = FallbackTracker::EnvMap;
+using EnvMap = LastGoodConfigTracker::EnvMap;
 
 constexpr int kExitNotFound = 127, kExitCannotExecute = 126;  // the exit statuses of a shell
 constexpr milliseconds kForever{-1};
@@ -83,13 +83,13 @@ class SignalQueue {
 
 class Supervisor {
  public:
-  Supervisor(const ProgramSettings& settings, SignalQueue& signals, FallbackTracker& tracker, StatusReporter& reporter)
+  Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, LastGoodConfigTracker& tracker, StatusReporter& reporter)
       : settings_(settings), signals_(signals), tracker_(tracker), reporter_(reporter) {}
 
   int run(ConfigWatcher& watcher) {
     if (const int failed = start(); failed != 0) return failed;
     for (;;) {
-      wait_readable({signals_.fd(), watcher.change_fd()}, time_until_next_event());
+      wait_readable({signals_.fd(), watcher.update_event_fd()}, time_until_next_event());
       while (const auto signal = signals_.next())
         handle_signal(*signal);
       if (auto configs = watcher.take_update()) handle_configs(*std::move(configs));
@@ -101,7 +101,7 @@ class Supervisor {
         if (const int failed = start(); failed != 0) return failed;
       }
       if (const auto due = next_stage_at(); due && steady_now() >= *due) {
-        tracker_.advance_stage();
+        tracker_.advance_probation();
         report();
       }
       if (change_due_ && steady_now() >= *change_due_) apply_change();
@@ -116,7 +116,7 @@ class Supervisor {
     kill_due_.reset();
     give_up_due_.reset();
     for (;;) {
-      const EnvMap& variables = tracker_.record_start(steady_now());
+      const EnvMap& variables = tracker_.activate_env(steady_now());
       const auto started = group_.start(settings_.command, build_environ(variables), signals_.original_mask());
       report();
       if (started) return 0;
@@ -126,29 +126,29 @@ class Supervisor {
   }
 
   void report() {
-    std::vector<ConfigReport> reports = tracker_.reports();
+    std::vector<ConfigApplyReport> reports = tracker_.apply_reports();
     // A running process keeps its variables, so its survival of a signal says nothing about them.
-    if (settings_.change_mode == ChangeMode::signal)
-      std::erase_if(reports, [](const ConfigReport& entry) { return entry.state != ApplyState::refused; });
+    if (settings_.change_mode == ConfigChangeMode::signal)
+      std::erase_if(reports, [](const ConfigApplyReport& entry) { return entry.state != ApplyState::refused; });
     reporter_.report(reports);
   }
 
   std::optional<SteadyTime> next_stage_at() const {
     if (is_restarting_ || is_shutting_down_ || group_.exit_status()) return std::nullopt;
-    return tracker_.next_stage_at();
+    return tracker_.next_probation_deadline();
   }
 
   bool try_rollback(int status) {
     const bool has_fallback = tracker_.try_fall_back_after_exit(status, steady_now());
     report();
-    if (!has_fallback || settings_.change_mode != ChangeMode::restart) return false;
+    if (!has_fallback || settings_.change_mode != ConfigChangeMode::restart) return false;
     if (!tracker_.has_pending_change()) log.warn("starting the program with the last good configs");
     return true;
   }
 
   // A person at the terminal can end the program without a signal to this process.
   void handle_exit() {
-    if (!is_restarting_ && !is_shutting_down_ && !group_.has_terminal())
+    if (!is_restarting_ && !is_shutting_down_ && !group_.owns_terminal())
       is_restarting_ = try_rollback(*group_.exit_status());
   }
 
@@ -196,7 +196,7 @@ class Supervisor {
   }
 
   void handle_configs(ConfigSet configs) {
-    auto variables = build_program_env(settings_, configs);
+    auto variables = build_child_env(settings_, configs);
     if (!variables)
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
     tracker_.submit_candidate(std::move(configs), std::move(variables));
@@ -211,10 +211,10 @@ class Supervisor {
   void apply_change() {
     change_due_.reset();
     if (group_.exit_status() || is_shutting_down_ || !tracker_.has_pending_change()) return;
-    if (settings_.change_mode == ChangeMode::signal) {
+    if (settings_.change_mode == ConfigChangeMode::signal) {
       log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
       group_.signal_leader(settings_.change_signal);
-      tracker_.record_start(steady_now());
+      tracker_.activate_env(steady_now());
       return;
     }
     log.info("configs changed; restarting the program");
@@ -222,9 +222,9 @@ class Supervisor {
     stop();
   }
 
-  const ProgramSettings& settings_;
+  const ChildProcessSettings& settings_;
   SignalQueue& signals_;
-  FallbackTracker& tracker_;
+  LastGoodConfigTracker& tracker_;
   StatusReporter& reporter_;
   ProcessGroup group_;
   bool is_restarting_ = false, is_shutting_down_ = false, has_sent_stop_signal_ = false, has_handled_exit_ = false;
@@ -232,21 +232,21 @@ class Supervisor {
 };
 
 // Reports why the program cannot start.
-Error refuse_initial_configs(const ProgramSettings& settings, const ServerPool& servers, const InitialConfigs& initial,
+Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerPool& servers, const InitialConfigs& initial,
                              Error error) {
-  if (initial.from_disk) return std::move(error).with_advice(errors::AgentFromLastCopy{});
-  FallbackTracker tracker(settings.selectors, {}, std::nullopt);
+  if (initial.is_from_disk_cache) return std::move(error).with_advice(errors::AgentFromLastCopy{});
+  LastGoodConfigTracker tracker(settings.selectors, {}, std::nullopt);
   tracker.submit_candidate(initial.configs, fail(error));
-  StatusReporter(servers.options()).report(tracker.reports());
+  StatusReporter(servers.options()).report(tracker.apply_reports());
   return error;
 }
 
 // The program replaces this process, so there is no report that it works.
-Result<int> exec_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache) {
+Result<int> exec_program(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache) {
   TRY(const InitialConfigs initial,
       load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
-  if (!initial.from_disk) save_or_warn(cache, initial.configs);
-  const auto variables = build_program_env(settings, initial.configs);
+  if (!initial.is_from_disk_cache) save_or_warn(cache, initial.configs);
+  const auto variables = build_child_env(settings, initial.configs);
   if (!variables) return fail(refuse_initial_configs(settings, servers, initial, variables.error()));
   std::vector<std::string> args = settings.command;
   std::vector<std::string> environment = build_environ(*variables);
@@ -255,18 +255,18 @@ Result<int> exec_program(const ProgramSettings& settings, ServerPool& servers, c
 }
 
 // `variables` were already rendered from `initial`, so that their warnings are not logged twice.
-std::optional<FallbackTracker::Candidate> load_last_good(const ProgramSettings& settings, const DiskCache& cache,
+std::optional<LastGoodConfigTracker::Candidate> load_last_good(const ChildProcessSettings& settings, const DiskCache& cache,
                                                          const ConfigSet& initial, const Result<EnvMap>& variables) {
   auto configs = cache.load();
   if (!configs) return std::nullopt;
-  auto cached_env = configs->by_address == initial.by_address ? variables : build_program_env(settings, *configs);
+  auto cached_env = configs->by_address == initial.by_address ? variables : build_child_env(settings, *configs);
   if (!cached_env) return std::nullopt;
-  return FallbackTracker::Candidate{.configs = *std::move(configs), .variables = *std::move(cached_env)};
+  return LastGoodConfigTracker::Candidate{.configs = *std::move(configs), .variables = *std::move(cached_env)};
 }
 
 }  // namespace
 
-Result<EnvMap> build_program_env(const ProgramSettings& settings, const ConfigSet& configs) {
+Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs) {
   for (const std::string& selector : settings.selectors) {
     if (!select_configs(configs, std::vector{selector}).empty()) continue;
     if (is_prefix_selector(selector)) return fail(errors::AgentPrefixEmpty{.prefix = selector});
@@ -277,14 +277,14 @@ Result<EnvMap> build_program_env(const ProgramSettings& settings, const ConfigSe
     log.warn(warning);
   // A placeholder has the value that the program gets for that key.
   PlaceholderOptions options{.use_relaxed_binding = true};
-  const VariableNaming naming{.prefix = settings.variable_prefix,
+  const EnvNamingRules naming{.prefix = settings.variable_prefix,
                               .style = settings.key_options.variable_style,
-                              .verbatim_keys = merged.env_keys};
-  if (!settings.override_existing_env) options.override_naming = naming;
+                              .verbatim_keys = merged.env_format_keys};
+  if (!settings.override_existing_env) options.env_override_naming = naming;
   const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
   TRY(const FlatKeyValues keys,
-      settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, resolve));
-  RenderedVariables variables = to_env_variables(keys, naming);
+      settings.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, resolve));
+  RenderedEnvVariables variables = to_env_variables(keys, naming);
   for (const std::string& warning : variables.warnings)
     log.warn(warning);
   if (!settings.override_existing_env) {
@@ -299,10 +299,10 @@ Result<EnvMap> build_program_env(const ProgramSettings& settings, const ConfigSe
   return std::move(variables.values);
 }
 
-Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache) {
-  if (settings.change_mode == ChangeMode::none) return exec_program(settings, servers, cache);
+Result<int> supervise_child_process(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache) {
+  if (settings.change_mode == ConfigChangeMode::none) return exec_program(settings, servers, cache);
   // With --restart, only a content with which the program has run is saved. Otherwise, each one is.
-  const bool can_roll_back = settings.change_mode == ChangeMode::restart;
+  const bool can_roll_back = settings.change_mode == ConfigChangeMode::restart;
   const DiskCache good_cache = can_roll_back ? cache.last_good_cache() : DiskCache(),
                   latest_cache = can_roll_back ? DiskCache() : cache;
   SignalQueue signals;
@@ -319,15 +319,15 @@ Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, co
     if (is_shutdown_signal(number) || number == SIGHUP || number == SIGUSR1 || number == SIGUSR2) return 128 + number;
     initial = load_initial();
   }
-  if (!initial->from_disk) save_or_warn(latest_cache, initial->configs);
-  auto variables = build_program_env(settings, initial->configs);
+  if (!initial->is_from_disk_cache) save_or_warn(latest_cache, initial->configs);
+  auto variables = build_child_env(settings, initial->configs);
   auto last_good = load_last_good(settings, good_cache, initial->configs, variables);
   if (!variables) {
     if (!last_good || variables.error().code == Code::not_found)
       return fail(refuse_initial_configs(settings, servers, *initial, variables.error()));
     log.error("cannot use the new configs; starting with the last good ones", {{"reason", variables.error()}});
   }
-  FallbackTracker tracker(settings.selectors, good_cache, std::move(last_good));
+  LastGoodConfigTracker tracker(settings.selectors, good_cache, std::move(last_good));
   tracker.submit_candidate(initial->configs, std::move(variables));
   StatusReporter reporter(servers.options());
   ConfigWatcher watcher(servers, reporter, settings.selectors, latest_cache, *std::move(initial));

@@ -14,32 +14,32 @@
 
 namespace cc::agent {
 
-enum class ChangeMode { none, restart, signal };
+enum class ConfigChangeMode { none, restart, signal };
 
-struct ProgramSettings {
+struct ChildProcessSettings {
   std::vector<std::string> command;
   std::vector<std::string> selectors;  // Config addresses or prefixes; later ones win.
   std::vector<std::string> profiles;
   std::string variable_prefix;
-  KeyOptions key_options{};
+  KeyRenderOptions key_options{};
   bool override_existing_env = false;               // also replace variables that are already set
   std::chrono::milliseconds start_timeout{10'000};  // How long to wait for a server at startup.
-  ChangeMode change_mode = ChangeMode::none;
-  int change_signal = SIGHUP;                      // for ChangeMode::signal
-  int stop_signal = SIGTERM;                       // for ChangeMode::restart
+  ConfigChangeMode change_mode = ConfigChangeMode::none;
+  int change_signal = SIGHUP;                      // for ConfigChangeMode::signal
+  int stop_signal = SIGTERM;                       // for ConfigChangeMode::restart
   std::chrono::milliseconds stop_timeout{30'000};  // before SIGKILL
   std::chrono::milliseconds splay{0};  // random delay up to this time, so that not all instances restart together
 };
 
 // Returns the variables to add to the inherited environment. Fails with not_found if a config does not exist.
-Result<std::map<std::string, std::string>> build_program_env(const ProgramSettings& settings, const ConfigSet& configs);
+Result<std::map<std::string, std::string>> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs);
 
-// With ChangeMode::none, the program replaces this process and the call returns only on error. Otherwise blocks,
+// With ConfigChangeMode::none, the program replaces this process and the call returns only on error. Otherwise blocks,
 // forwarding signals, and returns the program's exit status: 128 + N if signal N killed it, 127 if it does not exist,
 // and 126 if it cannot be started. Waits for the whole process group to exit before restarting or returning.
 //
-// With ChangeMode::restart, a program that exits soon after a change is restarted with the last good content (see
-// fallback_tracker.h).
-Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache);
+// With ConfigChangeMode::restart, a program that exits soon after a change is restarted with the last good content (see
+// last_good_config_tracker.h).
+Result<int> supervise_child_process(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache);
 
 }  // namespace cc::agent

@@ -17,7 +17,7 @@ void log_staleness(bool all_stale) {
 }
 
 // Any transport error counts: even if this server's certificate is invalid, the next one's may be valid.
-bool is_server_failure(const api_client::Failover::ResponseResult& response) {
+bool is_server_failure(const api_client::ServerFailover::ResponseResult& response) {
   return !response || (response->status >= 400 && is_retryable(http::parse_response_error(*response)));
 }
 
@@ -30,7 +30,7 @@ bool is_retryable(const Error& error) {
 
 ServerPool::ServerPool(ServerPoolOptions options) : ServerPool(std::move(options), log_staleness) {}
 
-ServerPool::ServerPool(ServerPoolOptions options, api_client::Failover::StaleCallback on_stale)
+ServerPool::ServerPool(ServerPoolOptions options, api_client::ServerFailover::StaleServersCallback on_stale)
     : options_(std::move(options)), failover_(std::random_device()(), std::move(on_stale)) {}
 
 Result<http::Client*> ServerPool::connection() {
@@ -62,18 +62,18 @@ void ServerPool::interrupt() {
 
 Result<http::ClientResponse> ServerPool::send(http::ClientRequest request) {
   request.headers.emplace_back("User-Agent", options_.user_agent);
-  using api_client::Failover;
-  const auto send_once = [&](bool) -> Failover::ResponseResult {
+  using api_client::ServerFailover;
+  const auto send_once = [&](bool) -> ServerFailover::ResponseResult {
     TRY(http::Client* const http_client, connection());
     return http_client->send(request);
   };
   TRY(http::ClientResponse response,
       failover_.send(
-          request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll,
+          request.long_poll_timeout.count() == 0 ? ServerFailover::RequestKind::read : ServerFailover::RequestKind::long_poll,
           options_.urls.size(),
           {.send = send_once, .close = [this] { disconnect(); }, .should_fail_over = is_server_failure}));
   if (response.status >= 400)
-    return fail(api_client::downgrade_stale_auth_error(response, http::parse_response_error(response)));
+    return fail(api_client::make_auth_error_retryable_if_stale(response, http::parse_response_error(response)));
   return response;
 }
 

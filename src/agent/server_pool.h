@@ -28,7 +28,7 @@ struct ServerPoolOptions {
 class ServerPool {
  public:
   explicit ServerPool(ServerPoolOptions options);  // logs when all servers are stale
-  ServerPool(ServerPoolOptions options, api_client::Failover::StaleCallback on_stale);
+  ServerPool(ServerPoolOptions options, api_client::ServerFailover::StaleServersCallback on_stale);
 
   const ServerPoolOptions& options() const { return options_; }
   // `callback` runs inside send() whenever a connection is dropped.
@@ -48,7 +48,7 @@ class ServerPool {
   void disconnect();
 
   ServerPoolOptions options_;
-  api_client::Failover failover_;
+  api_client::ServerFailover failover_;
   std::function<void()> on_disconnect_;
   Mutex mutex_;  // also serializes changes of client_ with interrupt(); the sending thread reads it without the lock
   std::optional<http::Client> client_;

@@ -15,12 +15,12 @@ namespace {
 constexpr std::chrono::milliseconds kMinResyncInterval{10}, kMaxResyncInterval = std::chrono::hours(24);
 
 // "nginx -s reload" runs in a shell, [nginx, -s, reload] without a shell.
-void read_command(YamlFieldReader& fields, std::string_view name, Action& action) {
+void read_command(YamlFieldReader& fields, std::string_view name, Hook& action) {
   if (!fields.has(name)) return;
   std::vector<std::string> args;
   fields.read(name, args);
   if (args.empty() || args.front().empty()) return fields.add_error(name, errors::AgentSettingNotCommand{});
-  action.command = fields.is_list(name) ? args : shell_command(args.front());
+  action.command = fields.is_list(name) ? args : make_shell_argv(args.front());
 }
 
 Result<RenderMode> parse_render_mode(std::string_view text) {
@@ -33,8 +33,8 @@ Result<RenderMode> parse_render_mode(std::string_view text) {
   return fail(errors::AgentSettingNotFormat{.text = text});
 }
 
-void read_key_options(YamlFieldReader& fields, KeyOptions& key_options) {
-  fields.read_with_parser<VariableStyle>("variable_style", key_options.variable_style, parse_variable_style);
+void read_key_options(YamlFieldReader& fields, KeyRenderOptions& key_options) {
+  fields.read_with_parser<EnvNameStyle>("variable_style", key_options.variable_style, parse_env_name_style);
   fields.read("keep_placeholders", key_options.keep_placeholders);
 }
 
@@ -74,7 +74,7 @@ Result<> add_file_settings(YamlFieldReader& fields, std::vector<FileSettings>& f
                                              TRYV(parse_file_owner(text, file.permissions));
                                              return file.permissions;
                                            });
-  read_command(fields, "check", file.check_action);
+  read_command(fields, "check", file.check_hook);
   read_command(fields, "command", file.on_change);
   fields.read_with_parser<int>("signal", file.on_change.signal, parse_signal);
   fields.read("pid_file", file.on_change.pid_file);
@@ -82,17 +82,17 @@ Result<> add_file_settings(YamlFieldReader& fields, std::vector<FileSettings>& f
   fields.read("url", file.on_change.url);
   fields.read("method", file.on_change.method);
   TRYV(validate_file_settings(file));
-  return validate_last_path_unique(files);
+  return check_no_path_conflict_with_last(files);
 }
 
 // Each item is a config address or prefix, or a mapping with a key and its content.
-void read_object_files(YamlFieldReader& object, std::vector<ObjectFileSettings>& files) {
+void read_object_files(YamlFieldReader& object, std::vector<KubeObjectFileSettings>& files) {
   const auto mapping = [&](YamlFieldReader& fields) -> Result<> {
-    ObjectFileSettings& file = files.emplace_back();
-    fields.read("key", file.key);
+    KubeObjectFileSettings& file = files.emplace_back();
+    fields.read("key", file.data_key);
     read_content_settings(fields, file);
-    if (file.key.empty()) return fail(errors::AgentObjectKeyMissing{});
-    TRYV(validate_data_key(file.key));
+    if (file.data_key.empty()) return fail(errors::AgentObjectKeyMissing{});
+    TRYV(validate_kube_data_key(file.data_key));
     return validate_content_settings(file);
   };
   object.read_list("files", make_item_reader(mapping), [&](const std::string& name) {
@@ -101,8 +101,8 @@ void read_object_files(YamlFieldReader& object, std::vector<ObjectFileSettings>&
   });
 }
 
-Result<> add_object_settings(YamlFieldReader& fields, std::vector<ObjectSettings>& objects) {
-  ObjectSettings& object = objects.emplace_back();
+Result<> add_object_settings(YamlFieldReader& fields, std::vector<KubeObjectSettings>& objects) {
+  KubeObjectSettings& object = objects.emplace_back();
   std::string config_map, secret;
   std::vector<std::string> workloads;
   fields.read("config_map", config_map);
@@ -119,14 +119,14 @@ Result<> add_object_settings(YamlFieldReader& fields, std::vector<ObjectSettings
   object.resource =
       secret.empty() ? ResourceRef{ResourceKind::config_map, config_map} : ResourceRef{ResourceKind::secret, secret};
   TRYV(validate_resource_name(object.resource.name));
-  if (std::ranges::count(objects, object.resource, &ObjectSettings::resource) > 1)
+  if (std::ranges::count(objects, object.resource, &KubeObjectSettings::resource) > 1)
     return fail(errors::AgentObjectTwice{.object = object.resource.to_string()});
   if (object.variable_selectors.empty() && object.files.empty()) return fail(errors::AgentObjectEmpty{});
   for (const std::string& name : object.variable_selectors)
     TRYV(validate_selector(name));
   for (const std::string& text : workloads) {
     TRY(ResourceRef workload, parse_workload_ref(text));
-    object.restart_workloads.push_back(std::move(workload));
+    object.workloads_to_restart.push_back(std::move(workload));
   }
   return {};
 }
@@ -154,19 +154,19 @@ void read_agent_settings(YamlFieldReader& root, AgentSettings& settings) {
 
 }  // namespace
 
-std::vector<std::string> ObjectSettings::all_selectors() const {
+std::vector<std::string> KubeObjectSettings::all_config_selectors() const {
   std::vector<std::string> result = variable_selectors;
-  for (const ObjectFileSettings& file : files)
+  for (const KubeObjectFileSettings& file : files)
     result.insert(result.end(), file.selectors.begin(), file.selectors.end());
   return result;
 }
 
-std::vector<std::string> AgentSettings::all_selectors() const {
+std::vector<std::string> AgentSettings::all_config_selectors() const {
   std::set<std::string> result;
   for (const FileSettings& file : files)
     result.insert(file.selectors.begin(), file.selectors.end());
-  for (const ObjectSettings& object : objects)
-    for (std::string& name : object.all_selectors())
+  for (const KubeObjectSettings& object : objects)
+    for (std::string& name : object.all_config_selectors())
       result.insert(std::move(name));
   return {result.begin(), result.end()};
 }
@@ -175,10 +175,10 @@ Result<> validate_file_settings(const FileSettings& file) {
   if (file.path.empty()) return fail(errors::AgentPathMissing{});
   if (!file.path.is_absolute()) return fail(errors::AgentPathRelative{.path = file.path.string()});
   TRYV(validate_content_settings(file));
-  return validate_action(file.on_change);
+  return validate_hook(file.on_change);
 }
 
-Result<> validate_last_path_unique(const std::vector<FileSettings>& files) {
+Result<> check_no_path_conflict_with_last(const std::vector<FileSettings>& files) {
   const FileSettings& last = files.back();
   // The same configs may be listed twice, for two commands.
   const bool is_replaced = std::ranges::any_of(

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/action.h"
+#include "agent/hook.h"
 #include "agent/atomic_file.h"
 #include "agent/environment_variables.h"
 #include "agent/kubernetes/resource.h"
@@ -19,32 +19,32 @@ namespace cc::agent {
 enum class RenderMode { raw, from_template, env, properties, json, yaml };
 
 // Controls how the keys of merged configs are rendered.
-struct KeyOptions {
-  VariableStyle variable_style = VariableStyle::spring;
+struct KeyRenderOptions {
+  EnvNameStyle variable_style = EnvNameStyle::spring;
   bool keep_placeholders = false;
-  bool operator==(const KeyOptions&) const = default;
+  bool operator==(const KeyRenderOptions&) const = default;
 };
 
 struct ContentSettings {
   std::vector<std::string> selectors;  // Config addresses or prefixes; later ones win.
   RenderMode render_mode = RenderMode::raw;  // `raw` copies a single config unchanged.
   Path template_file;
-  KeyOptions key_options{};
+  KeyRenderOptions key_options{};
 };
 
 struct FileSettings : ContentSettings {
   Path path;
   FilePermissions permissions;
-  Action check_action;  // must succeed before the file is replaced
-  Action on_change;     // after the file was replaced
+  Hook check_hook;  // must succeed before the file is replaced
+  Hook on_change;     // after the file was replaced
 };
 
-struct ObjectFileSettings : ContentSettings {
-  std::string key;  // If empty, each config is stored unchanged under the last segment of its name.
+struct KubeObjectFileSettings : ContentSettings {
+  std::string data_key;  // If empty, each config is stored unchanged under the last segment of its name.
 };
 
 // A ConfigMap or Secret in the namespace of the pod.
-struct ObjectSettings {
+struct KubeObjectSettings {
   ResourceRef resource;
   std::string secret_type;  // If empty, any type is accepted and new Secrets are Opaque.
   // Not applied to snapshots, which consumers would mistake for additional objects.
@@ -52,11 +52,11 @@ struct ObjectSettings {
       labels;
   std::vector<std::string> variable_selectors;  // These configs are merged, and each variable becomes a key.
   std::string variable_prefix;
-  KeyOptions key_options{};  // Applies to `variable_selectors`.
-  std::vector<ObjectFileSettings> files;
-  std::vector<ResourceRef> restart_workloads;
+  KeyRenderOptions key_options{};  // Applies to `variable_selectors`.
+  std::vector<KubeObjectFileSettings> files;
+  std::vector<ResourceRef> workloads_to_restart;
 
-  std::vector<std::string> all_selectors() const;
+  std::vector<std::string> all_config_selectors() const;
 };
 
 struct AgentSettings {
@@ -69,13 +69,13 @@ struct AgentSettings {
   std::chrono::milliseconds command_timeout{60'000};
   std::vector<std::string> profiles;  // Spring profiles, which select documents and configs under a prefix.
   std::vector<FileSettings> files;
-  std::vector<ObjectSettings> objects;
+  std::vector<KubeObjectSettings> objects;
   std::chrono::milliseconds resync_interval{30'000};  // How often to check for edited or deleted objects.
   // If set, this file is created once all files and objects are up to date, and is never deleted. Until it exists,
   // `on_change` is skipped.
   Path ready_file;
 
-  std::vector<std::string> all_selectors() const;  // configs of all files and objects, without duplicates
+  std::vector<std::string> all_config_selectors() const;  // configs of all files and objects, without duplicates
 };
 
 // Returns invalid_argument with the line of each error.
@@ -84,6 +84,6 @@ Result<AgentSettings> parse_agent_settings(const std::string& text, const std::s
 Result<> validate_file_settings(const FileSettings& file);
 // Fails with invalid_argument if the last file shares its path with an earlier one that has different configs, since
 // they would overwrite each other.
-Result<> validate_last_path_unique(const std::vector<FileSettings>& files);
+Result<> check_no_path_conflict_with_last(const std::vector<FileSettings>& files);
 
 }  // namespace cc::agent

@@ -40,12 +40,12 @@ files:
   ASSERT_TRUE(settings) << settings.error().message;
   EXPECT_EQ(settings->servers.size(), 2u);
   EXPECT_EQ(settings->start_timeout, std::chrono::seconds(3));
-  EXPECT_THAT(settings->all_selectors(),
+  EXPECT_THAT(settings->all_config_selectors(),
               ElementsAre("prod/base/default/", "prod/shop/default/application.yaml", "prod/shop/default/nginx.conf"));
   const FileSettings& nginx = settings->files[0];
   EXPECT_EQ(nginx.permissions.mode, 0640u);
   EXPECT_EQ(nginx.permissions.uid, 0u);
-  EXPECT_THAT(nginx.check_action.command, ElementsAre("/bin/sh", "-c", "nginx -t -c \"$CONFIG_CENTER_FILE\""));
+  EXPECT_THAT(nginx.check_hook.command, ElementsAre("/bin/sh", "-c", "nginx -t -c \"$CONFIG_CENTER_FILE\""));
   EXPECT_THAT(nginx.on_change.command, ElementsAre("nginx", "-s", "reload"));
   EXPECT_EQ(settings->files[1].render_mode, RenderMode::env);
   EXPECT_EQ(settings->files[1].on_change.signal, SIGHUP);

@@ -70,11 +70,11 @@ StatusReporter::~StatusReporter() {
   thread_.join();
 }
 
-void StatusReporter::report(const std::vector<ConfigReport>& reports) {
+void StatusReporter::report(const std::vector<ConfigApplyReport>& reports) {
   const SteadyTime now = steady_now();
   const MutexLock lock(mutex_);
   std::map<std::string, QueuedReport> next;
-  for (const ConfigReport& item : reports) {
+  for (const ConfigApplyReport& item : reports) {
     const auto known = reports_by_address_.find(item.address);
     const QueuedReport fresh{.report = item,
                              .due_at = item.state == ApplyState::applying ? now + kApplyingReportDelay : now};
@@ -99,9 +99,9 @@ bool StatusReporter::has_unsent_result() const {
   });
 }
 
-std::vector<ConfigReport> StatusReporter::take_due_reports() {
+std::vector<ConfigApplyReport> StatusReporter::take_due_reports() {
   const SteadyTime now = steady_now();
-  std::vector<ConfigReport> due;
+  std::vector<ConfigApplyReport> due;
   for (auto& [address, entry] : reports_by_address_) {
     const bool is_applying = entry.report.state == ApplyState::applying;
     if (is_closing_ ? entry.is_sent || is_applying : std::max(entry.due_at, retry_at_) > now) continue;
@@ -111,9 +111,9 @@ std::vector<ConfigReport> StatusReporter::take_due_reports() {
   return due;
 }
 
-Result<> StatusReporter::send(const std::vector<ConfigReport>& reports) {
+Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports) {
   std::map<std::pair<ApplyState, std::string_view>, std::vector<contract::ReportedConfig>> requests;
-  for (const ConfigReport& item : reports)
+  for (const ConfigApplyReport& item : reports)
     requests[{item.state, item.reason}].push_back({.address = item.address, .revision = item.revision});
   // Refusals go first: they are the urgent ones.
   for (const auto& [status, configs] : std::views::reverse(requests)) {
@@ -123,7 +123,7 @@ Result<> StatusReporter::send(const std::vector<ConfigReport>& reports) {
       const contract::InstanceReport body{.state = to_report_state(status.first),
                                           .reason = truncate_reason(status.second),
                                           .configs = {batch.begin(), batch.end()}};
-      TRYV(servers_.send(api_client::make_request(contract::kReportInstance, body)));
+      TRYV(servers_.send(api_client::make_request(contract::kReportInstanceState, body)));
     }
   }
   return {};
@@ -134,7 +134,7 @@ void StatusReporter::run() {
   MutexLock lock(mutex_);
   while (!is_stopped_) {
     const bool is_last = is_closing_;
-    const std::vector<ConfigReport> due = take_due_reports();
+    const std::vector<ConfigApplyReport> due = take_due_reports();
     if (due.empty() && !is_last) {
       SteadyTime next = steady_now() + kResultResendInterval;
       for (const auto& [address, entry] : reports_by_address_)
@@ -150,7 +150,7 @@ void StatusReporter::run() {
       log.warn("the server does not accept a report; the work goes on", {{"reason", sent.error()}});
     lock.lock();
     if (should_retry) retry_at_ = steady_now() + kReportRetryDelay + servers_.retry_after();
-    for (const ConfigReport& item : due) {
+    for (const ConfigApplyReport& item : due) {
       const auto entry = reports_by_address_.find(item.address);
       if (entry == reports_by_address_.end() || entry->second.report != item) continue;
       if (should_retry) entry->second.due_at = retry_at_;

@@ -6,7 +6,7 @@
 #include <thread>
 #include <vector>
 
-#include "agent/output_tracker.h"
+#include "agent/apply_status_tracker.h"
 #include "agent/server_pool.h"
 #include "base/clock.h"
 #include "base/mutex.h"
@@ -24,21 +24,21 @@ class StatusReporter {
   StatusReporter& operator=(const StatusReporter&) = delete;
 
   // Replaces the current set of reports, and queues those that changed for sending.
-  void report(const std::vector<ConfigReport>& reports);
+  void report(const std::vector<ConfigApplyReport>& reports);
   // Schedules all reports to be resent soon. Call it when a node may have lost them.
   void resend_all();
 
  private:
   struct QueuedReport {
-    ConfigReport report;
+    ConfigApplyReport report;
     SteadyTime due_at{};
     bool is_sent = false;
   };
 
   void run();
-  std::vector<ConfigReport> take_due_reports() REQUIRES(mutex_);
+  std::vector<ConfigApplyReport> take_due_reports() REQUIRES(mutex_);
   bool has_unsent_result() const REQUIRES(mutex_);
-  Result<> send(const std::vector<ConfigReport>& reports);
+  Result<> send(const std::vector<ConfigApplyReport>& reports);
 
   ServerPool servers_;
   Mutex mutex_;

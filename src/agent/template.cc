@@ -154,7 +154,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
       data entry(data::type::object);
       entry.set("key", std::string(key.substr(start.size())));
       entry.set("value", value);
-      entry.set("variable", to_variable_name(key));
+      entry.set("variable", to_env_variable_name(key));
       list.push_back(std::move(entry));
     }
     if (list.empty() && !start.empty() && !by_full_name_.contains(start.substr(0, start.size() - 1))) return nullptr;
@@ -184,7 +184,7 @@ Error template_syntax_error(std::string message, std::string_view text) {
 
 }  // namespace
 
-Result<std::string> render_template(std::string_view text, const FlatKeyValues& keys,
+Result<std::string> render_template(std::string_view text, const FlatKeyValues& key_values,
                                     const std::map<std::string, std::string_view>& config_contents) {
   const std::string marked = mark_sections(text);
   // The library throws for some invalid templates, such as one that ends in "{{".
@@ -192,8 +192,8 @@ Result<std::string> render_template(std::string_view text, const FlatKeyValues& 
     mustache::mustache parsed(marked);
     if (!parsed.is_valid()) return fail(template_syntax_error(parsed.error_message(), marked));
     parsed.set_custom_escape([](const std::string& value) { return value; });
-    TRY(data tree, build_data_tree(keys));
-    TemplateContext context(keys, config_contents, std::move(tree));
+    TRY(data tree, build_data_tree(key_values));
+    TemplateContext context(key_values, config_contents, std::move(tree));
     std::string out = parsed.render(context);
     TRYV(context.to_result());
     return out;

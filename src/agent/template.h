@@ -17,7 +17,7 @@ namespace cc::agent {
 //   {{key}}, {{value}} and {{variable}}, which is the key as an environment variable name.
 //
 // Fails with invalid_argument, giving the line of the error or all unknown names.
-Result<std::string> render_template(std::string_view text, const FlatKeyValues& keys,
+Result<std::string> render_template(std::string_view text, const FlatKeyValues& key_values,
                                     const std::map<std::string, std::string_view>& config_contents);
 
 }  // namespace cc::agent

@@ -15,7 +15,7 @@ constexpr std::uint64_t kMaxRetryAfterSeconds = 60;
 
 }  // namespace
 
-bool is_stale(const http::ClientResponse& response) {
+bool is_stale_response(const http::ClientResponse& response) {
   return response.header("X-Config-Stale") == "true";
 }
 
@@ -24,7 +24,7 @@ std::optional<Revision> response_revision(const http::ClientResponse& response) 
   return revision ? std::optional<Revision>(*revision) : std::nullopt;
 }
 
-Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_count,
+ServerFailover::ResponseResult ServerFailover::send(RequestKind kind, std::size_t server_count,
                                         const ConnectionCallbacks& connection) {
   const std::size_t max_attempts =
       server_count == 1 && kind != RequestKind::write ? kSingleEndpointAttempts : server_count;
@@ -40,7 +40,7 @@ Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_cou
       if (response || !failure || !failure->has_value()) failure = std::move(response);
     } else if (!response) {
       if (!stale) return response;
-    } else if (const bool succeeded = response->status < 400; !is_stale(*response)) {
+    } else if (const bool succeeded = response->status < 400; !is_stale_response(*response)) {
       if (succeeded) retry_at_ = {};
       record_fresh_response();
       return response;
@@ -74,17 +74,17 @@ Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_cou
   return *std::move(stale);
 }
 
-void Failover::switch_server(const ConnectionCallbacks& connection) {
+void ServerFailover::switch_server(const ConnectionCallbacks& connection) {
   connection.close();
   ++current_server_index_;
 }
 
-std::chrono::milliseconds Failover::retry_after() const {
+std::chrono::milliseconds ServerFailover::retry_after() const {
   const SteadyTime now = now_();
   return std::chrono::ceil<std::chrono::milliseconds>(std::max(retry_at_, now) - now);
 }
 
-void Failover::record_fresh_response() {
+void ServerFailover::record_fresh_response() {
   has_seen_fresh_ = true;
   stale_since_.reset();
   failed_attempts_ = 0;
@@ -92,13 +92,13 @@ void Failover::record_fresh_response() {
   if (std::exchange(has_reported_stale_, false)) on_stale_(false);
 }
 
-void Failover::record_stale_response(std::size_t max_attempts) {
+void ServerFailover::record_stale_response(std::size_t max_attempts) {
   if (!stale_since_) stale_since_ = now_();
   if (failed_attempts_ < max_attempts || (has_seen_fresh_ && now_() < *stale_since_ + kStaleGracePeriod)) return;
   if (!std::exchange(has_reported_stale_, true)) on_stale_(true);
 }
 
-void Failover::record_retry_after(const http::ClientResponse& response) {
+void ServerFailover::record_retry_after(const http::ClientResponse& response) {
   const auto seconds = parse_uint(response.header("Retry-After"), "Retry-After");
   if (!seconds) return;
   const std::chrono::seconds wait(static_cast<std::int64_t>(std::min(*seconds, kMaxRetryAfterSeconds)));

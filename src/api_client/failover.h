@@ -15,13 +15,13 @@
 namespace cc::api_client {
 
 // Returns whether the response is marked X-Config-Stale, meaning that other nodes may have newer data.
-bool is_stale(const http::ClientResponse& response);
+bool is_stale_response(const http::ClientResponse& response);
 // Returns the X-Config-Revision header, or nullopt if it is missing or malformed.
 std::optional<Revision> response_revision(const http::ClientResponse& response);
 
 // Sticks to one server until it fails or becomes stale. Behind a load balancer, reconnecting stands in for switching
 // servers. All callbacks run inside send(). Not thread-safe.
-class Failover {
+class ServerFailover {
  public:
   using ResponseResult = Result<http::ClientResponse>;
   // Determines how send() handles a successful (status below 400) but stale response.
@@ -40,9 +40,9 @@ class Failover {
   // Called with true when all reachable servers are stale, and with false when one is fresh again. Once the client has
   // seen a fresh response, the first ten seconds of staleness are not reported, because all nodes can be stale while a
   // large change propagates.
-  using StaleCallback = std::function<void(bool all_stale)>;
+  using StaleServersCallback = std::function<void(bool all_servers_stale)>;
 
-  Failover(std::size_t first_server_index, StaleCallback on_stale, std::function<SteadyTime()> now = steady_now)
+  ServerFailover(std::size_t first_server_index, StaleServersCallback on_stale, std::function<SteadyTime()> now = steady_now)
       : current_server_index_(first_server_index), on_stale_(std::move(on_stale)), now_(std::move(now)) {}
 
   // Tries each server once and returns the first fresh response. Failing that, returns the stale response with the
@@ -61,7 +61,7 @@ class Failover {
   void record_retry_after(const http::ClientResponse& response);
 
   std::size_t current_server_index_;
-  StaleCallback on_stale_;
+  StaleServersCallback on_stale_;
   std::function<SteadyTime()> now_;
   SteadyTime retry_at_{};
   SteadyTime next_search_at_{};  // After all servers were stale, stale responses are accepted until this time.

@@ -15,16 +15,16 @@ using testing::IsEmpty;
 
 class FailoverTest : public testing::Test {
  protected:
-  using Kind = Failover::RequestKind;
+  using Kind = ServerFailover::RequestKind;
 
-  static Failover::ResponseResult current() {
+  static ServerFailover::ResponseResult current() {
     return http::ClientResponse{.status = 200, .headers = {}, .body = "current"};
   }
-  static Failover::ResponseResult stale(const std::string& revision, unsigned status = 200) {
+  static ServerFailover::ResponseResult stale(const std::string& revision, unsigned status = 200) {
     return http::ClientResponse{
         .status = status, .headers = {{"X-Config-Stale", "true"}, {"X-Config-Revision", revision}}, .body = revision};
   }
-  static Failover::ResponseResult down() { return fail(Code::unavailable, "down"); }
+  static ServerFailover::ResponseResult down() { return fail(Code::unavailable, "down"); }
 
   // Returns the body or the error. With one address, each connection reaches the next node.
   std::string send_request(Kind kind = Kind::read) {
@@ -36,16 +36,16 @@ class FailoverTest : public testing::Test {
         kind, single_endpoint ? 1 : nodes.size(),
         {.send = node_response,
          .close = [&] { ++closed; },
-         .should_fail_over = [](const Failover::ResponseResult& result) { return !result || result->status == 503; }});
+         .should_fail_over = [](const ServerFailover::ResponseResult& result) { return !result || result->status == 503; }});
     return response ? response->body : response.error().message;
   }
 
-  std::vector<Failover::ResponseResult> nodes;
+  std::vector<ServerFailover::ResponseResult> nodes;
   bool single_endpoint = false;
   std::size_t requests = 0, closed = 0;
   std::vector<bool> stale_events;
   SteadyTime now{1h};
-  Failover failover{0, [this](bool all_stale) { stale_events.push_back(all_stale); }, [this] { return now; }};
+  ServerFailover failover{0, [this](bool all_stale) { stale_events.push_back(all_stale); }, [this] { return now; }};
 };
 
 TEST_F(FailoverTest, LeavesAStaleServerAndStaysWithACurrentOne) {

@@ -48,9 +48,9 @@ Result<WatchResponse> watch_once(const RequestSender& send, std::vector<contract
   if (raw_changes == nullptr)
     return fail(errors::WatchResponseUnexpected{.body = escape_unprintable(http_response.body, kMaxBodyExcerptBytes)});
   WatchResponse response;
-  response.batch.is_stale = is_stale(http_response);
-  response.node.timeline = http_response.header(contract::kTimelineHeader);
-  response.purged_revision = parse_uint(http_response.header(contract::kPurgedHeader), "revision").value_or(0);
+  response.batch.is_from_stale_node = is_stale_response(http_response);
+  response.node.timeline = http_response.header(contract::kTimelineIdHeader);
+  response.purged_revision = parse_uint(http_response.header(contract::kPurgedRevisionHeader), "revision").value_or(0);
   response.node.revision = response_revision(http_response).value_or(body->revision);
   response.batch.position = {.timeline = response.node.timeline, .revision = body->revision};
   for (std::size_t i = 0; i < body->changes.size(); ++i)
@@ -89,34 +89,34 @@ Result<ChangeBatch> read_remaining_pages(const RequestSender& send, std::vector<
 // lagging, so the leader decides.
 Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<contract::WatchItem>& items,
                                          const WatchResponse& previous) {
-  if (previous.batch.is_stale) return fail(errors::ServerOlderThanClient{});
+  if (previous.batch.is_from_stale_node) return fail(errors::ServerOlderThanClient{});
   TRY(WatchResponse first, watch_once(send, items, {}, {}, {.consistency = "strong", .min_revision = {}}));
   return read_remaining_pages(send, items, std::move(first));
 }
 
 }  // namespace
 
-Result<ChangeBatch> read_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
-                                  const WatchPosition& known) {
+Result<ChangeBatch> fetch_watch_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
+                                  const WatchPosition& known_position) {
   TRY(WatchResponse first, watch_once(send, items, {}, {}, {}));
-  if (!first.includes(known)) return read_strong_snapshot(send, items, first);
+  if (!first.includes(known_position)) return read_strong_snapshot(send, items, first);
   return read_remaining_pages(send, items, std::move(first));
 }
 
 Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items,
-                                     const WatchPosition& after, std::chrono::milliseconds max_wait,
+                                     const WatchPosition& known_position, std::chrono::milliseconds max_wait,
                                      Revision min_revision) {
-  TRY(WatchResponse response, watch_once(send, items, after, max_wait, min_revision_consistency(min_revision)));
-  if (after.revision != 0 && after.revision < response.purged_revision)
-    return read_snapshot(send, std::move(items), after);
+  TRY(WatchResponse response, watch_once(send, items, known_position, max_wait, min_revision_consistency(min_revision)));
+  if (known_position.revision != 0 && known_position.revision < response.purged_revision)
+    return fetch_watch_snapshot(send, std::move(items), known_position);
   // A stale node of the same timeline that is behind has no changes for the client. That is not an error.
-  if (response.includes(after) || (response.batch.is_stale && response.node.timeline == after.timeline))
+  if (response.includes(known_position) || (response.batch.is_from_stale_node && response.node.timeline == known_position.timeline))
     return std::move(response.batch);
   return read_strong_snapshot(send, items, response);
 }
 
-Error downgrade_stale_auth_error(const http::ClientResponse& response, Error error) {
-  if (is_stale(response) && (response.status == 401 || response.status == 403)) error.code = Code::unavailable;
+Error make_auth_error_retryable_if_stale(const http::ClientResponse& response, Error error) {
+  if (is_stale_response(response) && (response.status == 401 || response.status == 403)) error.code = Code::unavailable;
   return error;
 }
 

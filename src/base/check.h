@@ -16,7 +16,7 @@
 #define CHECK(condition, ...)                           \
   (__builtin_expect(static_cast<bool>(condition), true) \
        ? void()                                         \
-       : ::cc::check_failed(std::source_location::current(), #condition, #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__))
+       : ::cc::handle_check_failure(std::source_location::current(), #condition, #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__))
 
 namespace cc {
 
@@ -25,7 +25,7 @@ namespace cc {
                                 std::initializer_list<std::string> values);
 
 template <typename... Values>
-[[noreturn, gnu::cold, gnu::noinline]] void check_failed(std::source_location location, const char* condition,
+[[noreturn, gnu::cold, gnu::noinline]] void handle_check_failure(std::source_location location, const char* condition,
                                                          const char* value_names, const Values&... values) {
   log_and_abort(location, condition, value_names, {fmt::format("{}", values)...});
 }

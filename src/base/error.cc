@@ -39,10 +39,10 @@ const CatalogEntry* find_catalog_entry(std::string_view reason) {
 }
 
 std::optional<std::string> render_message(std::string_view reason, const boost::json::object& values,
-                                          ErrorLanguage language);
+                                          MessageLanguage language);
 
-std::optional<std::string> render_value(const boost::json::value& value, ErrorLanguage language, bool quoted = false) {
-  const bool english = language == ErrorLanguage::english;
+std::optional<std::string> render_value(const boost::json::value& value, MessageLanguage language, bool quoted = false) {
+  const bool english = language == MessageLanguage::english;
   if (const auto* const list = value.if_array()) {
     std::string out;
     for (const boost::json::value& item : *list) {
@@ -65,7 +65,7 @@ std::optional<std::string> render_value(const boost::json::value& value, ErrorLa
 
 // `field` is the text between the braces.
 std::optional<std::string> render_placeholder(std::string_view field, const boost::json::value& value,
-                                              ErrorLanguage language) {
+                                              MessageLanguage language) {
   if (!field.contains('|')) return render_value(value, language, field.ends_with(":q"));
   const auto forms = split(field, '|');
   return std::string(forms.at(value == 1 ? 1 : 2));
@@ -73,10 +73,10 @@ std::optional<std::string> render_placeholder(std::string_view field, const boos
 
 // Returns nullopt if the reason is unknown or a value is missing, as can happen for errors from another version.
 std::optional<std::string> render_message(std::string_view reason, const boost::json::object& values,
-                                          ErrorLanguage language) {
+                                          MessageLanguage language) {
   const CatalogEntry* const entry = find_catalog_entry(reason);
   if (entry == nullptr) return std::nullopt;
-  const bool english = language == ErrorLanguage::english;
+  const bool english = language == MessageLanguage::english;
   const auto fields = split(entry->fields, ' ');
   std::string_view rest = english ? entry->english : entry->chinese;
   std::string out;
@@ -122,10 +122,10 @@ boost::json::value sanitize_value(boost::json::value value, bool quoted = false)
 }
 
 // Gives the error a generic reason if it has none, so that the annotation can still be translated.
-void add_annotation(Error& error, std::string_view name, const ErrorValue& value) {
+void add_annotation(Error& error, std::string_view name, const MessageArg& value) {
   if (error.reason.empty()) {
     error.reason = errors::Other::kReason;
-    error.values = {{"text", sanitize_value(ErrorValue(error.message).json())}};
+    error.values = {{"text", sanitize_value(MessageArg(error.message).json())}};
   }
   boost::json::value& list = error.values[name];
   if (!list.is_array()) list.emplace_array();
@@ -180,7 +180,7 @@ Error decode_untrusted_error(Code code, const boost::json::value& message, const
   std::size_t budget = 64u << 10;
   if (!reason.is_string() || !values.is_object() || !fits_size_budget(values, budget, max_field_repeats(localized)))
     return {code, std::move(text)};
-  return restore_error(code, reason.get_string(), values.get_object(), std::move(text));
+  return error_from_fields(code, reason.get_string(), values.get_object(), std::move(text));
 }
 
 }  // namespace
@@ -205,45 +205,45 @@ Code parse_error_code(std::string_view name) noexcept {
   return Code::internal;
 }
 
-Error Error::with_context(const ErrorValue& context) && {
+Error Error::with_context(const MessageArg& context) && {
   add_annotation(*this, kContextField, context);
-  message.insert(0, format_message(context, ErrorLanguage::english) + ": ");
+  message.insert(0, format_message(context, MessageLanguage::english) + ": ");
   return std::move(*this);
 }
 
-Error Error::with_advice(const ErrorValue& advice) && {
+Error Error::with_advice(const MessageArg& advice) && {
   add_annotation(*this, kAdviceField, advice);
-  message += format_message(advice, ErrorLanguage::english);
+  message += format_message(advice, MessageLanguage::english);
   return std::move(*this);
 }
 
-ErrorValue::ErrorValue(std::string_view text) : json_(boost::json::string(text)) {}
+MessageArg::MessageArg(std::string_view text) : json_(boost::json::string(text)) {}
 
-ErrorValue::ErrorValue(const LocalizedMessage& message)
+MessageArg::MessageArg(const LocalizedMessage& message)
     : json_(boost::json::object{{"reason", message.reason}, {"values", message.values}}) {}
 
-ErrorValue::ErrorValue(const Error& cause)
-    : ErrorValue(cause.reason.empty() ? ErrorValue(cause.message)
-                                      : ErrorValue(LocalizedMessage{cause.reason, cause.values})) {}
+MessageArg::MessageArg(const Error& cause)
+    : MessageArg(cause.reason.empty() ? MessageArg(cause.message)
+                                      : MessageArg(LocalizedMessage{cause.reason, cause.values})) {}
 
-std::string format_message(const Error& error, ErrorLanguage language) {
+std::string format_message(const Error& error, MessageLanguage language) {
   return render_message(error.reason, error.values, language).value_or(error.message);
 }
 
-std::string format_message(const ErrorValue& value, ErrorLanguage language) {
+std::string format_message(const MessageArg& value, MessageLanguage language) {
   return render_value(value.json(), language).value_or(boost::json::serialize(value.json()));
 }
 
-Error restore_error(Code code, std::string_view reason, boost::json::object values, std::string message) {
+Error error_from_fields(Code code, std::string_view reason_id, boost::json::object args, std::string message) {
   if (message.empty()) {
-    message = render_message(reason, values, ErrorLanguage::english)
-                  .value_or(fmt::format("{} {}", reason, boost::json::serialize(values)));
+    message = render_message(reason_id, args, MessageLanguage::english)
+                  .value_or(fmt::format("{} {}", reason_id, boost::json::serialize(args)));
   }
-  const CatalogEntry* const entry = find_catalog_entry(reason);
+  const CatalogEntry* const entry = find_catalog_entry(reason_id);
   Error error{code, std::move(message)};
   if (entry != nullptr) {
     error.reason = entry->reason;
-    error.values = std::move(values);
+    error.values = std::move(args);
   }
   return error;
 }
@@ -276,7 +276,7 @@ std::optional<Error> error_from_json(const boost::json::value& json) {
 
 boost::json::object error_to_problem_json(const Error& error) {
   boost::json::object problem{{"message", error.message}};
-  if (!error.reason.empty()) problem["localized_message"] = ErrorValue(error).json();
+  if (!error.reason.empty()) problem["localized_message"] = MessageArg(error).json();
   for (const auto& member : parse_error_details(error))
     problem[member.key()] = member.value();
   return problem;
@@ -287,11 +287,11 @@ Error error_from_problem_json(const boost::json::value& problem) {
                                 member_or_null(problem, "localized_message"));
 }
 
-LocalizedMessage make_localized_message(std::string_view reason, std::initializer_list<const ErrorValue*> values) {
-  const CatalogEntry& entry = *find_catalog_entry(reason);
+LocalizedMessage make_localized_message(std::string_view message_id, std::initializer_list<const MessageArg*> args) {
+  const CatalogEntry& entry = *find_catalog_entry(message_id);
   LocalizedMessage message{.reason = entry.reason, .values = {}};
   const auto fields = split(entry.fields, ' ');
-  for (std::size_t index = 0; const ErrorValue* const value : values) {
+  for (std::size_t index = 0; const MessageArg* const value : args) {
     const std::string_view name = fields.at(index++);
     message.values[name] =
         sanitize_value(value->json(), std::string_view(entry.english).contains(fmt::format("{{{}:q}}", name)));
@@ -299,8 +299,8 @@ LocalizedMessage make_localized_message(std::string_view reason, std::initialize
   return message;
 }
 
-Error make_error(std::string_view reason, std::initializer_list<const ErrorValue*> values) {
-  return restore_error(find_catalog_entry(reason)->code, reason, make_localized_message(reason, values).values);
+Error make_error(std::string_view reason_id, std::initializer_list<const MessageArg*> args) {
+  return error_from_fields(find_catalog_entry(reason_id)->code, reason_id, make_localized_message(reason_id, args).values);
 }
 
 }  // namespace cc

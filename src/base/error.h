@@ -50,9 +50,9 @@ std::string_view to_string(Code code) noexcept;
 // Inverts to_string(). Returns Code::internal for an unknown name.
 Code parse_error_code(std::string_view name) noexcept;
 
-enum class ErrorLanguage { english, chinese };
+enum class MessageLanguage { english, chinese };
 
-class ErrorValue;
+class MessageArg;
 
 // A phrase from the catalog with its values. format_message() renders it in a given language.
 struct LocalizedMessage {
@@ -75,7 +75,7 @@ struct Error {
   // only through with_context() and with_advice(), which keep `values` in sync.
   std::string message;
   std::string details_json = {};  // Machine-readable details: a serialized JSON object, or empty.
-  bool replayed = false;  // True if this is the outcome of an earlier request with the same idempotency key.
+  bool is_idempotent_replay = false;  // True if this is the outcome of an earlier request with the same idempotency key.
   // The name of the catalog entry, in static storage. Empty if the error has only a message, for example because it
   // came from a library or a newer server.
   std::string_view reason = {};
@@ -89,35 +89,35 @@ struct Error {
   }
 
   // Returns this error with the message "<context>: <message>". `context` is a name or a phrase.
-  [[nodiscard]] Error with_context(const ErrorValue& context) &&;
+  [[nodiscard]] Error with_context(const MessageArg& context) &&;
   // Returns this error with `advice` appended to the message. The phrase must start with its own punctuation.
-  [[nodiscard]] Error with_advice(const ErrorValue& advice) &&;
+  [[nodiscard]] Error with_advice(const MessageArg& advice) &&;
 };
 
 // The value of a template field: a string, a number, a phrase, an underlying error, or a list of these. Owns its data.
-class ErrorValue {
+class MessageArg {
  public:
-  ErrorValue(std::string_view text);  // Invalid UTF-8 appears as \xNN in the error.
-  ErrorValue(const std::string& text) : ErrorValue(std::string_view(text)) {}
-  ErrorValue(const char* text) : ErrorValue(std::string_view(text)) {}
-  ErrorValue(const LocalizedMessage& message);
-  ErrorValue(const Error& cause);
+  MessageArg(std::string_view text);  // Invalid UTF-8 appears as \xNN in the error.
+  MessageArg(const std::string& text) : MessageArg(std::string_view(text)) {}
+  MessageArg(const char* text) : MessageArg(std::string_view(text)) {}
+  MessageArg(const LocalizedMessage& message);
+  MessageArg(const Error& cause);
   template <std::integral Number>
     requires(sizeof(Number) > 1)
-  ErrorValue(Number number) : json_(number) {}
+  MessageArg(Number number) : json_(number) {}
   template <class Reason>
     requires requires { Reason::kReason; }
-  ErrorValue(const Reason& reason)
-      : ErrorValue(
+  MessageArg(const Reason& reason)
+      : MessageArg(
             static_cast<std::conditional_t<std::convertible_to<Reason, LocalizedMessage>, LocalizedMessage, Error>>(
                 reason)) {}
   // A list is rendered with the target language's comma between its items.
   template <std::ranges::input_range List>
     requires(!std::convertible_to<List, std::string_view> && !std::same_as<std::ranges::range_value_t<List>, char> &&
              !std::same_as<std::ranges::range_value_t<List>, List>)
-  ErrorValue(const List& list) : json_(boost::json::array()) {
+  MessageArg(const List& list) : json_(boost::json::array()) {
     for (const auto& item : list)
-      json_.get_array().push_back(ErrorValue(item).json_);
+      json_.get_array().push_back(MessageArg(item).json_);
   }
 
   const boost::json::value& json() const noexcept { return json_; }
@@ -128,15 +128,15 @@ class ErrorValue {
 
 // Renders the error in `language`. Falls back to `error.message` if the error has no reason, or if its values do not
 // match this binary's catalog.
-std::string format_message(const Error& error, ErrorLanguage language);
-std::string format_message(const ErrorValue& value, ErrorLanguage language);
+std::string format_message(const Error& error, MessageLanguage language);
+std::string format_message(const MessageArg& value, MessageLanguage language);
 
 // Rebuilds an error that was stored or received from another process. If `message` is empty, it is rendered from this
 // binary's catalog. An unknown reason is dropped together with its values.
-Error restore_error(Code code, std::string_view reason, boost::json::object values, std::string message = {});
+Error error_from_fields(Code code, std::string_view reason_id, boost::json::object args, std::string message = {});
 
-// Only generated code calls these. `values` follows the order of the fields in the English template.
-Error make_error(std::string_view reason, std::initializer_list<const ErrorValue*> values);
-LocalizedMessage make_localized_message(std::string_view reason, std::initializer_list<const ErrorValue*> values);
+// Only generated code calls these. `args` follows the order of the fields in the English template.
+Error make_error(std::string_view reason_id, std::initializer_list<const MessageArg*> args);
+LocalizedMessage make_localized_message(std::string_view message_id, std::initializer_list<const MessageArg*> args);
 
 }  // namespace cc

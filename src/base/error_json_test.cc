@@ -23,7 +23,7 @@ TEST(ErrorJson, KeepsAllPartsOfAnError) {
   EXPECT_EQ(got.code, sent.code);
   EXPECT_EQ(got.message, sent.message);
   EXPECT_EQ(got.details_json, sent.details_json);
-  EXPECT_EQ(format_message(got, ErrorLanguage::chinese), "first；您是否想输入“x”？");
+  EXPECT_EQ(format_message(got, MessageLanguage::chinese), "first；您是否想输入“x”？");
   EXPECT_EQ(error_from_problem_json(error_to_problem_json(sent)).values, sent.values);
 }
 
@@ -41,7 +41,7 @@ TEST(ErrorJson, KeepsOnlyTheMessageIfRepeatedFieldsMultiplyTheSentence) {
     sent = boost::json::object{{"reason", "template_key_not_single"}, {"values", boost::json::object{{"name", sent}}}};
   sent.as_object()["code"] = "invalid_argument";
   sent.as_object()["message"] = "short";
-  EXPECT_EQ(format_message(error_from_json(sent).value(), ErrorLanguage::chinese).size(), 5U);
+  EXPECT_EQ(format_message(error_from_json(sent).value(), MessageLanguage::chinese).size(), 5U);
 }
 
 TEST(ErrorJson, NeedsCodeAndMessage) {

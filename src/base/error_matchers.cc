@@ -77,12 +77,12 @@ bool HasReason::matches_json(const boost::json::value& value) const {
   if (!value.is_object()) return false;
   const std::string_view reason = value.at("reason").as_string();
   const boost::json::object& values = value.at("values").as_object();
-  if (reason == reason_ && matches_text(restore_error(Code::internal, reason, values).message)) return true;
+  if (reason == reason_ && matches_text(error_from_fields(Code::internal, reason, values).message)) return true;
   return std::ranges::any_of(values,
                              [this](const boost::json::key_value_pair& field) { return matches_json(field.value()); });
 }
 
-bool HasReason::MatchAndExplain(const ErrorValue& actual, std::ostream* explanation) const {
+bool HasReason::MatchAndExplain(const MessageArg& actual, std::ostream* explanation) const {
   if (explanation != nullptr) *explanation << "which is " << boost::json::serialize(actual.json());
   return matches(actual);
 }

@@ -22,14 +22,14 @@ class HasReason {
 
   struct Field {
     std::string_view name;
-    ErrorValue value;
+    MessageArg value;
   };
 
   explicit HasReason(std::string_view reason, std::initializer_list<Field> fields = {});
 
-  bool matches(const ErrorValue& actual) const { return matches_json(actual.json()); }
+  bool matches(const MessageArg& actual) const { return matches_json(actual.json()); }
 
-  bool MatchAndExplain(const ErrorValue& actual, std::ostream* explanation) const;
+  bool MatchAndExplain(const MessageArg& actual, std::ostream* explanation) const;
   void DescribeTo(std::ostream* out) const;
   void DescribeNegationTo(std::ostream* out) const;
 
@@ -42,8 +42,8 @@ class HasReason {
 };
 
 // Renders an error or phrase in English, for tests that compare a whole string.
-inline std::string english_message(const ErrorValue& error) {
-  return format_message(error, ErrorLanguage::english);
+inline std::string english_message(const MessageArg& error) {
+  return format_message(error, MessageLanguage::english);
 }
 
 }  // namespace cc

@@ -11,7 +11,7 @@ namespace {
 TEST(ReasonMatcher, ComparesReasonAndValuesOfErrorsCausesAndTexts) {
   const Error error = errors::UnknownLogLevel{.text = "loud"};
   const Error wrapped = errors::Other{.text = error};
-  for (const ErrorValue& actual : {ErrorValue(error), ErrorValue(wrapped), ErrorValue(error.message)}) {
+  for (const MessageArg& actual : {MessageArg(error), MessageArg(wrapped), MessageArg(error.message)}) {
     EXPECT_TRUE(HasReason("unknown_log_level").matches(actual));
     EXPECT_TRUE(HasReason("unknown_log_level", {{"text", "loud"}}).matches(actual));
     EXPECT_FALSE(HasReason("unknown_log_level", {{"text", "lou"}}).matches(actual));

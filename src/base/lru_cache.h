@@ -31,13 +31,13 @@ class LruCache {
     return &it->second->value;
   }
 
-  // Inserts or replaces an entry, charging `size_bytes` to `owner`. The value is dropped if it exceeds the capacity, or
+  // Inserts or replaces an entry, charging `size_bytes` to `partition_key`. The value is dropped if it exceeds the capacity, or
   // if it exceeds half the capacity and would evict other owners' entries.
-  void put(std::string_view key, Value value, std::size_t size_bytes, std::string_view owner = {}) {
+  void put(std::string_view key, Value value, std::size_t size_bytes, std::string_view partition_key = {}) {
     if (const auto existing = entries_by_key_.find(key); existing != entries_by_key_.end()) remove(existing->second);
     if (size_bytes > max_bytes_) return;
     while (used_bytes_ + size_bytes > max_bytes_) {
-      const auto owner_partition = partitions_.find(owner);
+      const auto owner_partition = partitions_.find(partition_key);
       if (owner_partition == partitions_.end() && size_bytes > max_bytes_ / 2) return;
       const auto [largest_bytes, largest_owner] = *owners_by_size_.rbegin();
       const auto victim =
@@ -46,7 +46,7 @@ class LruCache {
               : partitions_.find(largest_owner);
       remove(std::prev(victim->second.entries.end()));
     }
-    const auto partition = partitions_.try_emplace(std::string(owner)).first;
+    const auto partition = partitions_.try_emplace(std::string(partition_key)).first;
     Entries& entries = partition->second.entries;
     entries.push_front(
         {.key = std::string(key), .value = std::move(value), .size_bytes = size_bytes, .partition = partition});

@@ -30,7 +30,7 @@ class ScopedUtf8Locale {
   locale_t previous_;
 };
 
-std::unexpected<Error> invalid_zip_error(const ErrorValue& reason) {
+std::unexpected<Error> invalid_zip_error(const MessageArg& reason) {
   return fail(errors::ZipUnreadable{.cause = reason});
 }
 

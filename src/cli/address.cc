@@ -70,7 +70,7 @@ std::string format_etag(const std::optional<std::uint64_t>& revision) {
   return revision ? format_etag(*revision) : std::string();
 }
 
-Result<std::optional<Format>> parse_format_option(std::string_view text) {
+Result<std::optional<ConfigFormat>> parse_format_option(std::string_view text) {
   if (text.empty()) return std::nullopt;
   auto format = parse_format(text);
   if (!format) return usage_error(std::move(format).error());

@@ -33,6 +33,6 @@ std::string format_etag(std::uint64_t revision);
 std::string format_etag(const std::optional<std::uint64_t>& revision);
 
 // The value of --format, which may be empty.
-Result<std::optional<Format>> parse_format_option(std::string_view text);
+Result<std::optional<ConfigFormat>> parse_format_option(std::string_view text);
 
 }  // namespace cc::cli

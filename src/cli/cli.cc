@@ -78,14 +78,14 @@ Result<int> invoke_command(const CLI::App& command, Session& session, const Prog
 
 int run_selected_command(const CLI::App& command, Session& session, const ProgramSpec& program) {
   // Programs read JSON, YAML and the messages with them, so these are the same in every language.
-  if (session.output_format != OutputFormat::table) set_catalog({});
+  if (session.output_format != OutputFormat::table) set_message_catalog({});
   const Result<int> status = invoke_command(command, session, program);
   if (!session.notice_text.empty()) fmt::print(stderr, "{}\n", session.notice_text);
   if (status) return *status;
   const bool is_usage = is_usage_error(status.error());
   if (!is_broken_pipe(status.error()))
     fmt::print(stderr, "{}: {}{}\n", command_path(command),
-               escape_lines_for_terminal(localize_error(add_option_advice(status.error()))),
+               escape_lines_for_terminal(localize_error(with_cli_flag_hint(status.error()))),
                format_verb_order_hint(command));
   if (is_rollout_stopped_error(status.error())) return 3;
   return is_usage ? 2 : 1;
@@ -134,7 +134,7 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
   add_global_options(root, session);
   add_commands(root, session, program, argc > 1 ? argv[1] : "");
   add_verb_aliases(root);
-  reject_empty_values(root);
+  forbid_empty_option_values(root);
   root.footer(program.options_footer + "Exit status: 0 success, 1 failure, 2 usage error, 3 a rollout was stopped.");
   if (argc == 1) {
     fmt::print(stderr, "{}", root.help());
@@ -153,7 +153,7 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
     return print_completions(root, session, {args.begin() + 1, args.end()});
   }
   if (args.front() == "__texts") return print_help_texts(root);
-  if (has_structured_output(args)) set_catalog({});
+  if (has_structured_output(args)) set_message_catalog({});
   args = split_empty_option_values(args);
   try {
     std::vector<std::string> reversed(args.rbegin(), args.rend());  // as CLI11 expects them

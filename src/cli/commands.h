@@ -88,21 +88,21 @@ void add_doctor_command(CLI::App& root, Session& session);
 void add_deploy_command(CLI::App& root, Session& session);
 void add_topology_command(CLI::App& parent, Session& session);
 void add_check_environment_command(CLI::App& parent, Session& session);
-void add_plan_command(CLI::App& parent, Session& session);
+void add_deploy_plan_command(CLI::App& parent, Session& session);
 void add_deploy_apply_command(CLI::App& parent, Session& session);
-void add_service_commands(CLI::App& parent, Session& session);     // status, start, stop, restart, reload, logs
-void add_host_commands(CLI::App& parent, Session& session);        // exec, diagnose, destroy
-void add_deployment_commands(CLI::App& parent, Session& session);  // list, show, rollback, backup, restore, unlock
+void add_deploy_service_commands(CLI::App& parent, Session& session);     // status, start, stop, restart, reload, logs
+void add_deploy_host_commands(CLI::App& parent, Session& session);        // exec, diagnose, destroy
+void add_deploy_history_commands(CLI::App& parent, Session& session);  // list, show, rollback, backup, restore, unlock
 void add_scale_command(CLI::App& parent, Session& session);
 void add_failover_command(CLI::App& parent, Session& session);
-void add_maintenance_command(CLI::App& parent, Session& session);
+void add_deploy_maintenance_command(CLI::App& parent, Session& session);
 void add_monitoring_command(CLI::App& parent, Session& session);
 void add_monitoring_check_command(CLI::App& parent, Session& session);
 void add_monitoring_query_command(CLI::App& parent, Session& session);
 void add_monitoring_routes_command(CLI::App& parent, Session& session);
 void add_monitoring_test_alert_command(CLI::App& parent, Session& session);
 void add_playground_command(CLI::App& parent, Session& session);
-void add_container_command(CLI::App& parent, Session& session);
+void add_deploy_container_command(CLI::App& parent, Session& session);
 void add_kubernetes_command(CLI::App& parent, Session& session);
 
 }  // namespace cc::cli

@@ -24,7 +24,7 @@ struct NamedItem {
   std::string name, address;
 };
 contract::RecordDescriptor describe(contract::TypeTag<NamedItem> tag) {
-  return make_record(tag, {}, contract::member<&NamedItem::name>("name").omit_empty(),
+  return make_descriptor(tag, {}, contract::member<&NamedItem::name>("name").omit_empty(),
                      contract::member<&NamedItem::address>("address").omit_empty());
 }
 template <class Request>
@@ -95,26 +95,26 @@ std::vector<CompletionCandidate> filter_by_prefix(std::string_view prefix, const
 int print_completions(const CLI::App& root, Session& session, const std::vector<std::string>& words) {
   CompletionResult completion = compute_completions(root, words);
   session.server_option = completion.server;
-  session.tls_option = completion.tls;
+  session.tls_file_options = completion.tls;
   const std::string_view prefix = completion.partial_word;
   const PageRequest max_page{.limit = PageRequest::kMaxLimit};
   std::vector<CompletionCandidate> found;
-  switch (completion.source) {
-    case CompletionResult::Source::none:
+  switch (completion.candidate_source) {
+    case CompletionResult::CandidateSource::none:
       break;
-    case CompletionResult::Source::files:
+    case CompletionResult::CandidateSource::files:
       found = {{std::string(kFilesDirective), ""}};
       break;
-    case CompletionResult::Source::config_addresses:
+    case CompletionResult::CandidateSource::config_addresses:
       found = complete_config_address(session, prefix);
       break;
-    case CompletionResult::Source::environments:
+    case CompletionResult::CandidateSource::environments:
       found = filter_by_prefix(prefix, CompletionClient(session).list_names(kEnvironmentNames, max_page));
       break;
-    case CompletionResult::Source::applications:
+    case CompletionResult::CandidateSource::applications:
       found = filter_by_prefix(prefix, CompletionClient(session).list_names(kApplicationNames, max_page));
       break;
-    case CompletionResult::Source::users:
+    case CompletionResult::CandidateSource::users:
       found = filter_by_prefix(prefix, CompletionClient(session).list_names(kUserNames, max_page));
       break;
   }

@@ -14,18 +14,18 @@ namespace cc::cli {
 namespace {
 
 // The completion for options and arguments, by the value name in --help.
-const std::map<std::string_view, CompletionResult::Source> kCompletionSources = {
-    {"CONFIG", CompletionResult::Source::config_addresses},
-    {"CONFIG|PREFIX", CompletionResult::Source::config_addresses},
-    {"PREFIX", CompletionResult::Source::config_addresses},
-    {"SCOPE", CompletionResult::Source::config_addresses},
-    {"FILE", CompletionResult::Source::files},
-    {"DIR|ZIP", CompletionResult::Source::files},
-    {"ENV", CompletionResult::Source::environments},
-    {"APP", CompletionResult::Source::applications},
-    {"USER", CompletionResult::Source::users},
-    {"SCOPE|A..B", CompletionResult::Source::config_addresses},
-    {"DIR|ZIP|URL", CompletionResult::Source::files}};
+const std::map<std::string_view, CompletionResult::CandidateSource> kCompletionSources = {
+    {"CONFIG", CompletionResult::CandidateSource::config_addresses},
+    {"CONFIG|PREFIX", CompletionResult::CandidateSource::config_addresses},
+    {"PREFIX", CompletionResult::CandidateSource::config_addresses},
+    {"SCOPE", CompletionResult::CandidateSource::config_addresses},
+    {"FILE", CompletionResult::CandidateSource::files},
+    {"DIR|ZIP", CompletionResult::CandidateSource::files},
+    {"ENV", CompletionResult::CandidateSource::environments},
+    {"APP", CompletionResult::CandidateSource::applications},
+    {"USER", CompletionResult::CandidateSource::users},
+    {"SCOPE|A..B", CompletionResult::CandidateSource::config_addresses},
+    {"DIR|ZIP|URL", CompletionResult::CandidateSource::files}};
 const std::map<std::string_view, std::vector<std::string>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
     {"FORMAT", supported_format_names()},
@@ -65,7 +65,7 @@ void add_if_prefix_matches(std::vector<CompletionCandidate>& out, std::string te
 void complete_value(CompletionResult& completion, const CLI::Option& option, std::string_view prefix) {
   const std::string type = option_value_name(option);
   if (const auto source = kCompletionSources.find(type); source != kCompletionSources.end())
-    completion.source = source->second;
+    completion.candidate_source = source->second;
   if (const auto choices = kChoices.find(type); choices != kChoices.end())
     for (const std::string_view choice : choices->second)
       add_if_prefix_matches(completion.candidates, std::string(choice), "", prefix);

@@ -21,9 +21,9 @@ struct CompletionCandidate {
 };
 
 struct CompletionResult {
-  enum class Source { none, files, config_addresses, environments, applications, users };
+  enum class CandidateSource { none, files, config_addresses, environments, applications, users };
   std::vector<CompletionCandidate> candidates;  // known without a request
-  Source source = Source::none;             // what the shell or the server must complete: files, or names on the server
+  CandidateSource candidate_source = CandidateSource::none;             // what the shell or the server must complete: files, or names on the server
   // For --format=ya, these are "--format=", which all candidates start with, and "ya".
   std::string option_prefix, partial_word;
   std::string server;                       // server options that were typed before

@@ -40,8 +40,8 @@ class Complete : public testing::Test {
       out.push_back(candidate.text);
     return out;
   }
-  CompletionResult::Source completion_source(const std::vector<std::string>& words) const {
-    return compute_completions(root, words).source;
+  CompletionResult::CandidateSource completion_source(const std::vector<std::string>& words) const {
+    return compute_completions(root, words).candidate_source;
   }
 
   CLI::App root{"", "config-center"};
@@ -72,7 +72,7 @@ TEST_F(Complete, SuggestsOptionsOfTheCommandAndGlobalOnes) {
 TEST_F(Complete, SuggestsTheValuesOfAnOption) {
   EXPECT_THAT(texts_for({"get", "-o", ""}), ElementsAre("table", "json", "yaml"));
   EXPECT_THAT(texts_for({"draft", "save", "--format", "t"}), ElementsAre("toml", "text"));
-  EXPECT_EQ(completion_source({"get", "--output-file", ""}), CompletionResult::Source::files);
+  EXPECT_EQ(completion_source({"get", "--output-file", ""}), CompletionResult::CandidateSource::files);
 }
 
 TEST_F(Complete, SuggestsAValueAfterAnEqualsSign) {
@@ -80,17 +80,17 @@ TEST_F(Complete, SuggestsAValueAfterAnEqualsSign) {
   EXPECT_EQ(completion.option_prefix, "--format=");
   EXPECT_EQ(completion.partial_word, "t");
   EXPECT_THAT(texts_for({"draft", "save", "--format=t"}), ElementsAre("toml", "text"));
-  EXPECT_EQ(completion_source({"get", "--output-file=a"}), CompletionResult::Source::files);
+  EXPECT_EQ(completion_source({"get", "--output-file=a"}), CompletionResult::CandidateSource::files);
   EXPECT_THAT(texts_for({"get", "--nonsense=a"}), IsEmpty());
 }
 
 TEST_F(Complete, RequestsConfigKeysWhereTheyAreExpected) {
-  EXPECT_EQ(completion_source({"get", ""}), CompletionResult::Source::config_addresses);
-  EXPECT_EQ(completion_source({"get", "-o", "json", "dev/"}), CompletionResult::Source::config_addresses);
-  EXPECT_EQ(completion_source({"draft", "save", "--dry-run", ""}), CompletionResult::Source::config_addresses);
-  EXPECT_EQ(completion_source({"get", "dev/shop/default/a", ""}), CompletionResult::Source::none)
+  EXPECT_EQ(completion_source({"get", ""}), CompletionResult::CandidateSource::config_addresses);
+  EXPECT_EQ(completion_source({"get", "-o", "json", "dev/"}), CompletionResult::CandidateSource::config_addresses);
+  EXPECT_EQ(completion_source({"draft", "save", "--dry-run", ""}), CompletionResult::CandidateSource::config_addresses);
+  EXPECT_EQ(completion_source({"get", "dev/shop/default/a", ""}), CompletionResult::CandidateSource::none)
       << "get takes one key";
-  EXPECT_EQ(completion_source({"watch", "dev/shop/", "dev/mail/", ""}), CompletionResult::Source::config_addresses)
+  EXPECT_EQ(completion_source({"watch", "dev/shop/", "dev/mail/", ""}), CompletionResult::CandidateSource::config_addresses)
       << "watch takes many";
 }
 

@@ -181,13 +181,13 @@ std::string option_value_name(const CLI::Option& option) {
 
 std::vector<std::string> collect_help_texts(const CLI::App& root) {
   std::vector<std::string> texts;
-  set_catalog({.lookup = [&](const CatalogKey& key) -> const char* {
+  set_message_catalog({.lookup = [&](const TranslationKey& key) -> const char* {
     if (std::ranges::find(texts, key.text) == texts.end()) texts.emplace_back(key.text);
     return nullptr;
   }});
   render_help_recursively(root);
   static_cast<void>(format_options_help(root));
-  set_catalog({});
+  set_message_catalog({});
   return texts;
 }
 

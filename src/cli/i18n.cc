@@ -10,7 +10,7 @@ namespace {
 
 MessageCatalog g_catalog;
 
-const char* find_translation(const CatalogKey& key) {
+const char* find_translation(const TranslationKey& key) {
   // gettext stores the catalog's metadata under the empty key.
   return g_catalog.lookup && *key.text != '\0' ? g_catalog.lookup(key) : nullptr;
 }
@@ -26,7 +26,7 @@ void translate_system_texts(boost::json::value& value) {
 
 }  // namespace
 
-void set_catalog(MessageCatalog catalog) {
+void set_message_catalog(MessageCatalog catalog) {
   g_catalog = std::move(catalog);
 }
 
@@ -36,7 +36,7 @@ std::string translate(const std::string& text) {
 }
 
 std::string translate_plural(std::uint64_t count, const std::string& singular_text, const std::string& plural_text) {
-  const char* const found = find_translation({.text = singular_text.c_str(), .count = count});
+  const char* const found = find_translation({.text = singular_text.c_str(), .plural_count = count});
   if (found != nullptr) return found;
   return count == 1 ? singular_text : plural_text;
 }
@@ -52,14 +52,14 @@ std::string localize_error(const Error& error) {
   Error localized = error;
   for (auto& member : localized.values)
     translate_system_texts(member.value());
-  return format_message(localized, ErrorLanguage::chinese);
+  return format_message(localized, MessageLanguage::chinese);
 }
 
-std::string localize_phrase(const ErrorValue& phrase) {
-  return localize_error(errors::Other{.text = phrase});
+std::string localize_message(const MessageArg& message) {
+  return localize_error(errors::Other{.text = message});
 }
 
-std::vector<std::string> translate_headers(std::initializer_list<std::string_view> headers) {
+std::vector<std::string> translate_table_headers(std::initializer_list<std::string_view> headers) {
   std::vector<std::string> out;
   for (const std::string_view title : headers)
     out.push_back(translate(std::string(title)));

@@ -26,20 +26,20 @@
 
 namespace cc::cli {
 
-struct CatalogKey {
+struct TranslationKey {
   const char* text;  // the English text; for plurals, the singular form
   const char* context = nullptr;  // gettext's msgctxt; may be null
-  std::optional<std::uint64_t> count{};  // selects the plural form
+  std::optional<std::uint64_t> plural_count{};  // selects the plural form
 };
 
 struct MessageCatalog {
   // Returns the translation, or null if there is none. The returned string must stay valid.
-  std::function<const char*(const CatalogKey& key)> lookup;
+  std::function<const char*(const TranslationKey& key)> lookup;
 };
 
 // Sets the process-wide catalog. Without one, messages are in English. Must not be called while other threads
 // translate.
-void set_catalog(MessageCatalog catalog);
+void set_message_catalog(MessageCatalog catalog);
 
 // These return the English text if it has no translation.
 std::string translate(const std::string& text);
@@ -66,10 +66,10 @@ std::string translate_term(const char* context, const std::string& term);
 
 // These format an error or phrase in the current language.
 std::string localize_error(const Error& error);
-std::string localize_phrase(const ErrorValue& phrase);
+std::string localize_message(const MessageArg& message);
 
 // Translates the column headers of a table.
-std::vector<std::string> translate_headers(std::initializer_list<std::string_view> headers);
+std::vector<std::string> translate_table_headers(std::initializer_list<std::string_view> headers);
 
 // Joins `items` as "a, b, c", using the current language's comma.
 template <class Range>

@@ -78,7 +78,7 @@ std::string detect_language(const LocaleVariables& variables) {
 
 void set_language(const std::string& language) {
   const std::string_view content = catalog_content(language);
-  if (content.empty()) return set_catalog({});
+  if (content.empty()) return set_message_catalog({});
   messages_info info;
   info.language = language.substr(0, language.find('_'));
   info.country = language.substr(language.find('_') + 1);
@@ -89,12 +89,12 @@ void set_language(const std::string& language) {
     return std::vector<char>(content.begin(), content.end());
   };
   const std::locale locale(std::locale::classic(), boost::locale::gnu_gettext::create_messages_facet<char>(info));
-  const auto find = [locale](const CatalogKey& key) {
+  const auto find = [locale](const TranslationKey& key) {
     const auto& messages = std::use_facet<message_format<char>>(locale);
-    return key.count ? messages.get(0, key.context, key.text, plural_number(*key.count))
+    return key.plural_count ? messages.get(0, key.context, key.text, plural_number(*key.plural_count))
                      : messages.get(0, key.context, key.text);
   };
-  set_catalog({.lookup = find});
+  set_message_catalog({.lookup = find});
 }
 
 void set_language_from_env() {

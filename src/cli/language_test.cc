@@ -59,14 +59,14 @@ TEST_F(Chinese, SaysAnErrorByItsReasonWithTheWordsOfTheSystem) {
   const Error error = read_file("/no/such/file").error();
   EXPECT_THAT(localize_error(error), testing::StartsWith("无法读取 /no/such/file："));
   EXPECT_THAT(localize_error(error), testing::Not(testing::HasSubstr("No such file")));
-  EXPECT_EQ(localize_phrase(error), localize_error(error));
+  EXPECT_EQ(localize_message(error), localize_error(error));
   EXPECT_EQ(localize_error({Code::internal, "of a newer server"}), "of a newer server");
 }
 
 TEST_F(Chinese, KeepsUntranslatedTextsInEnglish) {
   EXPECT_EQ(translate("nobody translates this"), "nobody translates this");
   EXPECT_EQ(translate(""), "") << "gettext keeps the description of the catalog there";
-  EXPECT_THAT(translate_headers({"NAME", "", "x"}), testing::ElementsAre("名称", "", "x"));
+  EXPECT_THAT(translate_table_headers({"NAME", "", "x"}), testing::ElementsAre("名称", "", "x"));
 }
 
 TEST(English, NeedsNoCatalog) {

@@ -91,7 +91,7 @@ enum class ValidationDepth {
 std::optional<UnknownName> find_unknown_cluster(Session& session, const AddressFilter& filter) {
   if (filter.cluster == "default") return std::nullopt;
   KnownNames known =
-      extract_names(session.list_all(contract::kListClusters, {filter.environment, filter.application}), kGetItemName);
+      extract_names(session.list_all(contract::kListConfigClusters, {filter.environment, filter.application}), kGetItemName);
   if (!is_unknown_name(known, filter.cluster)) return std::nullopt;
   known->emplace_back("default");
   UnknownName unknown{filter.cluster,
@@ -282,7 +282,7 @@ Result<> validate_actor_name(Session& session, const std::string& name, std::vec
                                    format_suggestion(suggest_name(name, known_names)));
 }
 
-Result<> validate_merged_scope(Session& session, const std::string& scope,
+Result<> validate_merged_config_scope(Session& session, const std::string& scope,
                                const std::vector<std::string>& source_addresses) {
   const std::string prefix = scope.ends_with('/') ? scope : scope + '/';
   if (std::ranges::any_of(source_addresses, [&](const std::string& source) { return source.starts_with(prefix); }))

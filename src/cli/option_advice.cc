@@ -49,11 +49,11 @@ boost::json::value* find_advice(Error& error, std::string_view reason) {
 
 }  // namespace
 
-Error add_option_advice(Error error) {
+Error with_cli_flag_hint(Error error) {
   // This advice mentions a header, so it is replaced.
   if (boost::json::value* const reason = find_advice(error, errors::ChangeMayHaveBeenMade::kReason)) {
     *reason = errors::RepeatCommandWithKey::kReason;
-    error.message = format_message(error, ErrorLanguage::english);
+    error.message = format_message(error, MessageLanguage::english);
   }
   const auto applies = [&](std::string_view reason) {
     return error.reason == reason || find_advice(error, reason) != nullptr;

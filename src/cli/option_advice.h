@@ -7,6 +7,6 @@
 namespace cc::cli {
 
 // Adds the options that get past this error, chosen by its reason and by the reasons of its advice.
-Error add_option_advice(Error error);
+Error with_cli_flag_hint(Error error);
 
 }  // namespace cc::cli

@@ -48,7 +48,7 @@ OptionValidator non_negative_integer() {
   return in_range(0, std::numeric_limits<std::uint64_t>::max());
 }
 
-void reject_empty_values(CLI::App& command) {
+void forbid_empty_option_values(CLI::App& command) {
   for (CLI::Option* option : command.get_options()) {
     option->check(OptionValidator([option](const std::string& value) {
       if (!value.empty() || accepts_empty_value(*option)) return std::string();
@@ -56,7 +56,7 @@ void reject_empty_values(CLI::App& command) {
     }));
   }
   for (CLI::App* subcommand : command.get_subcommands([](CLI::App*) { return true; }))
-    reject_empty_values(*subcommand);
+    forbid_empty_option_values(*subcommand);
 }
 
 std::vector<std::string> split_empty_option_values(const std::vector<std::string>& args) {

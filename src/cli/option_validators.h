@@ -24,7 +24,7 @@ OptionValidator non_negative_integer();  // needed because CLI11 would convert -
 // usually an unset variable. It would have the same effect as no option, such as a role in all environments.
 //
 // Accepted are values that --help calls TEXT, such as messages, and options whose description explains "".
-void reject_empty_values(CLI::App& command);
+void forbid_empty_option_values(CLI::App& command);
 
 // CLI11 uses the next word as the value of "--environment=". Returns the words with an empty word after
 // "--environment".

@@ -37,7 +37,7 @@ class EmptyValues : public testing::Test {
     grant->add_option("--revision", revision_)->type_name("REVISION");
     grant->add_option("--host", hosts_)->delimiter(',')->type_name("NAME");
     grant->add_option("-m,--message", message_)->type_name("TEXT");
-    reject_empty_values(root_);
+    forbid_empty_option_values(root_);
   }
   // The error; "" if the words are accepted.
   std::string parse(const std::vector<std::string>& words) {

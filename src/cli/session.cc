@@ -24,7 +24,7 @@
 #include "contract/gray/rollouts.h"
 #include "contract/identity/login.h"
 #include "model/errors.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 #include "server/identity/errors.h"
 #include "server/identity/token.h"
 
@@ -32,7 +32,7 @@ namespace cc::cli {
 namespace {
 
 namespace json = boost::json;
-using api_client::Failover;
+using api_client::ServerFailover;
 using std::chrono::milliseconds;
 
 constexpr std::string_view kDefaultServer = "http://127.0.0.1:8848";
@@ -53,26 +53,26 @@ bool is_issuer_keys_pending(const Result<http::ClientResponse>& response) {
   return response && response->status == 503 && http::parse_response_error(*response).is<errors::IssuerKeysPending>();
 }
 
-Failover::RequestKind failover_kind(const http::ClientRequest& request) {
+ServerFailover::RequestKind failover_kind(const http::ClientRequest& request) {
   if (request.target.starts_with(contract::kWatch.path))
-    return request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll;
-  return request.method == "GET" || request.method == "HEAD" ? Failover::RequestKind::read
-                                                             : Failover::RequestKind::write;
+    return request.long_poll_timeout.count() == 0 ? ServerFailover::RequestKind::read : ServerFailover::RequestKind::long_poll;
+  return request.method == "GET" || request.method == "HEAD" ? ServerFailover::RequestKind::read
+                                                             : ServerFailover::RequestKind::write;
 }
 
-bool is_unreachable(const Failover::ResponseResult& response) {
+bool is_unreachable(const ServerFailover::ResponseResult& response) {
   return !response && response.error().code == Code::unavailable;
 }
 
-bool is_server_unavailable(const Failover::ResponseResult& response) {
+bool is_server_unavailable(const ServerFailover::ResponseResult& response) {
   return is_unreachable(response) || (response && (response->status == 502 || response->status == 503));
 }
 
-bool has_timed_out(const Failover::ResponseResult& response) {
+bool has_timed_out(const ServerFailover::ResponseResult& response) {
   return response ? response->status == 504 : response.error().code == Code::timeout;
 }
 
-bool is_rejected_by_lagging_node(const Failover::ResponseResult& response) {
+bool is_rejected_by_lagging_node(const ServerFailover::ResponseResult& response) {
   if (!response || response->status != 503) return false;
   const Error error = http::parse_response_error(*response);
   return error.is<errors::NodeMayBeBehind>() || error.is<errors::NodeLeftBehind>();
@@ -163,18 +163,18 @@ Result<TlsFiles> Session::tls_files() {
     return !option.empty() ? option : env_value != nullptr ? std::string(env_value) : fallback;
   };
   return TlsFiles{
-      .ca_file = first_non_empty(tls_option.ca_file, getenv_non_empty("CONFIG_CENTER_CA_FILE"), saved_files.ca_file),
+      .ca_file = first_non_empty(tls_file_options.ca_file, getenv_non_empty("CONFIG_CENTER_CA_FILE"), saved_files.ca_file),
       .cert_file =
-          first_non_empty(tls_option.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"), saved_files.cert_file),
+          first_non_empty(tls_file_options.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"), saved_files.cert_file),
       .key_file =
-          first_non_empty(tls_option.key_file, getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
+          first_non_empty(tls_file_options.key_file, getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
 }
 
 Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
-                                          http::TokenSelector token_selector) {
+                                          http::ConnectionAuthenticator token_selector) {
   TRY(const TlsFiles files, tls_files());
   auto http_client = http::Client::create({.url = url,
-                                           .token_selector = std::move(token_selector),
+                                           .connection_authenticator = std::move(token_selector),
                                            .token_provider = std::move(bearer),
                                            .ca_file = files.ca_file,
                                            .certificate_file = files.cert_file,
@@ -190,7 +190,7 @@ Result<http::Client*> Session::current_client() {
     TRY(api_client::TokenSource source, token_source());
     TRY(const std::string bearer, source());
     if (bearer.empty()) {
-      TRY(http::TokenSelector choose, make_cluster_token_selector(url));
+      TRY(http::ConnectionAuthenticator choose, make_cluster_token_selector(url));
       TRY(client_, make_client(url, nullptr, std::move(choose)));
     } else {
       TRY(client_, make_client(url, std::move(source)));
@@ -200,12 +200,12 @@ Result<http::Client*> Session::current_client() {
   return &*client_;
 }
 
-Result<http::TokenSelector> Session::make_cluster_token_selector(const std::string& url) {
+Result<http::ConnectionAuthenticator> Session::make_cluster_token_selector(const std::string& url) {
   TRY(const SavedCredentials saved, credential_store_.load());
   const auto last = saved.by_server.find(saved.current_server);
-  if (last == saved.by_server.end() || last->second.token.empty()) return http::TokenSelector();
+  if (last == saved.by_server.end() || last->second.token.empty()) return http::ConnectionAuthenticator();
   // A login over TLS is not sent over plain HTTP.
-  if (saved.current_server.starts_with("https:") && !url.starts_with("https:")) return http::TokenSelector();
+  if (saved.current_server.starts_with("https:") && !url.starts_with("https:")) return http::ConnectionAuthenticator();
   return [token = last->second.token](const http::UnauthenticatedSender& send_request,
                                       const std::string& channel) -> std::string {
     if (channel.empty()) return "";
@@ -216,7 +216,7 @@ Result<http::TokenSelector> Session::make_cluster_token_selector(const std::stri
     const auto proof_response = api_client::parse_response(contract::kProveClusterIdentity, *response);
     const bool proved =
         proof_response &&
-        constant_time_equals(proof_response->proof, identity::expected_secret_proof(token, challenge + "\n" + channel));
+        constant_time_equals(proof_response->proof, identity::expected_challenge_response(token, challenge + "\n" + channel));
     return proved ? token : "";
   };
 }
@@ -228,7 +228,7 @@ void Session::report_staleness(bool all_stale) {
                        : tr("a server is up to date again"));
 }
 
-Session::SendResult Session::send_with_failover(Failover::RequestKind kind,
+Session::SendResult Session::send_with_failover(ServerFailover::RequestKind kind,
                                                 const std::function<SendResult(http::Client&)>& send_request,
                                                 const std::function<bool(const SendResult&)>& has_failed) {
   TRY(const std::vector<std::string> urls, server_urls());
@@ -255,8 +255,8 @@ Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_
     return http_client.send(request);
   };
   // For a health check, status 503 is a valid result.
-  const bool is_write = failover_kind(request) == Failover::RequestKind::write;
-  return send_with_failover(Failover::RequestKind::write, send_request,
+  const bool is_write = failover_kind(request) == ServerFailover::RequestKind::write;
+  return send_with_failover(ServerFailover::RequestKind::write, send_request,
                             is_write ? is_server_unavailable : is_unreachable);
 }
 
@@ -274,14 +274,14 @@ std::string Session::next_idempotency_key() {
 }
 
 Result<http::ClientResponse> Session::send(http::ClientRequest request) {
-  const Failover::RequestKind kind = failover_kind(request);
-  const bool is_write = kind == Failover::RequestKind::write;
+  const ServerFailover::RequestKind kind = failover_kind(request);
+  const bool is_write = kind == ServerFailover::RequestKind::write;
   // A dry run first checks the content. The check needs no key, so that the dry run has the key of the change.
   if (is_write && request.target != contract::kCheckConfig.path)
     request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
   if (is_write && !emergency_reason.empty())
     request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency_reason));
-  if (is_write && !pipeline_header.empty()) request.headers.emplace_back(kPipelineHeader, pipeline_header);
+  if (is_write && !pipeline_header.empty()) request.headers.emplace_back(kCiPipelineHeader, pipeline_header);
   const SteadyTime started_at = steady_now();
   const auto has_failed = [&](const SendResult& response) {
     return is_server_unavailable(response) ||
@@ -295,7 +295,7 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
     milliseconds delay = retry_after();
     if (delay.count() == 0 && is_write && has_failed(response) && retries < kRetryDelays.size())
       delay = kRetryDelays.at(retries++);
-    if (kind == Failover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay)
+    if (kind == ServerFailover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay)
       return response;
     std::this_thread::sleep_for(delay);
   }
@@ -311,13 +311,13 @@ Result<http::ClientResponse> Session::send_streaming(http::ClientRequest request
     return on_chunk(bytes);
   };
   return send_with_failover(
-      Failover::RequestKind::write,
+      ServerFailover::RequestKind::write,
       [&](http::Client& http_client) { return http_client.send_streaming(request, forward); },
       [&](const SendResult& response) { return !started && is_server_unavailable(response); });
 }
 
 Error Session::to_error(const http::ClientResponse& response) {
-  Error error = add_option_advice(http::parse_response_error(response));
+  Error error = with_cli_flag_hint(http::parse_response_error(response));
   const bool is_workload_error = error.is<errors::WorkloadTokenRefused>() || error.is<errors::WorkloadWithoutKey>();
   if (error.code == Code::unauthenticated && !is_workload_error) {
     const std::string url = current_server_url().value_or(std::string(kDefaultServer));
@@ -483,15 +483,15 @@ void add_global_options(CLI::App& root, Session& session) {
                   "Retry a change whose outcome is unknown, using the ID from the error message")
       ->type_name("ID")
       ->group(group);
-  root.add_option("--ca-file", session.tls_option.ca_file,
+  root.add_option("--ca-file", session.tls_file_options.ca_file,
                   "PEM file with CA certificates for the server (https; or CONFIG_CENTER_CA_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
-  root.add_option("--cert-file", session.tls_option.cert_file,
+  root.add_option("--cert-file", session.tls_file_options.cert_file,
                   "PEM file with a client certificate (or CONFIG_CENTER_CERT_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
-  root.add_option("--cert-key-file", session.tls_option.key_file,
+  root.add_option("--cert-key-file", session.tls_file_options.key_file,
                   "PEM file with the client certificate's private key (or CONFIG_CENTER_CERT_KEY_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
@@ -514,7 +514,7 @@ void add_dry_run_flag(CLI::App& command, Session& session) {
   command.add_flag("--dry-run", session.dry_run, "Show the changes without making them");
 }
 
-void add_page_options(CLI::App& command, ListOptions& options) {
+void add_pagination_options(CLI::App& command, ListOptions& options) {
   command.add_option("--limit", options.limit, "Maximum number of items; 0: all")
       ->capture_default_str()
       ->check(non_negative_integer())

@@ -49,7 +49,7 @@ class Session {
  public:
   // Values of options, set by add_global_options().
   std::string server_option;  // --server: comma-separated URLs, or empty
-  TlsFiles tls_option;          // --ca-file, --cert-file, --cert-key-file
+  TlsFiles tls_file_options;          // --ca-file, --cert-file, --cert-key-file
   std::string idempotency_key;  // --idempotency-key; if empty, each change gets a random key
   OutputFormat output_format = OutputFormat::table;
   bool assume_yes = false;  // --yes: destructive commands do not prompt
@@ -139,7 +139,7 @@ class Session {
 
   // Like call(), but returns nullopt instead of failing with not_found.
   template <class Request, class Response>
-  Result<std::optional<api_client::ParsedResponse<Response>>> call_if_found(
+  Result<std::optional<api_client::ParsedResponse<Response>>> call_ignoring_not_found(
       const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request) {
     auto found = call(operation, request);
     if (found) return *std::move(found);
@@ -163,7 +163,7 @@ class Session {
   // Makes a change, and prints the response or `success_message`. With --dry-run it checks the change, and prints that
   // it would do `action`.
   template <class Request, class Response>
-  Result<> apply_change(const contract::Operation<Request, Response>& operation,
+  Result<> call_and_print(const contract::Operation<Request, Response>& operation,
                         const std::type_identity_t<Request>& request, std::string_view action,
                         const std::string& success_message) {
     if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), action);
@@ -189,22 +189,22 @@ class Session {
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
   Result<http::Client> make_client(const std::string& url, api_client::TokenSource bearer,
-                                   http::TokenSelector token_selector = {});
+                                   http::ConnectionAuthenticator token_selector = {});
   // For a server without a saved login: reuses the last login's token, but only after the server has proved that it
   // belongs to the same cluster. That keeps the token from leaking to other servers.
-  Result<http::TokenSelector> make_cluster_token_selector(const std::string& url);
+  Result<http::ConnectionAuthenticator> make_cluster_token_selector(const std::string& url);
   Result<http::Client*> current_client();
   static void report_staleness(bool all_stale);
   std::string next_idempotency_key();
-  using SendResult = api_client::Failover::ResponseResult;
+  using SendResult = api_client::ServerFailover::ResponseResult;
   // Calls `send_request` for the server, and for the next ones while `has_failed` is true or the response is stale.
-  SendResult send_with_failover(api_client::Failover::RequestKind kind,
+  SendResult send_with_failover(api_client::ServerFailover::RequestKind kind,
                                 const std::function<SendResult(http::Client&)>& send_request,
                                 const std::function<bool(const SendResult&)>& has_failed);
 
   CredentialStore credential_store_ = CredentialStore::for_current_user();
   std::optional<http::Client> client_;
-  api_client::Failover failover_{0, report_staleness};
+  api_client::ServerFailover failover_{0, report_staleness};
   bool has_sent_request_ = false;
   std::size_t sent_change_count_ = 0;
 };
@@ -217,7 +217,7 @@ void add_global_options(CLI::App& root, Session& session);
 void add_yes_flag(CLI::App& command, Session& session);
 void add_dry_run_flag(CLI::App& command, Session& session);
 void add_emergency_option(CLI::App& command, Session& session);
-void add_page_options(CLI::App& command, ListOptions& options);
+void add_pagination_options(CLI::App& command, ListOptions& options);
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency);
 void add_if_match_option(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& description);
 

@@ -167,7 +167,7 @@ Result<> write_file_or_stdout(const std::string& path, std::string_view content,
   return path == "-" ? write_stdout(content) : write_output_file(path, content, mode);
 }
 
-std::string escape_if_tty(std::string content) {
+std::string escape_control_chars_if_tty(std::string content) {
   return is_stdout_tty() ? escape_lines_for_terminal(content) : std::move(content);
 }
 

@@ -38,7 +38,7 @@ bool is_broken_pipe(const Error& error);
 Result<> write_file_or_stdout(const std::string& path, std::string_view content, unsigned mode = 0666);
 
 // Prepares content for output. On a terminal, control characters are shown instead of sent.
-std::string escape_if_tty(std::string content);
+std::string escape_control_chars_if_tty(std::string content);
 
 // Shows progress on standard error: a bar on a terminal, which disappears at the end. Otherwise a line at intervals if
 // the operation takes long.

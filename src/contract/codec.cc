@@ -97,19 +97,19 @@ LocalizedMessage describe_kind(Codec::Kind kind) {
   return errors::JsonValue{};
 }
 
-Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view name, DecodeMode mode) {
+Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view field_name, DecodeMode mode) {
   if (!matches_kind(input, codec.kind))
-    return fail(errors::MemberOfWrongType{.name = name, .type = describe_kind(codec.kind)});
-  return codec.decode(input, out, name, mode);
+    return fail(errors::MemberOfWrongType{.name = field_name, .type = describe_kind(codec.kind)});
+  return codec.decode(input, out, field_name, mode);
 }
 
 Result<> decode_array(const Codec& item_codec, const json::value& input, void* out, void* (*append)(void*),
-                      std::string_view name, DecodeMode mode) {
+                      std::string_view field_name, DecodeMode mode) {
   for (const json::value& element : input.get_array()) {
-    const auto position = [&] { return fmt::format("{}[{}]", name, &element - input.get_array().begin()); };
+    const auto position = [&] { return fmt::format("{}[{}]", field_name, &element - input.get_array().begin()); };
     if (!matches_kind(element, item_codec.kind))
       return fail(errors::ItemOfWrongType{.position = position(), .type = describe_kind(item_codec.kind)});
-    auto decoded = item_codec.decode(element, append(out), name, mode);
+    auto decoded = item_codec.decode(element, append(out), field_name, mode);
     if (decoded) continue;
     return item_codec.kind == Codec::Kind::object ? fail(std::move(decoded).error().with_context(position())) : decoded;
   }
@@ -123,8 +123,8 @@ Result<> decode_map(const Codec& value_codec, const json::value& input, void* ou
   return {};
 }
 
-json::object make_collection_schema(std::string_view type, std::string_view keyword, json::object item_schema) {
-  return {{"type", type}, {keyword, std::move(item_schema)}};
+json::object make_collection_schema(std::string_view type, std::string_view items_keyword, json::object item_schema) {
+  return {{"type", type}, {items_keyword, std::move(item_schema)}};
 }
 
 json::object make_enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,

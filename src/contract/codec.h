@@ -56,8 +56,8 @@ struct Codec {
   json::value (*make_example)() = nullptr;  // for the OpenAPI document; may be null
 };
 
-// Decodes `input` into `*out`. Fails with invalid_argument, mentioning `name`, if it has the wrong type or is invalid.
-Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view name, DecodeMode mode);
+// Decodes `input` into `*out`. Fails with invalid_argument, mentioning `field_name`, if it has the wrong type or is invalid.
+Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view field_name, DecodeMode mode);
 
 const Codec& get_codec(TypeTag<std::string>);
 const Codec& get_codec(TypeTag<bool>);
@@ -91,10 +91,10 @@ const Codec& get_codec(TypeTag<std::optional<T>>) {
 
 // `append` appends an item to `out`, and returns it.
 Result<> decode_array(const Codec& item_codec, const json::value& input, void* out, void* (*append)(void* out),
-                      std::string_view name, DecodeMode mode);
+                      std::string_view field_name, DecodeMode mode);
 Result<> decode_map(const Codec& value_codec, const json::value& input, void* out,
                     void* (*append)(void* out, std::string_view key), DecodeMode mode);
-json::object make_collection_schema(std::string_view type, std::string_view keyword, json::object item_schema);
+json::object make_collection_schema(std::string_view type, std::string_view items_keyword, json::object item_schema);
 
 template <class T>
 const Codec& get_codec(TypeTag<std::vector<T>>) {
@@ -205,7 +205,7 @@ std::vector<std::string_view> enum_names(Enum last_enumerator) {
 
 // Returns the codec for such an enum if only responses use it. Unknown names, from a newer server, become `fallback`.
 template <auto last, decltype(last) fallback>
-const Codec& response_enum_codec() {
+const Codec& lenient_enum_codec() {
   using Enum = decltype(last);
   constexpr auto from_name = [](const std::string& name) -> Result<Enum> {
     for (int number = 0; number <= static_cast<int>(last); ++number)
@@ -218,7 +218,7 @@ const Codec& response_enum_codec() {
 
 // Returns the codec for an enum that requests use too. The server rejects unknown names; clients use `fallback`.
 template <auto parse, auto fallback>
-const Codec& open_enum_codec(json::object (*schema)(json::object& named_schemas)) {
+const Codec& enum_codec_with_fallback(json::object (*schema)(json::object& named_schemas)) {
   using Enum = decltype(fallback);
   static const Codec kCodec{
       .kind = Codec::Kind::string,
@@ -238,11 +238,11 @@ json::value to_json(const T& value) {
   return get_codec(TypeTag<T>()).encode(&value);
 }
 
-// `name` identifies `input` in error messages.
+// `field_name` identifies `input` in error messages.
 template <class T>
-Result<T> from_json(const json::value& input, DecodeMode mode, std::string_view name = "body") {
+Result<T> from_json(const json::value& input, DecodeMode mode, std::string_view field_name = "body") {
   T value{};
-  TRYV(decode_value(get_codec(TypeTag<T>()), input, &value, name, mode));
+  TRYV(decode_value(get_codec(TypeTag<T>()), input, &value, field_name, mode));
   return value;
 }
 

@@ -22,11 +22,11 @@ const Codec& get_codec(TypeTag<ConfigAddress>) {
                           ConfigAddress::parse>();
 }
 
-const Codec& get_codec(TypeTag<Format>) {
-  return open_enum_codec<parse_format, Format::text>([](json::object& named_schemas) {
+const Codec& get_codec(TypeTag<ConfigFormat>) {
+  return enum_codec_with_fallback<parse_format, ConfigFormat::text>([](json::object& named_schemas) {
     return make_enum_schema(named_schemas, "Format",
                             "The format of the content. All formats except text are validated before publishing.",
-                            enum_names(Format::env));
+                            enum_names(ConfigFormat::env));
   });
 }
 
@@ -37,25 +37,25 @@ const Codec& get_codec(TypeTag<std::chrono::milliseconds>) {
 }
 
 const RecordDescriptor& address_path_descriptor() {
-  static const RecordDescriptor kDescriptor = with_validator<ConfigAddress, validate>(make_record(
+  static const RecordDescriptor kDescriptor = with_validator<ConfigAddress, validate>(make_descriptor(
       TypeTag<ConfigAddress>(), {}, environment_path_param<&ConfigAddress::environment>(),
       application_path_param<&ConfigAddress::application>(), cluster_path_param<&ConfigAddress::cluster>(),
       path_param<&ConfigAddress::name>(
           "name", "The name of the config. It can contain '/' without encoding: the rest of the path is the name",
           R"("application.yaml")")
-          .schema(R"({"minLength": 1, "maxLength": 512})")));
+          .with_schema(R"({"minLength": 1, "maxLength": 512})")));
   return kDescriptor;
 }
 
-RecordDescriptor describe(TypeTag<ConfigRequest> tag) {
-  return make_record(tag, {}, flattened_member<&ConfigRequest::address>(address_path_descriptor()));
+RecordDescriptor describe(TypeTag<ConfigAddressRequest> tag) {
+  return make_descriptor(tag, {}, flattened_member<&ConfigAddressRequest::address>(address_path_descriptor()));
 }
 
 RecordDescriptor describe(TypeTag<Precondition> tag) {
-  return make_record(tag, {}, if_match_header<&Precondition::if_match>(),
+  return make_descriptor(tag, {}, if_match_header<&Precondition::if_match>(),
                      header_param<&Precondition::if_none_match>("If-None-Match",
                                                                 "*: only if it does not exist, otherwise 412", R"("*")")
-                         .schema(R"({"enum": ["*"]})"));
+                         .with_schema(R"({"enum": ["*"]})"));
 }
 
 Precondition make_precondition(std::optional<Revision> expected_revision) {
@@ -65,15 +65,15 @@ Precondition make_precondition(std::optional<Revision> expected_revision) {
 }
 
 RecordDescriptor describe(TypeTag<ReadConsistency> tag) {
-  return make_record(tag, {}, query_param<&ReadConsistency::consistency>("consistency", {}),
+  return make_descriptor(tag, {}, query_param<&ReadConsistency::consistency>("consistency", {}),
                      query_param<&ReadConsistency::min_revision>("min_revision", {}));
 }
 
 RecordDescriptor describe(TypeTag<PageRequest> tag) {
   return with_validator<PageRequest, validate_page>(
-      make_record(tag, {},
+      make_descriptor(tag, {},
                   query_param<&PageRequest::limit>("limit", "Maximum number of items on a page", "100")
-                      .schema(R"({"minimum": 1, "maximum": 1000, "default": 100})"),
+                      .with_schema(R"({"minimum": 1, "maximum": 1000, "default": 100})"),
                   query_param<&PageRequest::cursor>("cursor", "The value of next on the previous page")));
 }
 
@@ -87,7 +87,7 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
 }
 
 RecordDescriptor describe(TypeTag<DeleteResponse> tag) {
-  return make_record(tag, {.name = "RemoveResult", .example = R"({"name": "staging", "revision": 50})"},
+  return make_descriptor(tag, {.name = "RemoveResult", .example = R"({"name": "staging", "revision": 50})"},
                      member<&DeleteResponse::name>("name"), member<&DeleteResponse::revision>("revision"));
 }
 

@@ -12,33 +12,33 @@
 namespace cc::contract {
 
 const Codec& get_codec(TypeTag<ConfigAddress>);  // "prod/shop/default/application.yaml"
-const Codec& get_codec(TypeTag<Format>);
+const Codec& get_codec(TypeTag<ConfigFormat>);
 const Codec& get_codec(TypeTag<std::chrono::milliseconds>);  // encoded as a number
 
 // For flattened_member(): maps a ConfigAddress to the parameters {env}/{app}/{cluster}/{name...}.
 const RecordDescriptor& address_path_descriptor();
 
-struct ConfigRequest {
+struct ConfigAddressRequest {
   ConfigAddress address;
 };
-RecordDescriptor describe(TypeTag<ConfigRequest>);
+RecordDescriptor describe(TypeTag<ConfigAddressRequest>);
 
 // Common parameters. `pointer` is the struct member that holds the value.
 template <auto pointer>
 auto environment_path_param() {
-  return path_param<pointer>("env", "The environment", R"("prod")").schema(R"({"minLength": 1, "maxLength": 128})");
+  return path_param<pointer>("env", "The environment", R"("prod")").with_schema(R"({"minLength": 1, "maxLength": 128})");
 }
 template <auto pointer>
 auto application_path_param() {
   return path_param<pointer>("app", "The application", R"("order-service")")
-      .schema(R"({"minLength": 1, "maxLength": 128})");
+      .with_schema(R"({"minLength": 1, "maxLength": 128})");
 }
 template <auto pointer>
 auto cluster_path_param() {
   return path_param<pointer>(
              "cluster", "The cluster: a variant of the configuration, for example of a site; default is the fallback",
              R"("default")")
-      .schema(R"({"minLength": 1, "maxLength": 128})");
+      .with_schema(R"({"minLength": 1, "maxLength": 128})");
 }
 template <auto pointer>
 auto environment_filter_param() {
@@ -51,7 +51,7 @@ auto application_filter_param() {
 template <auto pointer>
 auto comment_query_param() {
   return query_param<pointer>("comment", "The reason for the change, shown in the history", R"("raise pool size")")
-      .schema(R"({"maxLength": 4096})");
+      .with_schema(R"({"maxLength": 4096})");
 }
 template <auto pointer>
 auto force_query_param() {
@@ -88,7 +88,7 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item);
 
 template <HasDescriptor T>
 RecordDescriptor describe(TypeTag<Page<T>> tag) {
-  return make_record(tag, make_page_metadata(get_descriptor<T>()), member<&Page<T>::items>("items"),
+  return make_descriptor(tag, make_page_metadata(get_descriptor<T>()), member<&Page<T>::items>("items"),
                      member<&Page<T>::next_cursor>("next", "The cursor for the next page").omit_empty(),
                      ignored_member<&Page<T>::unscanned_count>(), ignored_member<&Page<T>::secrets_skipped>());
 }

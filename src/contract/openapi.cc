@@ -38,9 +38,9 @@ json::array build_parameters(const OperationInfo& operation, json::object& named
     }
   }
   for (const auto& [accepted, name] :
-       {std::pair(kConsistency, "consistency"), std::pair(kConsistency, "minRevision"),
-        std::pair(kDryRun, "dryRunOfChange"), std::pair(kIdempotencyKey, "idempotencyKey"),
-        std::pair(kEmergency, "emergency"), std::pair(kPipeline, "pipeline")}) {
+       {std::pair(kAcceptsConsistency, "consistency"), std::pair(kAcceptsConsistency, "minRevision"),
+        std::pair(kAcceptsDryRun, "dryRunOfChange"), std::pair(kAcceptsIdempotencyKey, "idempotencyKey"),
+        std::pair(kAcceptsEmergencyHeader, "emergency"), std::pair(kAcceptsPipelineHeader, "pipeline")}) {
     if ((operation.features & accepted) != 0) parameters.push_back(make_component_ref("parameters", name));
   }
   parameters.push_back(make_component_ref("parameters", "requestId"));
@@ -55,7 +55,7 @@ json::object json_content(json::object schema, json::value example) {
 
 // Null if it has none.
 json::value build_request_body(const OperationInfo& operation, json::object& named_schemas) {
-  if (!operation.raw_body_spec.empty()) return json::parse(operation.raw_body_spec);
+  if (!operation.openapi_request_body.empty()) return json::parse(operation.openapi_request_body);
   if (!has_json_body(operation)) return nullptr;
   const RecordDescriptor& request = operation.request_descriptor();
   const bool required =
@@ -72,17 +72,17 @@ json::object build_success_response(const OperationInfo& operation, const Respon
                                     json::object& named_schemas) {
   json::object headers;
   std::string names = "X-Request-Id ";
-  if ((operation.features & kIdempotencyKey) != 0) names += "X-Config-Repeated ";
-  if ((operation.features & kEmergency) != 0) names += "X-Config-Abandoned ";
-  if ((operation.features & kConsistency) != 0 || operation.stale_policy == StaleNodePolicy::serve_stale)
+  if ((operation.features & kAcceptsIdempotencyKey) != 0) names += "X-Config-Repeated ";
+  if ((operation.features & kAcceptsEmergencyHeader) != 0) names += "X-Config-Abandoned ";
+  if ((operation.features & kAcceptsConsistency) != 0 || operation.stale_policy == StaleNodePolicy::serve_stale)
     names += "X-Config-Stale ";
   names += success.header_names;
   for (const std::string_view name : split(trim(names), ' '))
     headers[name] = make_component_ref("headers", name);
   json::object response{{"description", success.description}, {"headers", std::move(headers)}};
   const auto body_codec = success.response_codec != nullptr ? success.response_codec : operation.response_codec;
-  if (!success.content_spec.empty()) {
-    response["content"] = json::parse(success.content_spec);
+  if (!success.openapi_content.empty()) {
+    response["content"] = json::parse(success.openapi_content);
   } else if (body_codec != nullptr && success.status != 204 && success.status != 304) {
     const Codec& codec = body_codec();
     const json::value default_example = codec.make_example != nullptr ? codec.make_example() : json::value();
@@ -95,8 +95,8 @@ json::object build_success_response(const OperationInfo& operation, const Respon
 std::set<unsigned> error_statuses(const OperationInfo& operation) {
   std::set<unsigned> statuses{400, 414, 431, 500, 503, 504};
   if (operation.auth != AuthPolicy::none) statuses.insert({401, 403, 429});
-  if (!operation.raw_body_spec.empty() || has_json_body(operation)) statuses.insert({408, 413});
-  if ((operation.features & kIdempotencyKey) != 0) statuses.insert(422);
+  if (!operation.openapi_request_body.empty() || has_json_body(operation)) statuses.insert({408, 413});
+  if ((operation.features & kAcceptsIdempotencyKey) != 0) statuses.insert(422);
   statuses.insert(operation.extra_statuses.begin(), operation.extra_statuses.end());
   for (const unsigned status : operation.excluded_statuses)
     statuses.erase(status);
@@ -125,7 +125,7 @@ json::object build_operation(const OperationInfo& operation, json::object& named
     if (errors.contains(status))
       responses[std::to_string(status)] =
           make_component_ref("responses", status == 404 ? operation.not_found_response : name);
-  if ((operation.features & kDryRun) != 0 && std::ranges::count(operation.excluded_statuses, 204U) == 0)
+  if ((operation.features & kAcceptsDryRun) != 0 && std::ranges::count(operation.excluded_statuses, 204U) == 0)
     responses["204"] = make_component_ref("responses", "WouldBeAccepted");
   for (const ResponseSpec& success : operation.responses) {
     if (success.status != 0)

@@ -15,7 +15,7 @@ inline constexpr Operation<Empty, RawResponse> kReadOpenApi{
      .auth = AuthPolicy::none,
      .responses = {{{.status = 200,
                      .description = "OpenAPI 3.1",
-                     .content_spec =
+                     .openapi_content =
                          R"({"application/json": {"schema": {"type": "object"}, "example": {"openapi": "3.1.0"}}})"}}},
      .excluded_statuses = {504}}};
 

@@ -8,7 +8,7 @@
 namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<Empty> tag) {
-  return make_record(tag, {});
+  return make_descriptor(tag, {});
 }
 
 bool has_json_body(const OperationInfo& operation) {

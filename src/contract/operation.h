@@ -24,12 +24,12 @@ struct RawResponse {};
 
 // Standard parameters that an operation accepts besides its request fields. Each implies certain statuses and headers.
 enum OperationFeatures : unsigned {
-  kConsistency = 1U << 0,     // ?consistency= and ?min_revision=
-  kDryRun = 1U << 1,          // ?dry_run=true only checks the change: 204, or its error
-  kIdempotencyKey = 1U << 2,  // the header Idempotency-Key
-  kEmergency = 1U << 3,       // the header X-Config-Emergency
-  kPipeline = 1U << 4,        // the header X-Config-Pipeline
-  kMutation = kDryRun | kIdempotencyKey,
+  kAcceptsConsistency = 1U << 0,     // ?consistency= and ?min_revision=
+  kAcceptsDryRun = 1U << 1,          // ?dry_run=true only checks the change: 204, or its error
+  kAcceptsIdempotencyKey = 1U << 2,  // the header Idempotency-Key
+  kAcceptsEmergencyHeader = 1U << 3,       // the header X-Config-Emergency
+  kAcceptsPipelineHeader = 1U << 4,        // the header X-Config-Pipeline
+  kMutation = kAcceptsDryRun | kAcceptsIdempotencyKey,
 };
 
 enum class AuthPolicy : unsigned char {
@@ -55,8 +55,8 @@ struct ResponseSpec {
   std::string_view description;
   std::string_view header_names{};  // extra headers from openapi_common.json, separated by spaces
   std::string_view example{};  // JSON; defaults to the response record's example
-  std::string_view content_spec{};  // OpenAPI "content" of a RawResponse, as JSON
-  const Codec& (*response_codec)() = nullptr;  // default_codec<T> of the body, instead of `content_spec`
+  std::string_view openapi_content{};  // OpenAPI "content" of a RawResponse, as JSON
+  const Codec& (*response_codec)() = nullptr;  // default_codec<T> of the body, instead of `openapi_content`
 };
 
 // The type-independent part of an Operation.
@@ -67,14 +67,14 @@ struct OperationInfo {
   unsigned features = 0;  // a mask of OperationFeatures
   AuthPolicy auth = AuthPolicy::required;
   StaleNodePolicy stale_policy = StaleNodePolicy::wait;
-  std::string_view raw_body_spec;  // OpenAPI "requestBody" of a raw request, as JSON
+  std::string_view openapi_request_body;  // OpenAPI "requestBody" of a raw request, as JSON
   std::array<ResponseSpec, 3> responses{};
   // Adjustments to the documented error statuses. The defaults are 400, 414, 431, 500, 503 and 504, plus 401, 403 and
   // 429 with authentication, and 408 and 413 with a request body.
   std::array<unsigned, 5> extra_statuses{}, excluded_statuses{};
   std::string_view not_found_response = "NotFound";  // names the 404 response in openapi_common.json
 
-  // default_codec<T> of each record that `raw_body_spec` or ResponseSpec::content_spec refers to.
+  // default_codec<T> of each record that `openapi_request_body` or ResponseSpec::openapi_content refers to.
   std::array<const Codec& (*)(), 4> referenced_codecs{};
 
   // Set by Operation.

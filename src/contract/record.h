@@ -2,7 +2,7 @@
 // and the schema in openapi.json are all derived from the descriptor:
 //
 //   RecordDescriptor describe(TypeTag<Application> tag) {
-//     return make_record(tag, {.name = "Application", .example = R"({"name": "shop"})"},
+//     return make_descriptor(tag, {.name = "Application", .example = R"({"name": "shop"})"},
 //                        member<&Application::name>("name"),
 //                        member<&Application::parsers>("parsers", "The parsers that read its configs").omit_empty(),
 //                        ignored_member<&Application::revision>());
@@ -24,7 +24,7 @@ struct RecordDescriptor;
 
 struct FieldDescriptor {
   enum class Location : unsigned char { body, path, query, header, raw_body, none };
-  enum class Presence : unsigned char { required, omit_empty, defaulted, nullable };
+  enum class Presence : unsigned char { required, omit_empty, default_if_absent, nullable };
 
   Location location = Location::body;
   Presence presence = Presence::required;
@@ -53,7 +53,7 @@ struct RecordDescriptor {
   Result<> (*validate)(const void* value) = nullptr;  // see with_validator()
 };
 
-// Describes one member of Owner for make_record().
+// Describes one member of Owner for make_descriptor().
 template <class Owner>
 struct FieldBuilder {
   FieldDescriptor field;
@@ -62,13 +62,13 @@ struct FieldBuilder {
   // optionals, query parameters and headers.
   FieldBuilder omit_empty() && { return with_presence(FieldDescriptor::Presence::omit_empty); }
   // Always writes the field, but accepts input without it.
-  FieldBuilder defaulted() && { return with_presence(FieldDescriptor::Presence::defaulted); }
+  FieldBuilder default_if_absent() && { return with_presence(FieldDescriptor::Presence::default_if_absent); }
   // Always writes the field, and rejects input without it.
   FieldBuilder required() && { return with_presence(FieldDescriptor::Presence::required); }
   // Like required(), but for a std::optional, which is null in JSON if it is empty.
   FieldBuilder nullable() && { return with_presence(FieldDescriptor::Presence::nullable); }
   // Adds JSON Schema keywords, such as {"maximum": 10}. They are documentation only: the service validates the values.
-  FieldBuilder schema(std::string_view schema_keywords) && {
+  FieldBuilder with_schema(std::string_view schema_keywords) && {
     field.schema_keywords = schema_keywords;
     return *this;
   }
@@ -115,13 +115,13 @@ struct MemberPointer<V O::*> {
   using Value = V;
 };
 template <auto member>
-using OwnerType = MemberPointer<decltype(member)>::Owner;
+using MemberClass = MemberPointer<decltype(member)>::Owner;
 template <auto member>
-using ValueType = MemberPointer<decltype(member)>::Value;
+using MemberValueType = MemberPointer<decltype(member)>::Value;
 
 template <auto member>
 void* access_member(void* owner) {
-  return &(static_cast<OwnerType<member>*>(owner)->*member);
+  return &(static_cast<MemberClass<member>*>(owner)->*member);
 }
 
 template <class T>
@@ -130,27 +130,27 @@ template <class T>
 constexpr bool kIsOptional<std::optional<T>> = true;
 
 template <auto member>
-FieldBuilder<OwnerType<member>> make_field(FieldDescriptor::Location location, std::string_view name,
+FieldBuilder<MemberClass<member>> make_field(FieldDescriptor::Location location, std::string_view name,
                                            std::string_view description, std::string_view example) {
   const bool required = location == FieldDescriptor::Location::path ||
-                        (location == FieldDescriptor::Location::body && !kIsOptional<ValueType<member>>);
+                        (location == FieldDescriptor::Location::body && !kIsOptional<MemberValueType<member>>);
   return {{.location = location,
            .presence = required ? FieldDescriptor::Presence::required : FieldDescriptor::Presence::omit_empty,
            .name = name,
            .description = description,
            .example = example,
-           .codec = &get_codec(TypeTag<ValueType<member>>()),
+           .codec = &get_codec(TypeTag<MemberValueType<member>>()),
            .get_member = access_member<member>}};
 }
 
 // Initializes any member of an aggregate, so that its members can be counted.
 template <class Ignored>
-struct AnyMember {
+struct ConvertibleToAny {
   template <class T>
   operator T() const;
 };
 template <class T, class... Members>
-constexpr bool kHasAtLeastMembers = requires { T{AnyMember<Members>()...}; };
+constexpr bool kHasAtLeastMembers = requires { T{ConvertibleToAny<Members>()...}; };
 
 }  // namespace detail
 
@@ -175,27 +175,27 @@ auto header_param(std::string_view name, std::string_view description, std::stri
 }
 
 // Declares the string that a client sends as the raw request body. To avoid a copy, the server's handler takes the
-// bytes directly from the HTTP request. OperationInfo::raw_body_spec documents them.
+// bytes directly from the HTTP request. OperationInfo::openapi_request_body documents them.
 template <auto pointer>
-  requires std::same_as<detail::ValueType<pointer>, std::string>
-auto raw_body() {
+  requires std::same_as<detail::MemberValueType<pointer>, std::string>
+auto raw_body_field() {
   return detail::make_field<pointer>(FieldDescriptor::Location::raw_body, {}, {}, {});
 }
 
 // Declares a member that is not part of the API.
 template <auto pointer>
-FieldBuilder<detail::OwnerType<pointer>> ignored_member() {
+FieldBuilder<detail::MemberClass<pointer>> ignored_member() {
   return {{.location = FieldDescriptor::Location::none}};
 }
 
 // Inlines the fields of a nested struct into its owner. `descriptor` overrides the nested type's own descriptor.
 template <auto pointer>
-FieldBuilder<detail::OwnerType<pointer>> flattened_member(const RecordDescriptor& descriptor) {
+FieldBuilder<detail::MemberClass<pointer>> flattened_member(const RecordDescriptor& descriptor) {
   return {{.flattened_record = &descriptor, .get_member = detail::access_member<pointer>}};
 }
 template <auto pointer>
 auto flattened_member() {
-  return flattened_member<pointer>(get_descriptor<detail::ValueType<pointer>>());
+  return flattened_member<pointer>(get_descriptor<detail::MemberValueType<pointer>>());
 }
 
 // Inlines the fields of a base class.
@@ -207,7 +207,7 @@ FieldBuilder<Owner> base_fields(TypeTag<Owner>) {
 
 // Builds a descriptor from one field per member and base class of T. Fields are encoded in the given order.
 template <class T, std::same_as<FieldBuilder<T>>... Fields>
-RecordDescriptor make_record(TypeTag<T>, RecordDescriptor::Metadata metadata, const Fields&... fields) {
+RecordDescriptor make_descriptor(TypeTag<T>, RecordDescriptor::Metadata metadata, const Fields&... fields) {
   static_assert(detail::kHasAtLeastMembers<T, Fields...> && !detail::kHasAtLeastMembers<T, Fields..., void>,
                 "the table needs one line for each member and each base of the struct");
   return {.metadata = metadata, .fields = {fields.field...}};

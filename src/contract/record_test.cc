@@ -14,7 +14,7 @@ struct Part {
   std::string name;
 };
 RecordDescriptor describe(TypeTag<Part> tag) {
-  return make_record(tag, {.name = "Part"}, member<&Part::name>("name").formerly("label"));
+  return make_descriptor(tag, {.name = "Part"}, member<&Part::name>("name").formerly("label"));
 }
 
 struct Machine {
@@ -25,7 +25,7 @@ struct Machine {
   std::string password;
 };
 RecordDescriptor describe(TypeTag<Machine> tag) {
-  return make_record(tag, {}, member<&Machine::name>("name", "Its name"), member<&Machine::weight>("weight"),
+  return make_descriptor(tag, {}, member<&Machine::name>("name", "Its name"), member<&Machine::weight>("weight"),
                      member<&Machine::parts>("parts").omit_empty(), member<&Machine::owner>("owner").nullable(),
                      ignored_member<&Machine::password>());
 }
@@ -36,7 +36,7 @@ Result<Machine> decode_machine(std::string_view text, DecodeMode mode = DecodeMo
   return from_json<Machine>(json::parse(text), mode);
 }
 
-// What make_record() asserts: the table has as many lines as the struct has members.
+// What make_descriptor() asserts: the table has as many lines as the struct has members.
 static_assert(detail::kHasAtLeastMembers<Machine, int, int, int, int, int>);
 static_assert(!detail::kHasAtLeastMembers<Machine, int, int, int, int, int, int>);
 

@@ -95,7 +95,7 @@ class OpenApiReader {
       const std::string path = fmt::format("{}/{}", base, percent_encode(ns.name));
       SourceConfig config = to_source_config(application, ns, options_.target.shared_application);
       TRY(const json::value release, fetch_apollo_json(server_, path + "/releases/latest"));
-      set_apollo_release(config, items, release);
+      fill_from_apollo_release(config, items, release);
       TRY(const json::value branch, fetch_apollo_json(server_, path + "/branches"));
       if (branch.is_object()) config.unsupported_features.emplace_back(errors::ImportGrayFromPortal{});
       result_.configs.push_back(std::move(config));
@@ -147,7 +147,7 @@ Result<ImportedConfigs> read_apollo_export(const SourceOptions& options, std::ve
                       .application = {},
                       .cluster = {},
                       .shared_application = options.target.shared_application};
-  const std::map<std::string, std::string> owners = find_public_namespace_owners(files);
+  const std::map<std::string, std::string> owners = find_apollo_public_namespace_owners(files);
   TRY(const std::string product, convert_third_party_export(files, manifest, target));
   if (product != "Apollo") {
     return fail(errors::NotApolloExport{});
@@ -161,7 +161,7 @@ Result<ImportedConfigs> read_apollo_export(const SourceOptions& options, std::ve
                         .cluster = file.name.substr(first + 1, second - first - 1),
                         .name = file.name.substr(second + 1),
                         .content = std::move(file.content),
-                        .declared_type = std::string(kApolloDeclaredType)};
+                        .declared_type = std::string(kApolloNamespaceConfigType)};
     const auto owner = config.application == target.shared_application ? owners.find(config.name) : owners.end();
     config.source_name = fmt::format("{}+{}+{}", owner != owners.end() ? owner->second : config.application,
                                      config.cluster, config.name);

@@ -44,10 +44,10 @@ std::string render_items(const SourceConfig& config, const std::vector<ApolloIte
   return config.name.ends_with(".properties") ? apollo_items_to_properties(items) : to_value_map(items)["content"];
 }
 
-SourceRelease parse_release_metadata(const json::value& release) {
+ThirdPartyRelease parse_release_metadata(const json::value& release) {
   return {.author = string_field(release, "dataChangeCreatedBy"),
           .time = time_field(release, "dataChangeCreatedTime"),
-          .comment = join_description({string_field(release, "name"), string_field(release, "comment")})};
+          .comment = join_with_semicolons({string_field(release, "name"), string_field(release, "comment")})};
 }
 
 // Adds the texts in a list of a gray rule.
@@ -66,12 +66,12 @@ class NamespaceReader {
         names_(split(config.source_name, '+')),
         description_(config.release.comment) {}
 
-  Result<> read(const HistoryFilter& needs_history) {
+  Result<> read(const NeedsHistoryPredicate& needs_history) {
     TRY(const json::value items, client_.get_json(path() + "/items", kApolloAccessAdvice));
     const auto parsed = parse_apollo_items(json::serialize(items));
     TRY(const json::value release, fetch_apollo_json(client_, path() + "/releases/latest"));
     items_ = parsed ? *parsed : released_items(release);
-    set_apollo_release(config_, items_, release);
+    fill_from_apollo_release(config_, items_, release);
     if (config_.is_released && needs_history(config_)) TRYV(read_history(string_field(release, "id")));
     return read_gray_release();
   }
@@ -88,7 +88,7 @@ class NamespaceReader {
 
   // Apollo rolls back by marking the latest release as abandoned. Here a rollback is a release of its own.
   Result<> read_history(const std::string& current) {
-    std::vector<SourceRelease>& history = config_.history;
+    std::vector<ThirdPartyRelease>& history = config_.history;
     bool is_before_current = false;
     for (std::size_t page = 0; page * kApolloPageSize < kMaxHistoryReleases; ++page) {
       TRY(const json::value releases,
@@ -117,7 +117,7 @@ class NamespaceReader {
     if (time < config_.release.time) return;
     config_.release = {.author = string_field(abandoned, "dataChangeLastModifiedBy"),
                        .time = time,
-                       .comment = join_description({"rollback of " + string_field(abandoned, "name"), description_})};
+                       .comment = join_with_semicolons({"rollback of " + string_field(abandoned, "name"), description_})};
   }
 
   // A branch is a cluster, whose release has all keys. It reaches no client without a release and a rule.
@@ -229,7 +229,7 @@ SourceConfig to_source_config(const std::string& application, const ApolloNamesp
           .application = ns.is_public ? shared_application : application,
           .cluster = ns.cluster,
           .name = ns.config_name(),
-          .declared_type = std::string(kApolloDeclaredType),
+          .declared_type = std::string(kApolloNamespaceConfigType),
           .release = {.comment = ns.description}};
 }
 
@@ -243,13 +243,13 @@ std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>
   return out;
 }
 
-void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const json::value& release) {
+void fill_from_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const json::value& release) {
   const std::vector<ApolloItem> released = released_items(release);
   if (to_value_map(items) != to_value_map(released)) config.draft_content = render_items(config, items);
   config.is_released = release.is_object();
   config.content = render_items(config, merge_apollo_comments(items, released));
   const std::string description = std::exchange(config.release, parse_release_metadata(release)).comment;
-  config.release.comment = join_description({config.release.comment, description});
+  config.release.comment = join_with_semicolons({config.release.comment, description});
 }
 
 Result<ApolloClient> ApolloClient::connect(const SourceOptions& options) {
@@ -296,7 +296,7 @@ Result<ClientAuthInfo> ApolloClient::fetch_client_auth(const std::string& applic
   return enforcing.secrets_by_key_id.empty() ? observing : enforcing;
 }
 
-Result<> ApolloClient::fetch_configs(std::span<SourceConfig> configs, const HistoryFilter& needs_history) const {
+Result<> ApolloClient::fetch_configs(std::span<SourceConfig> configs, const NeedsHistoryPredicate& needs_history) const {
   return read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
     return NamespaceReader(worker, configs[index]).read(needs_history);
   });

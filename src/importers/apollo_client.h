@@ -44,7 +44,7 @@ class ApolloClient {
   Result<std::vector<ApolloApplication>> list_applications();
   Result<ClientAuthInfo> fetch_client_auth(const std::string& application);
   // Fills in the contents of configs created by to_source_config().
-  Result<> fetch_configs(std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
+  Result<> fetch_configs(std::span<SourceConfig> configs, const NeedsHistoryPredicate& needs_history) const;
 
  private:
   explicit ApolloClient(SourceClient client) : client_(std::move(client)) {}
@@ -59,7 +59,7 @@ SourceConfig to_source_config(const std::string& application, const ApolloNamesp
 std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>& applications,
                                             const std::string& shared_application);
 // Sets content, release and draft. `release` is null if there is none.
-void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
+void fill_from_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
 // Returns null on 404, and on the empty body that Apollo sends for a missing object.
 Result<boost::json::value> fetch_apollo_json(SourceClient& client, const std::string& path);
 

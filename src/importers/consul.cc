@@ -78,7 +78,7 @@ SourceConfig kv_pair_to_config(const KvPair& pair, std::string_view key, const I
   const bool has_application = !target.application.empty();
   SourceConfig config{.source_name = pair.key,
                       .application = has_application ? target.application : std::string(key.substr(0, slash)),
-                      .cluster = target.cluster.empty() ? kDefaultCluster : target.cluster,
+                      .cluster = target.cluster.empty() ? kDefaultConfigCluster : target.cluster,
                       .name = std::string(has_application                   ? key
                                           : slash == std::string_view::npos ? ""
                                                                             : key.substr(slash + 1)),
@@ -89,8 +89,8 @@ SourceConfig kv_pair_to_config(const KvPair& pair, std::string_view key, const I
 // The format of the document is a setting of the Spring application. YAML parses a document of properties as a single
 // text.
 bool is_yaml_document(const std::string& content) {
-  if (!validate_syntax(Format::yaml, content)) return false;
-  const auto documents = flatten_config(Format::yaml, content);
+  if (!validate_syntax(ConfigFormat::yaml, content)) return false;
+  const auto documents = flatten_config(ConfigFormat::yaml, content);
   return documents && std::ranges::none_of(*documents, [](const FlatDocument& document) {
            return std::ranges::any_of(document.keys, [](const FlatKeyValue& key) { return key.key == "document"; });
          });
@@ -111,7 +111,7 @@ std::vector<SourceConfig> spring_pairs_to_configs(const std::vector<KvPair>& pai
     const std::string_view name = directory.substr(0, comma);
     return SourceConfig{.source_name = std::move(source),
                         .application = name == "application" ? options.target.shared_application : std::string(name),
-                        .cluster = kDefaultCluster,
+                        .cluster = kDefaultConfigCluster,
                         .name = fmt::format("application{}.{}", profile, yaml ? "yml" : "properties"),
                         .content = std::move(content)};
   };
@@ -169,7 +169,7 @@ Result<ImportedConfigs> read_consul_configs(const SourceOptions& options, std::v
   if (options.layout != ConsulLayout::auto_detect || result.configs.empty()) return result;
   if (spring) {
     result.notes.emplace_back(errors::ImportNoteSpringLayout{
-        .keys = directory.empty() ? ErrorValue(errors::ImportNoteAllKeys{}) : ErrorValue(directory)});
+        .keys = directory.empty() ? MessageArg(errors::ImportNoteAllKeys{}) : MessageArg(directory)});
   } else {
     result.notes.emplace_back(errors::ImportNoteValuesLayout{});
   }

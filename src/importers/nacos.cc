@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
-#include "documents/import/nacos_placement.h"
+#include "documents/import/nacos_import_address.h"
 #include "importers/errors.h"
 #include "importers/nacos_client.h"
 #include "importers/source.h"
@@ -22,7 +22,7 @@ std::string format_names(const std::set<std::string>& names) {
 // For a target that is an application: keeps the groups whose clients read it. Without one, there must be only one
 // group.
 Result<> filter_groups_by_application(const std::string& application, const NameMappings& mappings,
-                                      std::vector<SourceConfig>& configs, std::vector<ErrorValue>& notes) {
+                                      std::vector<SourceConfig>& configs, std::vector<MessageArg>& notes) {
   std::set<std::string> own, others;
   const auto is_own = [&](const SourceConfig& config) {
     return mappings.resolve_nacos_application(nacos_group(config), nacos_data_id(config)) == application;
@@ -41,7 +41,7 @@ Result<> filter_groups_by_application(const std::string& application, const Name
 void assign_addresses(const NameMappings& mappings, const ImportTarget& target, ImportedConfigs& result) {
   std::map<std::string, Error> problems;  // by their message
   for (SourceConfig& config : result.configs) {
-    auto [address, problem] = compute_nacos_placement(mappings, target, nacos_group(config), nacos_data_id(config));
+    auto [address, problem] = resolve_nacos_import_address(mappings, target, nacos_group(config), nacos_data_id(config));
     if (problem) problems.emplace(problem->message, *problem);
     config.application = std::move(address.application);
     config.cluster = std::move(address.cluster);
@@ -53,9 +53,9 @@ void assign_addresses(const NameMappings& mappings, const ImportTarget& target, 
 }
 
 // A note unless clients with this namespace read the environment. `id` is empty for an export, which does not name it.
-std::optional<ErrorValue> namespace_mapping_note(const NameMappings& mappings, const std::string& id,
+std::optional<MessageArg> namespace_mapping_note(const NameMappings& mappings, const std::string& id,
                                                  const std::string& environment) {
-  if (mappings.resolve(MappingKind::nacos_namespace, id.empty() ? environment : id) != environment) {
+  if (mappings.resolve(NameMappingKind::nacos_namespace, id.empty() ? environment : id) != environment) {
     return errors::ImportNoteNamespaceNotMapped{.id = escape_unprintable(id.empty() ? environment : id),
                                                 .environment = environment};
   }
@@ -65,7 +65,7 @@ std::optional<ErrorValue> namespace_mapping_note(const NameMappings& mappings, c
 
 Result<std::vector<SourceConfig>> parse_nacos_export(std::vector<ZipEntry> files) {
   ExportManifest manifest;
-  const bool has_metadata = extract_nacos_metadata(files, manifest);
+  const bool has_metadata = try_extract_nacos_metadata(files, manifest);
   // The older export format describes its configs only if one of them has an application name.
   const bool has_only_configs =
       std::ranges::all_of(files, [](const ZipEntry& file) { return std::ranges::count(file.name, '/') == 1; });
@@ -103,7 +103,7 @@ Result<NacosNamespace> select_namespace(NacosClient& server, const SourceOptions
     names.push_back(ns.name);
     if (!ns.has_configs) continue;
     non_empty.push_back(ns);
-    if (mappings.resolve(MappingKind::nacos_namespace, ns.id) == requested) mapped.push_back(ns);
+    if (mappings.resolve(NameMappingKind::nacos_namespace, ns.id) == requested) mapped.push_back(ns);
   }
   // Nacos rejects the request if the name is not a valid ID.
   if (const auto unlisted = server.list_configs(requested); unlisted && !unlisted->empty())
@@ -132,7 +132,7 @@ Result<> read_nacos_server(const SourceOptions& options, const NameMappings& map
   result.nacos_namespace = server.to_tenant(chosen.id);
   TRY(const std::vector<NacosConfigId> names, server.list_configs(chosen.id));
   for (const NacosConfigId& name : names)
-    result.configs.push_back({.source_name = name.source_name()});
+    result.configs.push_back({.source_name = name.qualified_name()});
   TRYV(select_groups(options, mappings, result));
   TRYV(server.fetch_configs(chosen.id, result.configs, [&](const SourceConfig&) { return options.include_history; }));
   std::erase_if(result.configs, [](const SourceConfig& config) { return !config.is_released; });

@@ -86,7 +86,7 @@ class NacosConfigReader {
   NacosConfigReader(SourceClient& server, bool is_nacos_3, const std::string& tenant, SourceConfig& config)
       : client_(server), is_v3_(is_nacos_3), tenant_(tenant), config_(config) {}
 
-  Result<> read(const HistoryFilter& needs_history) {
+  Result<> read(const NeedsHistoryPredicate& needs_history) {
     TRY(const json::value detail, fetch_nacos_json(client_, path("/v1/cs/configs?show=all&", "/v3/admin/cs/config?")));
     config_.is_released = detail.is_object();
     if (!config_.is_released) return {};
@@ -97,11 +97,11 @@ class NacosConfigReader {
     config_.is_secret = is_encrypted_in_nacos(nacos_data_id(config_));
     config_.format = config_.encrypted_data_key.empty()
                          ? detect_nacos_format(type, nacos_data_id(config_), config_.content)
-                         : Format::text;
+                         : ConfigFormat::text;
     config_.release = {
         .author = string_field(detail, "createUser"),
         .time = time_field(detail, "modifyTime"),
-        .comment = join_description({string_field(detail, "desc"), tags.empty() ? "" : "tags: " + tags})};
+        .comment = join_with_semicolons({string_field(detail, "desc"), tags.empty() ? "" : "tags: " + tags})};
     Result<> result = read_history_and_grays(needs_history(config_));
     // A rerun would find the config unchanged and skip its history, so a transient error must abort the import.
     if (result || (result.error().code != Code::permission_denied && result.error().code != Code::not_found))
@@ -141,12 +141,12 @@ class NacosConfigReader {
 
   // The row of an update or a deletion has its author and time, but the content from before it.
   Result<> read_history(const json::array& rows) {
-    std::optional<SourceRelease> before;  // unknown if Nacos has deleted the older rows
+    std::optional<ThirdPartyRelease> before;  // unknown if Nacos has deleted the older rows
     for (const json::value& row : std::views::reverse(rows)) {
       const Timestamp time = time_field(row, is_v3_ ? "modifyTime" : "lastModifiedTime");
       if (operation_type(row) != "I") {
         TRY(const json::value detail, fetch_history_detail(row));
-        SourceRelease release = before.value_or(SourceRelease{.time = time});
+        ThirdPartyRelease release = before.value_or(ThirdPartyRelease{.time = time});
         release.content = string_field(detail, "content");
         release.encrypted_data_key = undecrypted_data_key(detail);
         if (detail.is_object()) config_.history.push_back(std::move(release));
@@ -285,7 +285,7 @@ Result<std::vector<NacosConfigId>> NacosClient::list_configs(const std::string& 
 }
 
 Result<> NacosClient::fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
-                                    const HistoryFilter& needs_history) const {
+                                    const NeedsHistoryPredicate& needs_history) const {
   const std::string tenant = to_tenant(namespace_id);
   return read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
     return NacosConfigReader(worker, is_v3_, tenant, configs[index]).read(needs_history);

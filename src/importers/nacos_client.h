@@ -27,9 +27,9 @@ struct NacosConfigId {
   std::string namespace_id, group, data_id;
   std::string app_name{};
 
-  std::string source_name() const { return group + "/" + data_id; }
+  std::string qualified_name() const { return group + "/" + data_id; }
 };
-// The parts of SourceConfig::source_name.
+// The parts of SourceConfig::qualified_name.
 std::string_view nacos_group(const SourceConfig& config);
 std::string_view nacos_data_id(const SourceConfig& config);
 
@@ -56,9 +56,9 @@ class NacosClient {
 
   // Pass "*" to list all namespaces, including those that were never created.
   Result<std::vector<NacosConfigId>> list_configs(const std::string& namespace_id);
-  // Fills in configs whose `source_name` is set. A config deleted since it was listed is marked as not released.
+  // Fills in configs whose `qualified_name` is set. A config deleted since it was listed is marked as not released.
   Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
-                         const HistoryFilter& needs_history) const;
+                         const NeedsHistoryPredicate& needs_history) const;
   Result<bool> allows_anonymous_read(const NacosConfigId& config_id);
   Result<NacosAccounts> fetch_accounts();
 

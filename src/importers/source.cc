@@ -51,23 +51,23 @@ Result<> filter_and_rename(std::vector<SourceConfig>& configs, std::string Sourc
 
 }  // namespace
 
-std::string join_description(std::vector<std::string> parts) {
+std::string join_with_semicolons(std::vector<std::string> parts) {
   std::erase(parts, "");
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<ErrorValue>& notes) {
-  const Format format = config.format.value_or(format_from_extension(config.name));
+void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<MessageArg>& notes) {
+  const ConfigFormat format = config.format.value_or(format_from_extension(config.name));
   const auto is_valid = [&](const std::string& content) { return validate_syntax(format, content).has_value(); };
   if (is_valid(config.content) &&
       (!config.gray_releases || std::ranges::all_of(*config.gray_releases, is_valid, &SourceGrayRelease::content)))
     return;
   notes.emplace_back(
       errors::ImportNoteInvalidFormat{.source = escape_unprintable(config.source_name), .format = to_string(format)});
-  config.format = Format::text;
+  config.format = ConfigFormat::text;
 }
 
-Result<> map_to_target(ImportedConfigs& imported, const ImportTarget& target) {
+Result<> restrict_to_target(ImportedConfigs& imported, const ImportTarget& target) {
   if (target.application.empty()) return {};
   if (target.application != target.shared_application) {
     const auto is_shared = [&](const SourceConfig& config) { return config.application == target.shared_application; };
@@ -98,7 +98,7 @@ Result<ImportedConfigs> read_source_configs(SourceKind kind, const SourceOptions
              std::ranges::find(options.applications, config.application) == options.applications.end();
     });
   }
-  if (kind != SourceKind::nacos) TRYV(map_to_target(imported, options.target));
+  if (kind != SourceKind::nacos) TRYV(restrict_to_target(imported, options.target));
   std::ranges::sort(imported.configs, {}, &SourceConfig::path);
   return imported;
 }

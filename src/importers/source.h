@@ -33,7 +33,7 @@ struct SourceOptions {
   std::string environment;
   std::vector<std::string> applications;  // Limits the import. Required for Spring, whose server cannot list them.
   std::vector<std::string> profiles;  // Spring: additional profiles to read
-  std::string label;                                // Spring: a branch or tag
+  std::string git_label;                                // Spring: a branch or tag
   std::string strip_prefix;                         // Consul: only keys with this prefix, which is removed
   ConsulLayout layout = ConsulLayout::auto_detect;  // Consul
   std::string user, password, token;  // All empty for anonymous access.
@@ -51,14 +51,14 @@ struct SourceConfig {
   std::string source_name;  // For example, "config/shop,dev/data".
   std::string application, cluster, name;
   std::string content;
-  std::optional<Format> format = {};  // If unset, inferred from the name.
+  std::optional<ConfigFormat> format = {};  // If unset, inferred from the name.
   bool is_secret = false;
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
 
   // The remaining members are set only when reading from a running Apollo or Nacos.
   bool is_released = true;  // If false, clients get no content.
-  SourceRelease release = {};
-  std::vector<SourceRelease> history = {};  // oldest first
+  ThirdPartyRelease release = {};
+  std::vector<ThirdPartyRelease> history = {};  // oldest first
   std::optional<std::string> draft_content = {};
   std::optional<std::vector<SourceGrayRelease>> gray_releases = {};  // nullopt if unknown
   std::vector<Error> unsupported_features = {};
@@ -68,7 +68,7 @@ struct SourceConfig {
 
 struct ImportedConfigs {
   std::vector<SourceConfig> configs;
-  std::vector<ErrorValue> notes;        // messages for users: what was skipped, and how data were interpreted
+  std::vector<MessageArg> notes;        // messages for users: what was skipped, and how data were interpreted
   std::string source_environment = {};  // Empty if unknown. See model/migration.h.
 
   // The remaining members are used for verification.
@@ -76,17 +76,17 @@ struct ImportedConfigs {
   std::string nacos_namespace = {};                // as clients send it
 };
 
-constexpr const char* kDefaultCluster = "default";
+constexpr const char* kDefaultConfigCluster = "default";
 constexpr std::size_t kMaxHistoryReleases = 1000;  // earlier releases of one config
 
 // Given a config with its content, returns whether to fetch its earlier releases. Must be thread-safe.
-using HistoryFilter = std::function<bool(const SourceConfig&)>;
+using NeedsHistoryPredicate = std::function<bool(const SourceConfig&)>;
 
 // Joins the non-empty parts with semicolons.
-std::string join_description(std::vector<std::string> parts);
+std::string join_with_semicolons(std::vector<std::string> parts);
 // Changes the format to text, and adds a note, if the content or a gray release has a syntax error. Other products
 // serve such content, so it must remain importable.
-void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<ErrorValue>& notes);
+void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<MessageArg>& notes);
 
 // Reads from the server at `options.url`, or from the export in `files` if the URL is empty. Blocks. Returns the
 // configs mapped to the target and sorted by path. The caller must check that their names form valid addresses.
@@ -101,6 +101,6 @@ Result<ImportedConfigs> read_spring_configs(const SourceOptions& options, std::v
 // Keeps only the configs that belong to `target`. If the source has a single application or cluster, it is renamed to
 // the target's. Otherwise selects the one with the target's name, or fails with invalid_argument. Shared configs are
 // skipped with a note if the target is another application. Does nothing if `target` has no application.
-Result<> map_to_target(ImportedConfigs& imported, const ImportTarget& target);
+Result<> restrict_to_target(ImportedConfigs& imported, const ImportTarget& target);
 
 }  // namespace cc::importers

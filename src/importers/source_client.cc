@@ -171,8 +171,8 @@ const json::array& array_or_empty(const json::value& object, std::string_view me
   return value != nullptr ? array_or_empty(*value) : kEmptyArray;
 }
 
-bool bool_field(const json::value& object, std::string_view member, std::string_view alias) {
-  return string_field(object, member) == "true" || string_field(object, alias) == "true";
+bool bool_field(const json::value& object, std::string_view member, std::string_view fallback_member) {
+  return string_field(object, member) == "true" || string_field(object, fallback_member) == "true";
 }
 
 }  // namespace cc::importers

@@ -79,6 +79,6 @@ const boost::json::array& array_or_empty(const boost::json::value& value);
 Timestamp time_field(const boost::json::value& object, std::string_view member);
 // Whether the member is true under one of the two names: Java's JSON libraries write isPublic as `isPublic` or
 // `public`.
-bool bool_field(const boost::json::value& object, std::string_view member, std::string_view alias);
+bool bool_field(const boost::json::value& object, std::string_view member, std::string_view fallback_member);
 
 }  // namespace cc::importers

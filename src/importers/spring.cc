@@ -33,7 +33,7 @@ void add_ambiguity_notes(const SourceOptions& options, ImportedConfigs& result) 
   std::set<std::string> directories;
   for (const SourceConfig& config : result.configs) {
     if (parse_spring_profile(config.name)) paths[config.source_name].push_back(config.path());
-    const bool is_plain_document = config.name.contains('/') && !parse_document_name(config.name).stem.empty();
+    const bool is_plain_document = config.name.contains('/') && !split_file_name(config.name).stem.empty();
     if (is_plain_document && config.application == options.target.shared_application)
       directories.insert(config.name.substr(0, config.name.rfind('/')));
   }
@@ -62,7 +62,7 @@ std::string property_source_file(std::string_view source, std::string_view appli
   constexpr std::string_view kSeparators = "/\\:[";
   const std::size_t begin = source.find_last_of(kSeparators) + 1;  // npos + 1 is 0
   const std::string_view name = source.substr(begin), parent = source.substr(0, begin == 0 ? 0 : begin - 1);
-  if (parse_document_name(name).stem.empty()) return {};
+  if (split_file_name(name).stem.empty()) return {};
   const bool is_own = parent.substr(parent.find_last_of(kSeparators) + 1) == application;
   return is_own ? fmt::format("{}/{}", application, name) : std::string(name);
 }
@@ -82,7 +82,7 @@ class SpringReader {
   SpringReader(SourceClient& server, const SourceOptions& options) : server_(server), options_(options) {}
 
   Result<> read_profile(const std::string& application, const std::string& profile) {
-    const std::string label = options_.label.empty() ? "" : "/" + encode_spring_label(options_.label);
+    const std::string label = options_.git_label.empty() ? "" : "/" + encode_spring_label(options_.git_label);
     const std::string path = fmt::format("/{}/{}{}", percent_encode(application), percent_encode(profile), label);
     TRY(const json::value environment, server_.get_json(path, kSpringAccessAdvice));
     if (environment.is_object() && !environment.get_object().contains("propertySources")) {
@@ -120,7 +120,7 @@ class SpringReader {
  private:
   // Reads the stored file. In other responses, the server replaces placeholders with their default values.
   Result<std::optional<std::string>> fetch_file(const std::string& application, const std::string& file) {
-    const std::string label_prefix = options_.label.empty() ? "" : encode_spring_label(options_.label) + "/";
+    const std::string label_prefix = options_.git_label.empty() ? "" : encode_spring_label(options_.git_label) + "/";
     return server_.try_get(
         fmt::format("/{}/default/{}{}?resolvePlaceholders=false{}", percent_encode(application), label_prefix,
                     percent_encode(file), label_prefix.empty() ? "&useDefaultLabel" : ""),
@@ -137,7 +137,7 @@ class SpringReader {
                                     last.starts_with("application,") || last.starts_with("application."));
     fileless_configs_.push_back({.source_name = name,
                                  .application = shared ? options_.target.shared_application : application,
-                                 .cluster = kDefaultCluster,
+                                 .cluster = kDefaultConfigCluster,
                                  .name = spring_config_name(profile == "default" ? "" : profile, ".properties"),
                                  .content = render_property_source(source)});
   }

@@ -54,7 +54,7 @@ class StemResolver {
         profiles_.emplace(profile);
     }
     for (const ZipEntry& file : files) {
-      const std::string_view stem = parse_document_name(file.name).stem;
+      const std::string_view stem = split_file_name(file.name).stem;
       if (stem.empty()) continue;
       stems_.emplace(stem);
       if (const auto profile = profile_suffix(stem, kSpringSharedApplication)) profiles_.emplace(*profile);
@@ -105,7 +105,7 @@ class StemResolver {
 // The profile of NAME/application-PROFILE.yml or NAME/NAME-PROFILE.yml.
 std::optional<std::string_view> profile_from_path(std::string_view path) {
   if (std::ranges::count(path, '/') != 1) return std::nullopt;
-  const std::string_view stem = parse_document_name(path).stem;
+  const std::string_view stem = split_file_name(path).stem;
   return profile_suffix(stem, top_directory(path)).or_else([&] {
     return profile_suffix(stem, kSpringSharedApplication);
   });
@@ -129,7 +129,7 @@ NameSet imported_stems(const std::vector<ZipEntry>& files) {
       for (const FlatKeyValue& key : document.keys) {
         if (!key.key.starts_with("spring.config.import")) continue;
         for (const std::string_view location : split(key.value, ','))
-          stems.emplace(parse_document_name(trim(location.substr(location.rfind(':') + 1))).stem);
+          stems.emplace(split_file_name(trim(location.substr(location.rfind(':') + 1))).stem);
       }
     }
   }
@@ -138,15 +138,15 @@ NameSet imported_stems(const std::vector<ZipEntry>& files) {
 }
 
 // Spring's server does not parse a plain file. So it may be invalid, and application.json must not give keys here.
-std::optional<Format> plain_file_format(std::string_view name, std::string_view content) {
+std::optional<ConfigFormat> plain_file_format(std::string_view name, std::string_view content) {
   const bool gives_keys = profile_suffix(name.substr(0, name.rfind('.')), kSpringSharedApplication).has_value();
-  if (gives_keys || !validate_syntax(format_from_extension(name), content)) return Format::text;
+  if (gives_keys || !validate_syntax(format_from_extension(name), content)) return ConfigFormat::text;
   return std::nullopt;
 }
 
 }  // namespace
 
-DocumentName parse_document_name(std::string_view path) {
+FileNameParts split_file_name(std::string_view path) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
   for (const std::string_view extension : {".yml", ".yaml", ".properties"}) {
     if (name.size() > extension.size() && name.ends_with(extension))
@@ -160,12 +160,12 @@ std::string spring_config_name(std::string_view profile, std::string_view extens
 }
 
 std::optional<std::string_view> parse_spring_profile(std::string_view name) {
-  return name.contains('/') ? std::nullopt : profile_suffix(parse_document_name(name).stem, kSpringSharedApplication);
+  return name.contains('/') ? std::nullopt : profile_suffix(split_file_name(name).stem, kSpringSharedApplication);
 }
 
 FlatDocuments parse_spring_documents(std::string_view path, std::string_view content) {
-  const Format format = format_from_extension(path);
-  if (parse_document_name(path).stem.empty() || !validate_syntax(format, content)) return {};
+  const ConfigFormat format = format_from_extension(path);
+  if (split_file_name(path).stem.empty() || !validate_syntax(format, content)) return {};
   return flatten_config(format, content).value_or(FlatDocuments());
 }
 
@@ -174,11 +174,11 @@ std::vector<SourceConfig> spring_files_to_configs(const std::vector<ZipEntry>& f
   const NameSet directories = application_directories(files, resolver), imported = imported_stems(files);
   std::vector<SourceConfig> out;
   for (const ZipEntry& file : files) {
-    const auto add = [&](std::string_view application, std::string name, std::optional<Format> format) {
+    const auto add = [&](std::string_view application, std::string name, std::optional<ConfigFormat> format) {
       out.push_back({.source_name = file.name,
                      .application = application == kSpringSharedApplication ? options.target.shared_application
                                                                             : std::string(application),
-                     .cluster = kDefaultCluster,
+                     .cluster = kDefaultConfigCluster,
                      .name = std::move(name),
                      .content = file.content,
                      .format = format});
@@ -187,7 +187,7 @@ std::vector<SourceConfig> spring_files_to_configs(const std::vector<ZipEntry>& f
       add(application, name, plain_file_format(name, file.content));
     };
     const std::string_view directory = top_directory(file.name);
-    const DocumentName document = parse_document_name(file.name);
+    const FileNameParts document = split_file_name(file.name);
     if (const auto profile = profile_from_path(file.name)) {
       add(directory, spring_config_name(*profile, document.extension), std::nullopt);
     } else if (directories.contains(directory)) {

@@ -17,11 +17,11 @@ constexpr std::string_view kSpringSharedApplication = "application";  // Spring'
 constexpr std::string_view kDefaultProfile = "default";
 
 // A document is a file from which Spring's server takes keys. It serves all others only as plain files.
-struct DocumentName {
+struct FileNameParts {
   std::string_view stem, extension;  // "shop-dev", ".yml"; both are empty for a plain file
 };
 // `path` may include directories.
-DocumentName parse_document_name(std::string_view path);
+FileNameParts split_file_name(std::string_view path);
 // "application-dev.yml"; "application.yml" for an empty profile.
 std::string spring_config_name(std::string_view profile, std::string_view extension);
 // The inverse of spring_config_name(). Returns nullopt if Spring clients get no keys from a config with this name.

@@ -73,8 +73,8 @@ TEST(SpringFiles, ThatSpringDoesNotParseAreTextIfTheyAreInvalidOrWouldGiveKeys) 
       {{"valid.json", "{}"}, {"template.json", "{\"a\": ${a}}"}, {"application.json", "{}"}}, {});
   ASSERT_EQ(configs.size(), 3u);
   EXPECT_EQ(configs[0].format, std::nullopt);
-  EXPECT_EQ(configs[1].format, Format::text);
-  EXPECT_EQ(configs[2].format, Format::text);
+  EXPECT_EQ(configs[1].format, ConfigFormat::text);
+  EXPECT_EQ(configs[2].format, ConfigFormat::text);
 }
 
 TEST(SpringFiles, ThatOthersImportAreAlsoSharedUnderTheirName) {

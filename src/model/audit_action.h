@@ -194,7 +194,7 @@ constexpr std::string_view audit_action_verb(AuditAction action) noexcept {
 }
 
 // Returns the action that records a review with this verdict, or nullopt if the verdict is unknown.
-constexpr std::optional<AuditAction> find_review_action(std::string_view verdict) noexcept {
+constexpr std::optional<AuditAction> verdict_to_audit_action(std::string_view verdict) noexcept {
   using enum AuditAction;
   for (const AuditAction action : {change_request_comment, change_request_approve, change_request_send_back,
                                    change_request_withdraw, change_request_resolve, change_request_unresolve}) {

@@ -19,7 +19,7 @@ namespace cc {
 struct ProposedConfig {
   ConfigAddress address;
   bool remove = false;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   std::optional<bool> secret{};  // nothing to keep the current state
   std::string
       content{};  // as stored, possibly encrypted (model/encrypted_content.h); empty after the request is closed

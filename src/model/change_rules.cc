@@ -7,8 +7,8 @@
 
 namespace cc {
 
-ChangeRules merge_team_rules(Environment environment, std::string team, const TeamRules& team_rules) {
-  ChangeRules rules{std::move(environment), std::move(team), team_rules.steps.has_value()};
+EffectiveChangeRules merge_team_rules(Environment environment, std::string team, const TeamRules& team_rules) {
+  EffectiveChangeRules rules{std::move(environment), std::move(team), team_rules.steps.has_value()};
   rules.approvals = std::max(rules.approvals, team_rules.approvals);
   rules.freezes.insert(rules.freezes.end(), team_rules.freezes.begin(), team_rules.freezes.end());
   if (team_rules.steps) {

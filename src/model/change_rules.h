@@ -9,13 +9,13 @@
 namespace cc {
 
 // An Environment whose approvals, freezes, steps and exemptions have been merged with the owning team's rules.
-struct ChangeRules : Environment {
+struct EffectiveChangeRules : Environment {
   std::string team{};  // The team that contributed rules, or empty.
-  bool team_requires_steps = false;
+  bool team_requires_rollout_steps = false;
 };
 
 // Combines both sets of rules so that the stricter one wins. If the team requires rollout steps, the environment's
 // exemptions no longer apply.
-ChangeRules merge_team_rules(Environment environment, std::string team, const TeamRules& team_rules);
+EffectiveChangeRules merge_team_rules(Environment environment, std::string team, const TeamRules& team_rules);
 
 }  // namespace cc

@@ -23,15 +23,15 @@ class ChangedResourceSet {
       return item.application == application && item.environment == environment && item.kind == kind;
     };
     if (all_changed_ || std::ranges::any_of(items_, is_same)) return;
-    if (items_.size() == kMaxItems) return mark_all_changed();
+    if (items_.size() == kMaxItems) return mark_everything_changed();
     items_.push_back({std::string(kind), std::string(environment), std::string(application)});
   }
-  void mark_all_changed() {
+  void mark_everything_changed() {
     all_changed_ = true;
     items_.clear();
   }
 
-  bool is_all_changed() const { return all_changed_; }
+  bool has_everything_changed() const { return all_changed_; }
   const std::vector<ChangedResource>& items() const { return items_; }
 
  private:

@@ -15,16 +15,16 @@ std::string_view find_encrypted_value(std::string_view text, std::size_t offset)
   return {};
 }
 
-std::string_view keyring_key_ids(std::string_view wrapped_keyring) {
+std::string_view extract_packed_key_ids(std::string_view wrapped_keyring) {
   if (!wrapped_keyring.starts_with(kKeyringMagic) || wrapped_keyring.size() == kKeyringMagic.size()) return {};
-  const std::size_t size = static_cast<unsigned char>(wrapped_keyring[kKeyringMagic.size()]) * kKeyIdBytes;
+  const std::size_t size = static_cast<unsigned char>(wrapped_keyring[kKeyringMagic.size()]) * kEncryptionKeyIdBytes;
   const std::string_view ids = wrapped_keyring.substr(kKeyringMagic.size() + 1, size);
   return ids.size() == size ? ids : std::string_view();
 }
 
 bool has_key_id(std::string_view packed_key_ids, std::string_view key_id) {
-  for (std::size_t pos = 0; pos < packed_key_ids.size(); pos += kKeyIdBytes) {
-    if (packed_key_ids.substr(pos, kKeyIdBytes) == key_id) return true;
+  for (std::size_t pos = 0; pos < packed_key_ids.size(); pos += kEncryptionKeyIdBytes) {
+    if (packed_key_ids.substr(pos, kEncryptionKeyIdBytes) == key_id) return true;
   }
   return false;
 }

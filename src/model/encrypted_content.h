@@ -10,7 +10,7 @@
 namespace cc {
 
 // Encrypted content starts with these bytes. They are invalid UTF-8, so no plaintext config can.
-inline constexpr std::string_view kEncryptedMagic =
+inline constexpr std::string_view kEncryptedContentMagic =
     "\xff"
     "CCS1";
 
@@ -19,7 +19,7 @@ inline constexpr std::string_view kEncryptedMagic =
 inline constexpr std::string_view kRevealedEtagSuffix = "-values";
 
 inline bool is_encrypted(std::string_view content) {
-  return content.starts_with(kEncryptedMagic);
+  return content.starts_with(kEncryptedContentMagic);
 }
 
 // Starts an encrypted value inside a plaintext document. See store/encryption/inline_values.h.
@@ -31,9 +31,9 @@ std::string_view find_encrypted_value(std::string_view text, std::size_t offset 
 
 // A wrapped (encrypted) keyring starts with this magic, a one-byte key count, and the key IDs.
 inline constexpr std::string_view kKeyringMagic = "CCKR2";
-inline constexpr std::size_t kKeyIdBytes = 4;
+inline constexpr std::size_t kEncryptionKeyIdBytes = 4;
 // Returns the concatenated key IDs, ending with the key used for new data. Empty if the header is malformed.
-std::string_view keyring_key_ids(std::string_view wrapped_keyring);
+std::string_view extract_packed_key_ids(std::string_view wrapped_keyring);
 bool has_key_id(std::string_view packed_key_ids, std::string_view key_id);
 
 // Each ciphertext is bound to an encryption context, and decrypts only with the same one. The context of a config's

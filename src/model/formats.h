@@ -13,17 +13,17 @@ namespace cc {
 
 // The entries are in display order.
 inline constexpr auto kFormatNames =
-    std::to_array<std::pair<Format, std::string_view>>({{Format::properties, "properties"},
-                                                        {Format::yaml, "yaml"},
-                                                        {Format::json, "json"},
-                                                        {Format::toml, "toml"},
-                                                        {Format::env, "env"},
-                                                        {Format::xml, "xml"},
-                                                        {Format::text, "text"}});
+    std::to_array<std::pair<ConfigFormat, std::string_view>>({{ConfigFormat::properties, "properties"},
+                                                        {ConfigFormat::yaml, "yaml"},
+                                                        {ConfigFormat::json, "json"},
+                                                        {ConfigFormat::toml, "toml"},
+                                                        {ConfigFormat::env, "env"},
+                                                        {ConfigFormat::xml, "xml"},
+                                                        {ConfigFormat::text, "text"}});
 
 std::vector<std::string> supported_format_names();
 
 // Like format_from_extension(), but treats .env files as text, because Nacos stores them without validation.
-Format infer_enforced_format(std::string_view config_name) noexcept;
+ConfigFormat infer_validation_format(std::string_view config_name) noexcept;
 
 }  // namespace cc

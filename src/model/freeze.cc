@@ -35,14 +35,14 @@ std::string format_week_minute(minutes minute) {
                      in_day / std::chrono::hours(1), (in_day % std::chrono::hours(1)).count());
 }
 
-std::chrono::seconds lookup_utc_offset(const std::vector<UtcOffset>& offsets, Timestamp time) {
-  const auto next = std::ranges::upper_bound(offsets, time, {}, &UtcOffset::starts_at);
+std::chrono::seconds lookup_utc_offset(const std::vector<TimeZoneTransition>& offsets, Timestamp time) {
+  const auto next = std::ranges::upper_bound(offsets, time, {}, &TimeZoneTransition::starts_at);
   if (offsets.empty()) return {};
-  return next == offsets.begin() ? next->offset : std::prev(next)->offset;
+  return next == offsets.begin() ? next->utc_offset : std::prev(next)->utc_offset;
 }
 
 std::optional<Timestamp> weekly_range_end(const WeeklyRange& weekly, Timestamp now) {
-  const std::chrono::seconds offset = lookup_utc_offset(weekly.utc_offsets, now);
+  const std::chrono::seconds offset = lookup_utc_offset(weekly.zone_transitions, now);
   // 1970-01-01 was a Thursday.
   const minutes since_monday =
       std::chrono::floor<minutes>((now + offset).time_since_epoch() + std::chrono::days(3)) % kWeek;
@@ -50,7 +50,7 @@ std::optional<Timestamp> weekly_range_end(const WeeklyRange& weekly, Timestamp n
   const minutes length = (weekly.end - weekly.start + kWeek) % kWeek;
   if (elapsed >= length) return std::nullopt;
   const Timestamp end = std::chrono::floor<minutes>(now) + (length - elapsed);
-  return end - (lookup_utc_offset(weekly.utc_offsets, end) - offset);  // daylight saving time may change
+  return end - (lookup_utc_offset(weekly.zone_transitions, end) - offset);  // daylight saving time may change
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ namespace cc {
 struct WeeklyRange {
   std::chrono::minutes start{0}, end{0};
   std::string time_zone;
-  std::vector<UtcOffset> utc_offsets{};  // From load_utc_offsets(). The last entry applies indefinitely.
+  std::vector<TimeZoneTransition> zone_transitions{};  // From load_time_zone_transitions(). The last entry applies indefinitely.
   bool operator==(const WeeklyRange&) const = default;
 };
 

@@ -16,7 +16,7 @@ Timestamp at(std::string_view time) {
 FreezeWindow weekend(const std::string& zone) {
   FreezeWindow freeze{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value(), .reason = "weekend"};
   freeze.weekly->time_zone = zone;
-  freeze.weekly->utc_offsets = load_utc_offsets(zone, at("2026-01-01")).value();
+  freeze.weekly->zone_transitions = load_time_zone_transitions(zone, at("2026-01-01")).value();
   return freeze;
 }
 
@@ -85,9 +85,9 @@ TEST(Freezes, ParseAndFormatWeeklyPeriods) {
 }
 
 TEST(TimeZones, AreThoseOfTheMachine) {
-  EXPECT_FALSE(load_utc_offsets("Europe/Atlantis", at("2026-01-01")));
-  EXPECT_FALSE(load_utc_offsets("", at("2026-01-01")));
-  EXPECT_EQ(load_utc_offsets("UTC", at("2026-01-01")).value().size(), 1u);
+  EXPECT_FALSE(load_time_zone_transitions("Europe/Atlantis", at("2026-01-01")));
+  EXPECT_FALSE(load_time_zone_transitions("", at("2026-01-01")));
+  EXPECT_EQ(load_time_zone_transitions("UTC", at("2026-01-01")).value().size(), 1u);
 }
 
 }  // namespace

@@ -256,7 +256,7 @@ Result<std::uint32_t> percent_to_slots(double percent);
 struct GrayRelease {
   std::string address, name;
   GrayRule rule{};
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   bool secret = false;
   std::uint64_t size = 0;
   std::string md5{}, sha256{}, author{}, comment{};

@@ -44,7 +44,7 @@ enum class ReportedApplyState : unsigned char {
 
 // One instance of one config, merged from what all nodes know. Times are converted to the clock of the node that
 // queried the others, so the same event can differ by a few milliseconds between responses.
-struct Instance {
+struct ClientInstance {
   std::string config_address;
   std::string name{};  // Self-reported and untrusted. May be empty.
   std::string ip{};  // The self-reported address if there is one, otherwise the connection's.

@@ -16,8 +16,8 @@ bool is_migrated_product(std::string_view name) {
 
 }  // namespace
 
-std::string_view migration_source_product(std::string_view source) {
-  const std::string_view product = source.substr(0, source.find(':'));
+std::string_view migration_source_product(std::string_view source_id) {
+  const std::string_view product = source_id.substr(0, source_id.find(':'));
   return is_migrated_product(product) ? product : std::string_view();
 }
 
@@ -26,10 +26,10 @@ bool is_same_migration_source(std::string_view a, std::string_view b) {
          b == migration_source_product(a);
 }
 
-std::string make_imported_author(std::string_view source, std::string_view author_name) {
+std::string make_imported_author(std::string_view source_id, std::string_view author_name) {
   const std::string escaped = escape_unprintable(author_name, SizeLimits{}.max_name_bytes / 2);
   const bool is_readable = !escaped.empty() && validate_display_text(escaped, "author");
-  return std::string(migration_source_product(source)) + '/' + (is_readable ? escaped : "unknown");
+  return std::string(migration_source_product(source_id)) + '/' + (is_readable ? escaped : "unknown");
 }
 
 bool is_imported_author(std::string_view author) {

@@ -13,16 +13,16 @@ namespace cc {
 // Recorded for a migration that does not specify its source.
 inline constexpr std::string_view kUnknownMigrationSource = "unknown";
 // The limit per import, because applying an import delays all other changes.
-inline constexpr std::size_t kMaxImportedReleases = 5000;
+inline constexpr std::size_t kMaxReleasesPerImport = 5000;
 
 // Returns "apollo", "nacos", "consul" or "spring", or an empty view for any other source.
-std::string_view migration_source_product(std::string_view source);
+std::string_view migration_source_product(std::string_view source_id);
 // Returns true unless the sources are known to differ. For example, "nacos" and "unknown" both match "nacos:public".
 bool is_same_migration_source(std::string_view a, std::string_view b);
 
 // Returns a name such as "apollo/zhang", which cannot collide with a local user or access key.
 // REQUIRES: migration_source_product(source) is not empty.
-std::string make_imported_author(std::string_view source, std::string_view author_name);
+std::string make_imported_author(std::string_view source_id, std::string_view author_name);
 // A release with an imported author carries its timestamp from the source product, not the time of its commit.
 bool is_imported_author(std::string_view author);
 
@@ -33,7 +33,7 @@ struct MigratedConfig {
 };
 
 // A checkpoint for a completed migration step. The client chooses both strings.
-struct ImportMark {
+struct ImportCheckpoint {
   std::string name, value;
 };
 

@@ -12,7 +12,7 @@
 namespace cc {
 namespace {
 
-// Both in the order of MappingKind.
+// Both in the order of NameMappingKind.
 constexpr auto kMappingKinds = std::to_array<std::string_view>(
     {"nacos-namespace", "nacos-group", "nacos-data-id", "spring-label", "consul-datacenter"});
 constexpr auto kMappedNames = std::to_array<std::string_view>({"namespace", "group", "dataId", "label", "data center"});
@@ -29,42 +29,42 @@ bool is_nacos_name(std::string_view name) {
   return std::ranges::all_of(name, is_allowed) && validate_display_text(name, "name").has_value();
 }
 
-Result<> validate_mapping_target(const Mapping& mapping) {
+Result<> validate_mapping_target(const NameMappingEntry& mapping) {
   switch (mapping.kind) {
-    case MappingKind::nacos_namespace:
+    case NameMappingKind::nacos_namespace:
       return validate_name(mapping.target, "environment");
-    case MappingKind::nacos_group:
+    case NameMappingKind::nacos_group:
       return validate_name(mapping.target, "application");
-    case MappingKind::nacos_data_id:
+    case NameMappingKind::nacos_data_id:
       return validate_config_name(mapping.target);
-    case MappingKind::spring_label:
+    case NameMappingKind::spring_label:
       return validate_name(mapping.target, "cluster");
-    case MappingKind::consul_datacenter:
+    case NameMappingKind::consul_datacenter:
       break;
   }
-  if (mapping.target == kLocalDatacenter) return {};
-  return fail(errors::DatacenterTargetNotLocal{.target = kLocalDatacenter});
+  if (mapping.target == kLocalConsulDatacenter) return {};
+  return fail(errors::DatacenterTargetNotLocal{.target = kLocalConsulDatacenter});
 }
 
 }  // namespace
 
-std::string_view to_string(MappingKind kind) noexcept {
+std::string_view to_string(NameMappingKind kind) noexcept {
   return kMappingKinds[std::to_underlying(kind)];
 }
 
-Result<MappingKind> parse_mapping_kind(std::string_view text) {
+Result<NameMappingKind> parse_mapping_kind(std::string_view text) {
   const auto* const it = std::ranges::find(kMappingKinds, text);
-  if (it != kMappingKinds.end()) return static_cast<MappingKind>(it - kMappingKinds.begin());
+  if (it != kMappingKinds.end()) return static_cast<NameMappingKind>(it - kMappingKinds.begin());
   return fail(errors::UnknownMappingKind{.kind = text, .kinds = kMappingKinds});
 }
 
-Result<> validate_external_name(MappingKind kind, std::string_view name) {
+Result<> validate_external_name(NameMappingKind kind, std::string_view name) {
   const std::string_view subject = kMappedNames[std::to_underlying(kind)];
   if (name.empty()) return fail(errors::MappedNameMissing{.what = localize_noun(subject)});
   if (name.size() > SizeLimits{}.max_config_name_bytes)
     return fail(errors::MappedNameTooLong{.what = localize_noun(subject), .limit = SizeLimits{}.max_config_name_bytes});
-  if (kind == MappingKind::consul_datacenter) return validate_name(name, subject);
-  if (kind == MappingKind::spring_label)
+  if (kind == NameMappingKind::consul_datacenter) return validate_name(name, subject);
+  if (kind == NameMappingKind::spring_label)
     return validate_display_text(name, subject);  // A Git branch may contain '/'.
   if (is_nacos_name(name)) return {};
   return fail(errors::InvalidMappedName{.what = localize_noun(subject), .name = name});
@@ -85,29 +85,29 @@ bool matches_wildcards(std::string_view pattern, std::string_view name) {
   return name.ends_with(pattern);
 }
 
-std::optional<NacosGroupPattern> parse_nacos_group_pattern(MappingKind kind, std::string_view name) {
+std::optional<NacosGroupPattern> parse_nacos_group_pattern(NameMappingKind kind, std::string_view name) {
   const std::size_t slash = name.find('/');
-  if (kind != MappingKind::nacos_group || slash == std::string_view::npos) return std::nullopt;
-  return NacosGroupPattern{.group = name.substr(0, slash), .pattern = name.substr(slash + 1)};
+  if (kind != NameMappingKind::nacos_group || slash == std::string_view::npos) return std::nullopt;
+  return NacosGroupPattern{.group = name.substr(0, slash), .data_id_pattern = name.substr(slash + 1)};
 }
 
-Result<> validate_mapping_name(MappingKind kind, std::string_view name) {
+Result<> validate_mapping_name(NameMappingKind kind, std::string_view name) {
   const auto entry = parse_nacos_group_pattern(kind, name);
   if (!entry) return validate_external_name(kind, name);
-  std::string example(entry->pattern);
+  std::string example(entry->data_id_pattern);
   std::ranges::replace(example, '*', 'x');
-  if (validate_external_name(kind, entry->group) && validate_external_name(MappingKind::nacos_data_id, example))
+  if (validate_external_name(kind, entry->group) && validate_external_name(NameMappingKind::nacos_data_id, example))
     return {};
   return fail(errors::InvalidDataIdPattern{.name = name});
 }
 
-Result<> validate(const Mapping& mapping) {
+Result<> validate(const NameMappingEntry& mapping) {
   TRYV(validate_mapping_name(mapping.kind, mapping.name));
   return validate_mapping_target(mapping);
 }
 
-Result<std::vector<Mapping>> parse_mappings(MappingKind kind, std::string_view text) {
-  std::vector<Mapping> mappings;
+Result<std::vector<NameMappingEntry>> parse_mappings(NameMappingKind kind, std::string_view text) {
+  std::vector<NameMappingEntry> mappings;
   if (trim(text).empty()) return mappings;
   std::set<std::string_view> names;
   for (const std::string_view item : split(text, ',')) {
@@ -124,36 +124,36 @@ Result<std::vector<Mapping>> parse_mappings(MappingKind kind, std::string_view t
   return mappings;
 }
 
-NameMappings::NameMappings(const std::vector<Mapping>& mappings) {
-  for (const Mapping& mapping : mappings)
+NameMappings::NameMappings(const std::vector<NameMappingEntry>& mappings) {
+  for (const NameMappingEntry& mapping : mappings)
     targets_by_kind_[mapping.kind][mapping.name] = mapping.target;
-  const auto groups = targets_by_kind_.find(MappingKind::nacos_group);
+  const auto groups = targets_by_kind_.find(NameMappingKind::nacos_group);
   if (groups == targets_by_kind_.end()) return;
   const auto rank = [](const PatternIndex::Entry& entry) {
     return std::pair(!entry.pattern.contains('*'), entry.pattern.size());
   };
   for (const auto& [name, target] : groups->second) {
-    const auto group_pattern = parse_nacos_group_pattern(MappingKind::nacos_group, name);
+    const auto group_pattern = parse_nacos_group_pattern(NameMappingKind::nacos_group, name);
     if (!group_pattern) continue;
     PatternIndex& index = patterns_by_group_[std::string(group_pattern->group)];
-    index.prefix_lengths.insert(group_pattern->prefix().size());
+    index.prefix_lengths.insert(group_pattern->data_id_prefix().size());
     index.targets.insert(target);
-    std::vector<PatternIndex::Entry>& entries = index.entries_by_prefix[std::string(group_pattern->prefix())];
-    const PatternIndex::Entry entry{.pattern = std::string(group_pattern->pattern), .target = target};
+    std::vector<PatternIndex::Entry>& entries = index.entries_by_prefix[std::string(group_pattern->data_id_prefix())];
+    const PatternIndex::Entry entry{.pattern = std::string(group_pattern->data_id_pattern), .target = target};
     entries.insert(std::ranges::upper_bound(entries, rank(entry), std::greater<>(), rank), entry);
   }
 }
 
-NameMappings NameMappings::with_mapping(const Mapping& changed) const {
-  std::vector<Mapping> mappings = list();
+NameMappings NameMappings::with_mapping(const NameMappingEntry& new_mapping) const {
+  std::vector<NameMappingEntry> mappings = list();
   std::erase_if(mappings,
-                [&](const Mapping& mapping) { return mapping.kind == changed.kind && mapping.name == changed.name; });
-  if (!changed.target.empty()) mappings.push_back(changed);
+                [&](const NameMappingEntry& mapping) { return mapping.kind == new_mapping.kind && mapping.name == new_mapping.name; });
+  if (!new_mapping.target.empty()) mappings.push_back(new_mapping);
   return NameMappings(mappings);
 }
 
-std::vector<Mapping> NameMappings::list() const {
-  std::vector<Mapping> mappings;
+std::vector<NameMappingEntry> NameMappings::list() const {
+  std::vector<NameMappingEntry> mappings;
   for (const auto& [kind, targets] : targets_by_kind_) {
     for (const auto& [name, target] : targets)
       mappings.push_back({.kind = kind, .name = name, .target = target});
@@ -161,7 +161,7 @@ std::vector<Mapping> NameMappings::list() const {
   return mappings;
 }
 
-std::string NameMappings::resolve(MappingKind kind, std::string_view name) const {
+std::string NameMappings::resolve(NameMappingKind kind, std::string_view name) const {
   if (const auto targets = targets_by_kind_.find(kind); targets != targets_by_kind_.end()) {
     if (const auto it = targets->second.find(name); it != targets->second.end()) return it->second;
   }
@@ -179,25 +179,25 @@ std::string NameMappings::resolve_nacos_application(std::string_view group, std:
       }
     }
   }
-  return resolve(MappingKind::nacos_group, group);
+  return resolve(NameMappingKind::nacos_group, group);
 }
 
-bool NameMappings::can_group_resolve_to(std::string_view group, std::string_view application) const {
+bool NameMappings::can_nacos_group_resolve_to(std::string_view group, std::string_view application) const {
   const auto found = patterns_by_group_.find(group);
   return (found != patterns_by_group_.end() && found->second.targets.contains(application)) ||
-         resolve(MappingKind::nacos_group, group) == application;
+         resolve(NameMappingKind::nacos_group, group) == application;
 }
 
 ConfigAddress NameMappings::resolve_nacos_address(std::string_view tenant, std::string_view group,
                                                   std::string_view data_id) const {
-  return {.environment = resolve(MappingKind::nacos_namespace, tenant.empty() ? kNacosPublicNamespace : tenant),
+  return {.environment = resolve(NameMappingKind::nacos_namespace, tenant.empty() ? kNacosPublicNamespace : tenant),
           .application = resolve_nacos_application(group, data_id),
           .cluster = "default",
-          .name = resolve(MappingKind::nacos_data_id, data_id)};
+          .name = resolve(NameMappingKind::nacos_data_id, data_id)};
 }
 
-std::vector<std::string> NameMappings::datacenters() const {
-  const auto targets = targets_by_kind_.find(MappingKind::consul_datacenter);
+std::vector<std::string> NameMappings::consul_datacenters() const {
+  const auto targets = targets_by_kind_.find(NameMappingKind::consul_datacenter);
   if (targets == targets_by_kind_.end()) return {"dc1"};
   std::vector<std::string> names;
   for (const auto& mapping : targets->second)

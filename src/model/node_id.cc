@@ -44,13 +44,13 @@ NodeId NodeId::from_unchecked(std::string text) {
   return id;
 }
 
-std::uint64_t NodeId::number() const {
+std::uint64_t NodeId::to_number_or_zero() const {
   if (text_.empty() || !is_digit(text_.front())) return 0;
   return parse_uint(text_, "").value_or(0);
 }
 
 std::strong_ordering operator<=>(const NodeId& a, const NodeId& b) {
-  if (a.number() != 0 && b.number() != 0) return a.number() <=> b.number();
+  if (a.to_number_or_zero() != 0 && b.to_number_or_zero() != 0) return a.to_number_or_zero() <=> b.to_number_or_zero();
   return a.text_ <=> b.text_;
 }
 
@@ -60,7 +60,7 @@ Result<> validate_site_name(std::string_view text) {
 }
 
 boost::json::value to_json(const NodeId& node) {
-  if (node.empty() || node.number() != 0) return node.number();
+  if (node.empty() || node.to_number_or_zero() != 0) return node.to_number_or_zero();
   return boost::json::value(node.text());
 }
 

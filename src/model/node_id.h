@@ -30,7 +30,7 @@ class NodeId {
 
   const std::string& text() const { return text_; }
   bool empty() const { return text_.empty(); }
-  std::uint64_t number() const;  // Returns 0 unless the ID is numeric.
+  std::uint64_t to_number_or_zero() const;  // Returns 0 unless the ID is numeric.
 
   friend bool operator==(const NodeId&, const NodeId&) = default;
   // Numbers are sorted by value, before names.

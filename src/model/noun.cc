@@ -5,11 +5,11 @@
 
 namespace cc {
 
-ErrorValue localize_noun(std::string_view english_noun) {
+MessageArg localize_noun(std::string_view english_noun) {
   std::string reason = "noun_" + std::string(english_noun);
   std::ranges::replace(reason, ' ', '_');
-  const Error localized = restore_error(Code::internal, reason, {});
-  return localized.reason.empty() ? ErrorValue(english_noun) : ErrorValue(localized);
+  const Error localized = error_from_fields(Code::internal, reason, {});
+  return localized.reason.empty() ? MessageArg(english_noun) : MessageArg(localized);
 }
 
 }  // namespace cc

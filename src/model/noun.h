@@ -9,6 +9,6 @@ namespace cc {
 
 // Returns the phrase in model/errors.toml for an English noun: "user name" yields noun_user_name. A string without a
 // phrase, such as a field name, is returned unchanged. Validators call this only on failure, to keep success cheap.
-ErrorValue localize_noun(std::string_view english_noun);
+MessageArg localize_noun(std::string_view english_noun);
 
 }  // namespace cc

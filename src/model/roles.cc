@@ -102,7 +102,7 @@ bool role_allows(Role role, Permission permission) noexcept {
   return false;
 }
 
-std::string Scope::to_string() const {
+std::string AccessScope::to_string() const {
   std::string text;
   const auto add = [&](std::string_view label, const std::string& name) {
     if (!name.empty()) text += fmt::format("{}{} \"{}\"", text.empty() ? "" : ", ", label, name);
@@ -132,7 +132,7 @@ bool is_expiring_soon(Timestamp created_at, std::optional<Timestamp> expires_at,
          *expires_at - now <= std::min<std::chrono::milliseconds>(std::chrono::days(14), lifetime / 3);
 }
 
-std::vector<Permission> key_creation_permissions(Role role, bool can_read_secrets) {
+std::vector<Permission> permissions_to_create_access_key(Role role, bool can_read_secrets) {
   std::vector<Permission> needed{Permission::manage_keys};
   for (const Permission permission : kAllPermissions) {
     if (role_allows(role, permission)) needed.push_back(permission);
@@ -141,17 +141,17 @@ std::vector<Permission> key_creation_permissions(Role role, bool can_read_secret
   return needed;
 }
 
-bool is_missing_key_creation_permission(const AccessKey& key,
-                                        const std::function<bool(Permission, const Scope&)>& is_missing) {
-  const std::vector<Permission> needed = key_creation_permissions(key.role, key.can_read_secrets);
-  return std::ranges::any_of(access_key_scopes(key.environment, key.applications), [&](const Scope& scope) {
-    return std::ranges::any_of(needed, [&](Permission permission) { return is_missing(permission, scope); });
+bool is_access_key_creation_denied(const AccessKey& key,
+                                        const std::function<bool(Permission, const AccessScope&)>& is_denied) {
+  const std::vector<Permission> needed = permissions_to_create_access_key(key.role, key.can_read_secrets);
+  return std::ranges::any_of(access_key_scopes(key.environment, key.applications), [&](const AccessScope& scope) {
+    return std::ranges::any_of(needed, [&](Permission permission) { return is_denied(permission, scope); });
   });
 }
 
-std::vector<Scope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications) {
-  if (applications.empty()) return {Scope{.environment = environment, .application = {}, .team = {}}};
-  std::vector<Scope> scopes;
+std::vector<AccessScope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications) {
+  if (applications.empty()) return {AccessScope{.environment = environment, .application = {}, .team = {}}};
+  std::vector<AccessScope> scopes;
   scopes.reserve(applications.size());
   for (const std::string& application : applications)
     scopes.push_back({.environment = environment, .application = application, .team = {}});

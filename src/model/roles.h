@@ -57,22 +57,22 @@ bool role_allows(Role role, Permission permission) noexcept;
 
 // Returns true if a grant on a team's applications extends this permission to the shared configs that the team owns.
 // `reveal` is excluded, or the team could decrypt a value from any other shared config by copying it into its own.
-constexpr bool applies_to_owned_configs(Permission permission) noexcept {
+constexpr bool applies_to_team_shared_configs(Permission permission) noexcept {
   return permission == Permission::read_draft || permission == Permission::edit_draft ||
          permission == Permission::publish || permission == Permission::remove;
 }
 
 // The scope of a grant. Empty fields match everything. Environment and application may be combined.
-struct Scope {
+struct AccessScope {
   std::string environment, application;
   std::string team{};  // Selects this team's applications. Mutually exclusive with `application`.
-  auto operator<=>(const Scope&) const = default;
+  auto operator<=>(const AccessScope&) const = default;
   std::string to_string() const;  // For example, `everywhere` or `environment "prod", application "shop"`.
 };
 
 struct Grant {
   Role role = Role::viewer;
-  Scope scope;
+  AccessScope scope;
   auto operator<=>(const Grant&) const = default;
 };
 
@@ -83,7 +83,7 @@ struct User {
   // and on observers.
   std::string password_hash;
   bool disabled = false;
-  std::vector<Grant> grants;  // Direct grants only. MembershipIndex (model/team.h) adds those from teams.
+  std::vector<Grant> grants;  // Direct grants only. TeamMembershipIndex (model/team.h) adds those from teams.
   Timestamp created_at{};
   Revision token_epoch = 0;  // Changing it, as a password change does, ends all of the user's sessions.
   Revision revision = 0;
@@ -112,13 +112,13 @@ struct AccessKey {
   Timestamp created_at{};
   Revision revision = 0;
   Role role = Role::viewer;
-  bool paused = false;  // Suspended, because it depends_on_creator() and the creator has lost a permission.
+  bool paused = false;  // Suspended, because it requires_creator_permissions() and the creator has lost a permission.
   bool can_read_secrets = true;  // Covers secret configs and encrypted values. Only for the viewer role.
   bool delegated = false;  // Created through the `keys` role, not by an administrator of its scope.
   std::string name{};  // An optional, immutable label, which need not be unique.
 
   // Returns true if the access key works only while its creator would still be allowed to create it.
-  bool depends_on_creator() const { return delegated || role != Role::viewer; }
+  bool requires_creator_permissions() const { return delegated || role != Role::viewer; }
 };
 
 // Returns how history, audit records and messages refer to an access key: "key:ck_5c0e" or "key:shop-ci:ck_5c0e".
@@ -134,13 +134,13 @@ AccessKeyActor parse_access_key_actor(std::string_view actor);
 bool is_expiring_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now);
 
 // Returns the permissions that a user needs, in each of an access key's scopes, to create it.
-std::vector<Permission> key_creation_permissions(Role role, bool can_read_secrets);
+std::vector<Permission> permissions_to_create_access_key(Role role, bool can_read_secrets);
 
-// Returns true if `is_missing` holds for any of key_creation_permissions() in any of the access key's scopes.
-bool is_missing_key_creation_permission(const AccessKey& key,
-                                        const std::function<bool(Permission, const Scope&)>& is_missing);
+// Returns true if `is_denied` holds for any of permissions_to_create_access_key() in any of the access key's scopes.
+bool is_access_key_creation_denied(const AccessKey& key,
+                                        const std::function<bool(Permission, const AccessScope&)>& is_denied);
 
 // Returns one scope per application, or a single environment-wide scope if `applications` is empty.
-std::vector<Scope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications);
+std::vector<AccessScope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications);
 
 }  // namespace cc

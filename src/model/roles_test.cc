@@ -46,11 +46,11 @@ TEST(Roles, HaveNamesThatParse) {
 }
 
 TEST(Scopes, DescribeWhereTheyApply) {
-  EXPECT_EQ(Scope{}.to_string(), "everywhere");
-  EXPECT_EQ((Scope{.environment = "prod"}).to_string(), R"(environment "prod")");
-  EXPECT_EQ((Scope{.environment = "prod", .application = "shop"}).to_string(),
+  EXPECT_EQ(AccessScope{}.to_string(), "everywhere");
+  EXPECT_EQ((AccessScope{.environment = "prod"}).to_string(), R"(environment "prod")");
+  EXPECT_EQ((AccessScope{.environment = "prod", .application = "shop"}).to_string(),
             R"(environment "prod", application "shop")");
-  EXPECT_EQ((Scope{.team = "支付"}).to_string(), "team \"支付\"");
+  EXPECT_EQ((AccessScope{.team = "支付"}).to_string(), "team \"支付\"");
 }
 
 TEST(KeyActor, HasTheNameAndTheIdOfAnAccessKey) {

@@ -7,8 +7,8 @@
 
 namespace cc {
 
-// Returns a translatable equivalent of Scope::to_string(), for use in errors.
-inline ErrorValue localize_scope(const Scope& scope) {
+// Returns a translatable equivalent of AccessScope::to_string(), for use in errors.
+inline MessageArg localize_scope(const AccessScope& scope) {
   std::vector<LocalizedMessage> parts;
   if (!scope.environment.empty()) parts.push_back(errors::NamedEnvironment{.name = scope.environment});
   if (!scope.application.empty()) parts.push_back(errors::NamedApplication{.name = scope.application});

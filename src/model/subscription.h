@@ -48,7 +48,7 @@ struct Subscription {
   // Every audit record up to this ID has been delivered, has failed, or did not match.
   std::uint64_t last_processed_audit_id = 0;
   // Once the subscription's scope has been deleted, the ID of the last record to deliver. Otherwise 0.
-  std::uint64_t final_audit_id =
+  std::uint64_t stop_after_audit_id =
       0;
 
   // Tracks failed attempts to deliver the current message.

@@ -15,13 +15,13 @@ std::vector<Grant> team_member_grants(const Team& team, bool is_admin) {
   return grants;
 }
 
-std::string_view find_governing_team(const TeamByConfigName& owners, const std::string& config_name) {
-  if (const auto exact = owners.find(config_name); exact != owners.end()) return exact->second;
+std::string_view find_governing_team(const TeamByConfigName& team_by_config, const std::string& config_name) {
+  if (const auto exact = team_by_config.find(config_name); exact != team_by_config.end()) return exact->second;
   const auto strip_extension = [](std::string_view name) { return name.substr(0, name.rfind('.')); };
   const std::string_view stem = strip_extension(config_name);
   std::string_view team;
   std::size_t best_length = 0;
-  for (const auto& [name, owner] : owners) {
+  for (const auto& [name, owner] : team_by_config) {
     const std::string_view owned = strip_extension(name);
     if (owned.size() <= best_length || !stem.starts_with(owned) || (stem != owned && stem[owned.size()] != '-'))
       continue;
@@ -31,7 +31,7 @@ std::string_view find_governing_team(const TeamByConfigName& owners, const std::
   return team;
 }
 
-MembershipIndex::MembershipIndex(const std::vector<Team>& teams) {
+TeamMembershipIndex::TeamMembershipIndex(const std::vector<Team>& teams) {
   for (const Team& team : teams) {
     for (const TeamMember& member : team.members)
       memberships_by_user_[member.name].push_back({.team = &team, .group = {}, .is_admin = member.is_admin});
@@ -40,7 +40,7 @@ MembershipIndex::MembershipIndex(const std::vector<Team>& teams) {
   }
 }
 
-std::vector<MembershipIndex::Membership> MembershipIndex::find_memberships(const User& user) const {
+std::vector<TeamMembershipIndex::Membership> TeamMembershipIndex::find_memberships(const User& user) const {
   std::vector<Membership> found;
   if (const auto it = memberships_by_user_.find(user.name); it != memberships_by_user_.end()) found = it->second;
   for (const std::string& group : user.groups) {
@@ -50,7 +50,7 @@ std::vector<MembershipIndex::Membership> MembershipIndex::find_memberships(const
   return found;
 }
 
-std::vector<GrantWithSource> MembershipIndex::grants_with_sources(const User& user) const {
+std::vector<GrantWithSource> TeamMembershipIndex::grants_with_sources(const User& user) const {
   std::vector<GrantWithSource> grants;
   grants.reserve(user.grants.size());
   for (const Grant& grant : user.grants)
@@ -63,7 +63,7 @@ std::vector<GrantWithSource> MembershipIndex::grants_with_sources(const User& us
   return grants;
 }
 
-std::vector<Grant> MembershipIndex::effective_grants(const User& user) const {
+std::vector<Grant> TeamMembershipIndex::effective_grants(const User& user) const {
   std::vector<Grant> grants;
   std::set<Grant> seen;
   for (GrantWithSource& entry : grants_with_sources(user)) {

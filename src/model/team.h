@@ -52,10 +52,10 @@ Grant team_admin_grant(const std::string& team_name);
 // Returns the grants that membership in `team` confers.
 std::vector<Grant> team_member_grants(const Team& team, bool is_admin);
 
-// Returns the team whose rules govern a shared config, as a view into `owners`, or an empty view. An unowned config
+// Returns the team whose rules govern a shared config, as a view into `team_by_config`, or an empty view. An unowned config
 // inherits the rules of a config that it can override in clients: "redis-prod.yaml" and "redis.properties" both inherit
 // from "redis.yaml".
-std::string_view find_governing_team(const TeamByConfigName& owners, const std::string& config_name);
+std::string_view find_governing_team(const TeamByConfigName& team_by_config, const std::string& config_name);
 
 // A grant, and why a user has it.
 struct GrantWithSource {
@@ -67,7 +67,7 @@ struct GrantWithSource {
 
 // Looks up a user's teams in time independent of the number of teams. Ignores User::disabled. Immutable, and safe to
 // read from any thread.
-class MembershipIndex {
+class TeamMembershipIndex {
  public:
   struct Membership {
     const Team* team = nullptr;
@@ -76,7 +76,7 @@ class MembershipIndex {
   };
 
   // `teams` must outlive the index and must not be modified.
-  explicit MembershipIndex(const std::vector<Team>& teams);
+  explicit TeamMembershipIndex(const std::vector<Team>& teams);
 
   // A team occurs once for each way in which the user belongs to it.
   std::vector<Membership> find_memberships(const User& user) const;

@@ -15,7 +15,7 @@ TEST(Memberships, GiveTheRolesOfTeamsByNameAndByGroup) {
                                  .members = {TeamMember{.name = "li"}},
                                  .groups = {TeamMember{.name = "leads", .is_admin = true}},
                                  .grants = {develops}}};
-  const MembershipIndex memberships(teams);
+  const TeamMembershipIndex memberships(teams);
   User user{.name = "li", .grants = {own}};
   EXPECT_THAT(memberships.effective_grants(user), ElementsAre(own, develops));
   user.groups = {"leads"};
@@ -25,7 +25,7 @@ TEST(Memberships, GiveTheRolesOfTeamsByNameAndByGroup) {
 
 TEST(Memberships, DoNotTakeAUserForAGroupWithItsName) {
   const std::vector<Team> teams{{.name = "sales", .groups = {TeamMember{.name = "leads", .is_admin = true}}}};
-  EXPECT_THAT(MembershipIndex(teams).effective_grants(User{.name = "leads"}), IsEmpty());
+  EXPECT_THAT(TeamMembershipIndex(teams).effective_grants(User{.name = "leads"}), IsEmpty());
 }
 
 }  // namespace

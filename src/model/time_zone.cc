@@ -6,7 +6,7 @@
 
 namespace cc {
 
-Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone_name, Timestamp since) {
+Result<std::vector<TimeZoneTransition>> load_time_zone_transitions(const std::string& zone_name, Timestamp since) {
   constexpr auto kHorizon = absl::Hours(20 * 366 * 24);
   absl::TimeZone time_zone;
   if (zone_name.empty() || !absl::LoadTimeZone(zone_name, &time_zone)) {
@@ -14,10 +14,10 @@ Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone_name, Ti
   }
   const absl::Time begin = absl::FromUnixMillis(since.time_since_epoch().count());
   const auto offset_at = [&](absl::Time time) {
-    return UtcOffset{.starts_at = Timestamp(std::chrono::milliseconds(absl::ToUnixMillis(time))),
-                     .offset = std::chrono::seconds(time_zone.At(time).offset)};
+    return TimeZoneTransition{.starts_at = Timestamp(std::chrono::milliseconds(absl::ToUnixMillis(time))),
+                     .utc_offset = std::chrono::seconds(time_zone.At(time).offset)};
   };
-  std::vector<UtcOffset> offsets{offset_at(begin)};
+  std::vector<TimeZoneTransition> offsets{offset_at(begin)};
   absl::Time transition_time = begin;
   for (absl::TimeZone::CivilTransition change; time_zone.NextTransition(transition_time, &change);) {
     transition_time = time_zone.At(change.to).trans;

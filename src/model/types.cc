@@ -31,14 +31,14 @@ bool is_invisible(char32_t c) {
 
 }  // namespace
 
-std::string_view to_string(Format format) noexcept {
+std::string_view to_string(ConfigFormat format) noexcept {
   for (const auto& [known, name] : kFormatNames) {
     if (known == format) return name;
   }
   return "text";
 }
 
-Result<Format> parse_format(std::string_view text) {
+Result<ConfigFormat> parse_format(std::string_view text) {
   for (const auto& [format, name] : kFormatNames) {
     if (name == text) return format;
   }
@@ -62,20 +62,20 @@ Result<> validate_nacos_metadata(std::string_view declared_type, std::string_vie
   return validate_field("encryptedDataKey", encrypted_data_key, kMaxKeyBytes);
 }
 
-Format format_from_extension(std::string_view config_name) noexcept {
+ConfigFormat format_from_extension(std::string_view config_name) noexcept {
   const std::size_t dot = config_name.rfind('.');
-  if (dot == std::string_view::npos) return Format::text;
+  if (dot == std::string_view::npos) return ConfigFormat::text;
   const std::string_view extension = config_name.substr(dot + 1);
-  if (equals_ignore_case(extension, "yml")) return Format::yaml;
+  if (equals_ignore_case(extension, "yml")) return ConfigFormat::yaml;
   for (const auto& [format, name] : kFormatNames) {
     if (equals_ignore_case(extension, name)) return format;
   }
-  return Format::text;
+  return ConfigFormat::text;
 }
 
-Format infer_enforced_format(std::string_view config_name) noexcept {
-  const Format inferred = format_from_extension(config_name);
-  return inferred == Format::env ? Format::text : inferred;
+ConfigFormat infer_validation_format(std::string_view config_name) noexcept {
+  const ConfigFormat inferred = format_from_extension(config_name);
+  return inferred == ConfigFormat::env ? ConfigFormat::text : inferred;
 }
 
 std::vector<std::string> supported_format_names() {
@@ -86,20 +86,20 @@ std::vector<std::string> supported_format_names() {
   return names;
 }
 
-std::string_view media_type(Format format) noexcept {
+std::string_view media_type(ConfigFormat format) noexcept {
   switch (format) {
-    case Format::properties:
+    case ConfigFormat::properties:
       return "text/x-java-properties; charset=utf-8";
-    case Format::yaml:
+    case ConfigFormat::yaml:
       return "application/yaml";
-    case Format::json:
+    case ConfigFormat::json:
       return "application/json";
-    case Format::toml:
+    case ConfigFormat::toml:
       return "application/toml";
-    case Format::xml:
+    case ConfigFormat::xml:
       return "application/xml";
-    case Format::text:
-    case Format::env:
+    case ConfigFormat::text:
+    case ConfigFormat::env:
       break;
   }
   return "text/plain; charset=utf-8";

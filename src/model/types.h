@@ -22,14 +22,14 @@ namespace cc {
 using Revision = std::uint64_t;  // The cluster-wide sequence number of a commit. 0 precedes the first.
 using ReleaseNumber = std::uint64_t;  // The sequence number of a release within its config, starting at 1.
 
-enum class Format { properties, yaml, json, toml, xml, text, env };
+enum class ConfigFormat { properties, yaml, json, toml, xml, text, env };
 
-std::string_view to_string(Format format) noexcept;
-Result<Format> parse_format(std::string_view text);
-// Recognizes .properties, .yaml, .yml, .json, .toml, .xml and .env, ignoring case. Anything else is Format::text.
-Format format_from_extension(std::string_view config_name) noexcept;
+std::string_view to_string(ConfigFormat format) noexcept;
+Result<ConfigFormat> parse_format(std::string_view text);
+// Recognizes .properties, .yaml, .yml, .json, .toml, .xml and .env, ignoring case. Anything else is ConfigFormat::text.
+ConfigFormat format_from_extension(std::string_view config_name) noexcept;
 // Returns the Content-Type for a format, such as "application/yaml" or "text/plain; charset=utf-8".
-std::string_view media_type(Format format) noexcept;
+std::string_view media_type(ConfigFormat format) noexcept;
 
 // Unvalidated views into a config address, or into a prefix of one. Each of the first three is set only if a '/'
 // follows it, and `name` holds the remainder.
@@ -79,7 +79,7 @@ class GrayReleases;  // model/gray.h
 
 // The ReleaseInfo::declared_type of a config migrated from an Apollo namespace. Such a config is served only for that
 // namespace.
-inline constexpr std::string_view kApolloDeclaredType = "apollo";
+inline constexpr std::string_view kApolloNamespaceConfigType = "apollo";
 bool is_nacos_config_type(std::string_view type) noexcept;
 // Checks that these two ReleaseInfo fields are safe to send in HTTP headers. Either may be empty.
 Result<> validate_nacos_metadata(std::string_view declared_type, std::string_view encrypted_data_key);
@@ -90,8 +90,8 @@ struct ReleaseInfo {
   ReleaseNumber number = 0;  // A tombstone keeps the number of the last published release.
   Revision revision = 0;  // The commit that published or deleted it.
   bool deleted = false;  // True for a tombstone, whose content and checksums are empty.
-  Format format = Format::text;
-  bool secret = false;  // Secret content must not be copied in plaintext. The next release inherits the flag.
+  ConfigFormat format = ConfigFormat::text;
+  bool is_secret = false;  // Secret content must not be copied in plaintext. The next release inherits the flag.
   std::uint64_t size_bytes = 0;  // The size of the content.
   std::string md5, sha256;  // Checksums of the content, in lowercase hex.
   std::string author, comment;
@@ -101,8 +101,8 @@ struct ReleaseInfo {
   std::string warnings_json{};  // Warnings accepted on publish: a JSON array of {"code","line","column"}, or empty.
   std::uint64_t change_request_id = 0;  // The change request that published it, or 0.
   std::string emergency_reason{};  // Why approvals and freezes were bypassed. Empty unless they were.
-  std::string source_json{};  // The pipeline that published it (model/release_source.h), or empty.
-  // The type reported to Nacos clients if it differs from `format`, or kApolloDeclaredType, or empty. Later releases
+  std::string provenance_json{};  // The pipeline that published it (model/release_provenance.h), or empty.
+  // The type reported to Nacos clients if it differs from `format`, or kApolloNamespaceConfigType, or empty. Later releases
   // inherit it.
   std::string declared_type{};
   std::string encrypted_data_key{};  // Set only if a Nacos client encrypted the content itself.
@@ -125,7 +125,7 @@ struct Release : ReleaseInfo {
   std::shared_ptr<const GrayReleases> gray_releases = nullptr;
   std::string gray_name{};  // The gray release that this content belongs to, or empty.
   // Returns true if reading `content` requires Permission::reveal.
-  bool requires_reveal() const { return (secret || is_revealed) && !deleted; }
+  bool requires_reveal_permission() const { return (is_secret || is_revealed) && !deleted; }
   bool operator==(const Release&) const = delete;  // The inherited operator would ignore the content.
 };
 using ReleasePtr = std::shared_ptr<const Release>;
@@ -133,7 +133,7 @@ using ReleasePtr = std::shared_ptr<const Release>;
 // Unpublished content of a config, which applications do not see.
 struct Draft {
   std::string address;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   std::string content;
   std::uint64_t size_bytes = 0;  // The size of the content. Also set in listings, which omit `content`.
   ReleaseNumber base_release = 0;  // The release that the draft is based on, or 0.
@@ -161,7 +161,7 @@ struct Environment {
       exempt_applications{};
   bool operator==(const Environment&) const = default;
 };
-struct RequiredStepsUpdate {
+struct RolloutStepsUpdate {
   std::optional<RequiredRolloutSteps> value{};  // nullopt removes the rule
 };
 // A partial update of an Environment. Fields that are nullopt are left unchanged.
@@ -175,7 +175,7 @@ struct EnvironmentUpdate {
   std::optional<std::uint64_t> approvals{};
   std::optional<std::vector<FreezeWindow>> freezes{};  // Replaces the whole list. UTC offsets are not set yet.
   std::vector<FreezeWindow> added_freezes{};
-  std::optional<RequiredStepsUpdate> steps{};
+  std::optional<RolloutStepsUpdate> steps{};
   std::optional<std::vector<std::string>> exempt_applications{};  // Replaces the whole list.
 };
 // Maps a config name, in any cluster, to the team that owns the config.
@@ -198,17 +198,17 @@ struct Application {
   bool operator==(const Application&) const = default;
 };
 // Patterns for environment-specific keys (documents/keys/key_patterns.h), for one application or for all.
-struct EnvironmentKeyPatterns {
+struct EnvironmentSpecificKeyPatterns {
   std::string application;  // Empty means all applications.
   std::vector<std::string> patterns;
   Revision revision = 0;
 };
 // A variant of an application's configs within an environment, typically for one site. Unrelated to the Raft cluster.
-struct Cluster {
+struct ConfigCluster {
   std::string environment, application, name, description;
   Revision revision = 0;
   Timestamp created_at{};
-  bool operator==(const Cluster&) const = default;
+  bool operator==(const ConfigCluster&) const = default;
 };
 
 // An entry in the audit log. `before_json` and `after_json` are serialized JSON objects. They never contain secrets or

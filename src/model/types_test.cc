@@ -161,38 +161,38 @@ TEST(ConfigKeys, ReportTheInvalidPart) {
 }
 
 TEST(Formats, HaveNamesThatParse) {
-  for (const Format format :
-       {Format::properties, Format::yaml, Format::json, Format::toml, Format::env, Format::xml, Format::text}) {
+  for (const ConfigFormat format :
+       {ConfigFormat::properties, ConfigFormat::yaml, ConfigFormat::json, ConfigFormat::toml, ConfigFormat::env, ConfigFormat::xml, ConfigFormat::text}) {
     EXPECT_EQ(parse_format(to_string(format)), format);
   }
-  const Result<Format> none = parse_format("YAML");
+  const Result<ConfigFormat> none = parse_format("YAML");
   ASSERT_FALSE(none);
   EXPECT_EQ(none.error().message, english_message(errors::UnknownConfigFormat{.format = "YAML"}));
 }
 
 TEST(Formats, FollowFromTheLastExtension) {
-  EXPECT_EQ(format_from_extension("application.yaml"), Format::yaml);
-  EXPECT_EQ(format_from_extension("application.yml"), Format::yaml);
-  EXPECT_EQ(format_from_extension("a.b/c.json"), Format::json);
+  EXPECT_EQ(format_from_extension("application.yaml"), ConfigFormat::yaml);
+  EXPECT_EQ(format_from_extension("application.yml"), ConfigFormat::yaml);
+  EXPECT_EQ(format_from_extension("a.b/c.json"), ConfigFormat::json);
   for (const char* name : {"a.YAML", "a.Yml", "APP.YML"})
-    EXPECT_EQ(format_from_extension(name), Format::yaml) << name;
-  EXPECT_EQ(format_from_extension("Pool.Properties"), Format::properties);
-  EXPECT_EQ(format_from_extension("APP.JSON"), Format::json);
-  EXPECT_EQ(format_from_extension("a.xml.toml"), Format::toml);
-  EXPECT_EQ(format_from_extension("logback.xml"), Format::xml);
-  EXPECT_EQ(format_from_extension("a.properties"), Format::properties);
+    EXPECT_EQ(format_from_extension(name), ConfigFormat::yaml) << name;
+  EXPECT_EQ(format_from_extension("Pool.Properties"), ConfigFormat::properties);
+  EXPECT_EQ(format_from_extension("APP.JSON"), ConfigFormat::json);
+  EXPECT_EQ(format_from_extension("a.xml.toml"), ConfigFormat::toml);
+  EXPECT_EQ(format_from_extension("logback.xml"), ConfigFormat::xml);
+  EXPECT_EQ(format_from_extension("a.properties"), ConfigFormat::properties);
   for (const std::string_view name : {"", "README", "nginx.conf", "a.json/readme", "a.", "yaml"}) {
-    EXPECT_EQ(format_from_extension(name), Format::text) << name;
+    EXPECT_EQ(format_from_extension(name), ConfigFormat::text) << name;
   }
 }
 
 TEST(Formats, HaveMediaTypes) {
-  EXPECT_EQ(media_type(Format::yaml), "application/yaml");
-  EXPECT_EQ(media_type(Format::json), "application/json");
-  EXPECT_EQ(media_type(Format::toml), "application/toml");
-  EXPECT_EQ(media_type(Format::xml), "application/xml");
-  EXPECT_EQ(media_type(Format::properties), "text/x-java-properties; charset=utf-8");
-  EXPECT_EQ(media_type(Format::text), "text/plain; charset=utf-8");
+  EXPECT_EQ(media_type(ConfigFormat::yaml), "application/yaml");
+  EXPECT_EQ(media_type(ConfigFormat::json), "application/json");
+  EXPECT_EQ(media_type(ConfigFormat::toml), "application/toml");
+  EXPECT_EQ(media_type(ConfigFormat::xml), "application/xml");
+  EXPECT_EQ(media_type(ConfigFormat::properties), "text/x-java-properties; charset=utf-8");
+  EXPECT_EQ(media_type(ConfigFormat::text), "text/plain; charset=utf-8");
 }
 
 }  // namespace

@@ -40,16 +40,16 @@ constexpr auto kOperators = std::to_array<Operator>({
 });
 constexpr std::size_t kMaxConditionBytes = 1000;  // limits the depth of the recursion
 
-const Operator& find_operator(const AlertCondition& condition) {
+const Operator& find_operator(const AlertExpression& condition) {
   return *std::ranges::find(kOperators, std::string_view(condition.op), &Operator::op);
 }
 
-bool uses_metric(const AlertCondition& condition) {
+bool uses_metric(const AlertExpression& condition) {
   return !condition.metric_name.empty() || std::ranges::any_of(condition.operands, uses_metric);
 }
 
 // Whether it selects series by their values. A metric alone would always be an alert.
-bool is_comparison(const AlertCondition& condition) {
+bool is_comparison(const AlertExpression& condition) {
   if (condition.op.empty()) return false;
   const Precedence precedence = find_operator(condition).precedence;
   if (precedence < kComparison) return std::ranges::all_of(condition.operands, is_comparison);
@@ -148,7 +148,7 @@ const MetricInfo* find_series_metric(std::string_view series) {
   return nullptr;
 }
 
-Result<> validate_selector(const AlertCondition& condition) {
+Result<> validate_selector(const AlertExpression& condition) {
   const MetricInfo* metric = find_series_metric(condition.metric_name);
   if (metric == nullptr) {
     std::vector<std::string_view> names;
@@ -157,17 +157,17 @@ Result<> validate_selector(const AlertCondition& condition) {
     const std::string_view suggestion = find_closest_match(condition.metric_name, names);
     return fail(errors::MetricUnknown{
         .metric = condition.metric_name,
-        .suggestion = suggestion.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = suggestion})});
+        .suggestion = suggestion.empty() ? MessageArg("") : MessageArg(errors::DidYouMean{.name = suggestion})});
   }
   const auto labels = split(metric->label_names, ',');
-  for (const AlertCondition::LabelMatcher& matcher : condition.matchers) {
+  for (const AlertExpression::LabelMatcher& matcher : condition.matchers) {
     if (std::ranges::find(labels, matcher.label) == labels.end() &&
         !(matcher.label == "le" && condition.metric_name.ends_with("_bucket"))) {
       return fail(errors::MetricLabelUnknown{.metric = condition.metric_name,
                                              .label = matcher.label,
                                              .labels = metric->label_names.empty()
-                                                           ? ErrorValue(errors::MetricNoLabels{})
-                                                           : ErrorValue(metric->label_names)});
+                                                           ? MessageArg(errors::MetricNoLabels{})
+                                                           : MessageArg(metric->label_names)});
     }
   }
   return {};
@@ -177,24 +177,24 @@ std::unexpected<Error> syntax_error(const Scanner& scanner, const LocalizedMessa
   return fail(errors::AlertExpressionInvalid{.expression = scanner.input(), .cause = cause});
 }
 
-Result<AlertCondition> parse_binary_expression(Scanner& scanner, Precedence precedence);
+Result<AlertExpression> parse_binary_expression(Scanner& scanner, Precedence precedence);
 
-Result<AlertCondition> parse_operand(Scanner& scanner) {
+Result<AlertExpression> parse_operand(Scanner& scanner) {
   if (scanner.consume("(")) {
-    TRY(AlertCondition inner, parse_binary_expression(scanner, kUnion));
+    TRY(AlertExpression inner, parse_binary_expression(scanner, kUnion));
     if (!scanner.consume(")")) return syntax_error(scanner, errors::AlertExpressionOpenParenthesis{});
     return inner;
   }
   if (const auto number = scanner.read_number()) {
     if (std::isnan(*number)) return syntax_error(scanner, errors::AlertExpressionNan{});
-    return AlertCondition{.constant = *number};
+    return AlertExpression{.constant = *number};
   }
-  AlertCondition series{.metric_name = scanner.read_name()};
+  AlertExpression series{.metric_name = scanner.read_name()};
   if (series.metric_name.empty()) return syntax_error(scanner, errors::AlertExpressionNoOperand{});
   if (scanner.consume("(")) return syntax_error(scanner, errors::AlertExpressionFunction{});
   if (scanner.consume("{")) {
     while (!scanner.consume("}")) {
-      AlertCondition::LabelMatcher matcher{.label = scanner.read_name()};
+      AlertExpression::LabelMatcher matcher{.label = scanner.read_name()};
       matcher.must_equal = !scanner.consume("!=");
       if (matcher.label.empty() || (matcher.must_equal && !scanner.consume("=")))
         return syntax_error(scanner, errors::AlertExpressionLabelOperator{});
@@ -210,25 +210,25 @@ Result<AlertCondition> parse_operand(Scanner& scanner) {
 }
 
 // Parses operands that are joined by operators of at least this strength.
-Result<AlertCondition> parse_binary_expression(Scanner& scanner, Precedence precedence) {
+Result<AlertExpression> parse_binary_expression(Scanner& scanner, Precedence precedence) {
   if (precedence == kOperand) return parse_operand(scanner);
   const auto next_precedence = static_cast<Precedence>(precedence + 1);
-  TRY(AlertCondition left, parse_binary_expression(scanner, next_precedence));
+  TRY(AlertExpression left, parse_binary_expression(scanner, next_precedence));
   while (true) {
     const auto found = std::ranges::find_if(kOperators, [&](const Operator& candidate) {
       return candidate.precedence == precedence &&
              (precedence < kComparison ? scanner.consume_keyword(candidate.op) : scanner.consume(candidate.op));
     });
     if (found == kOperators.end()) return left;
-    TRY(AlertCondition right, parse_binary_expression(scanner, next_precedence));
-    AlertCondition combined{.op = std::string(found->op)};
+    TRY(AlertExpression right, parse_binary_expression(scanner, next_precedence));
+    AlertExpression combined{.op = std::string(found->op)};
     combined.operands.push_back(std::move(left));
     combined.operands.push_back(std::move(right));
     left = std::move(combined);
   }
 }
 
-bool has_label(const MetricSample& series, const AlertCondition::LabelMatcher& matcher) {
+bool has_label(const MetricSample& series, const AlertExpression::LabelMatcher& matcher) {
   const auto found = series.labels.find(matcher.label);
   if (found == series.labels.end()) return false;
   // Prometheus 3 writes the bucket "1" as "1.0".
@@ -237,10 +237,10 @@ bool has_label(const MetricSample& series, const AlertCondition::LabelMatcher& m
   return found->second == matcher.value;
 }
 
-std::vector<MetricSample> select_series(const AlertCondition& condition, const std::vector<MetricSample>& samples) {
+std::vector<MetricSample> select_series(const AlertExpression& condition, const std::vector<MetricSample>& samples) {
   std::vector<MetricSample> selected;
   for (const MetricSample& series : samples) {
-    const auto matches = [&](const AlertCondition::LabelMatcher& matcher) {
+    const auto matches = [&](const AlertExpression::LabelMatcher& matcher) {
       return has_label(series, matcher) == matcher.must_equal;
     };
     if (series.name == condition.metric_name && std::ranges::all_of(condition.matchers, matches))
@@ -264,7 +264,7 @@ std::vector<MetricSample> parse_exposition(std::string_view text) {
   return samples;
 }
 
-std::vector<MetricSample> AlertCondition::evaluate(const std::vector<MetricSample>& samples) const {
+std::vector<MetricSample> AlertExpression::evaluate(const std::vector<MetricSample>& samples) const {
   if (!metric_name.empty()) return select_series(*this, samples);
   if (op.empty()) return {MetricSample{.value = constant}};
   const Operator& operation = find_operator(*this);
@@ -298,10 +298,10 @@ std::vector<MetricSample> AlertCondition::evaluate(const std::vector<MetricSampl
   return results;
 }
 
-Result<AlertCondition> parse_alert_condition(std::string_view text) {
+Result<AlertExpression> parse_alert_expression(std::string_view text) {
   if (text.size() > kMaxConditionBytes) return fail(errors::AlertExpressionTooLong{.limit = kMaxConditionBytes});
   Scanner scanner(text);
-  TRY(AlertCondition condition, parse_binary_expression(scanner, kUnion));
+  TRY(AlertExpression condition, parse_binary_expression(scanner, kUnion));
   if (!scanner.at_end()) return syntax_error(scanner, errors::AlertExpressionOperator{});
   if (!is_comparison(condition)) return syntax_error(scanner, errors::AlertExpressionNoComparison{});
   return condition;

@@ -32,13 +32,13 @@ std::vector<MetricSample> parse_exposition(std::string_view text);
 
 // A node of the expression tree. It is a binary operator if `op` is set, a selector if `metric_name` is set, and
 // otherwise a constant.
-struct AlertCondition {
+struct AlertExpression {
   struct LabelMatcher {
     std::string label, value;
     bool must_equal = true;
   };
   std::string op;
-  std::vector<AlertCondition> operands;
+  std::vector<AlertExpression> operands;
   std::string metric_name;
   std::vector<LabelMatcher> matchers;
   double constant = 0;
@@ -47,6 +47,6 @@ struct AlertCondition {
   std::vector<MetricSample> evaluate(const std::vector<MetricSample>& samples) const;
 };
 // Fails with invalid_argument on a syntax error, or if a metric or label is not in the metric catalog.
-Result<AlertCondition> parse_alert_condition(std::string_view text);
+Result<AlertExpression> parse_alert_expression(std::string_view text);
 
 }  // namespace cc::monitoring

@@ -90,7 +90,7 @@ std::string to_json(const AlertNotification& notification, const std::string& ge
 std::vector<AlertNotification> AlertEvaluator::evaluate(const std::vector<MetricSample>& samples, SteadyTime now,
                                                         Timestamp wall_time) {
   std::vector<AlertNotification> notifications;
-  for (const AlertRule& rule : rules_.rules) {
+  for (const AlertRule& rule : config_.rules) {
     AlertNotification notification = evaluate(rule, rule_states_[rule.name], samples, now, wall_time);
     if (!notification.alerts.empty()) notifications.push_back(std::move(notification));
   }
@@ -134,7 +134,7 @@ AlertNotification AlertEvaluator::evaluate(const AlertRule& rule, RuleState& rul
     }
     it = rule_state.alerts.erase(it);
   }
-  if (!changed && now - rule_state.last_sent_at < rules_.repeat_interval) notification.alerts.clear();
+  if (!changed && now - rule_state.last_sent_at < config_.repeat_interval) notification.alerts.clear();
   if (!notification.alerts.empty()) rule_state.last_sent_at = now;
   return notification;
 }

@@ -33,14 +33,14 @@ std::string to_json(const AlertNotification& notification, const std::string& ge
 class AlertEvaluator {
  public:
   // `node_labels` identify this node, and are added to every alert.
-  AlertEvaluator(AlertRules rules, LabelMap node_labels)
-      : rules_(std::move(rules)), node_labels_(std::move(node_labels)) {}
+  AlertEvaluator(AlertingConfig config, LabelMap node_labels)
+      : config_(std::move(config)), node_labels_(std::move(node_labels)) {}
 
   // Returns the notifications to send now: for rules with new or resolved alerts, and for rules whose last notification
   // is older than the repeat interval.
   std::vector<AlertNotification> evaluate(const std::vector<MetricSample>& samples, SteadyTime now,
                                           Timestamp wall_time);
-  const AlertRules& rules() const { return rules_; }
+  const AlertingConfig& config() const { return config_; }
 
  private:
   struct AlertState {
@@ -55,7 +55,7 @@ class AlertEvaluator {
   AlertNotification evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<MetricSample>& samples,
                              SteadyTime now, Timestamp wall_time);
 
-  AlertRules rules_;
+  AlertingConfig config_;
   LabelMap node_labels_;
   std::map<std::string, RuleState> rule_states_;  // Keyed by rule name.
 };

@@ -14,13 +14,13 @@ void read_rule(YamlFieldReader& fields, std::vector<AlertRule>& rules) {
   if (!rule.name.empty() && std::ranges::count(rules, rule.name, &AlertRule::name) > 1)
     fields.add_error("name", errors::AlertRuleNameTwice{.name = rule.name});
   fields.require("expr", "config_center_raft_has_leader == 0");
-  fields.read_with_parser<AlertCondition>("expr", rule.condition, parse_alert_condition);
+  fields.read_with_parser<AlertExpression>("expr", rule.condition, parse_alert_expression);
   fields.read("duration", rule.pending_duration);
   fields.read("labels", rule.labels);
   fields.read("annotations", rule.annotations);
 }
 
-void read_rules(YamlFieldReader& root, AlertRules& result) {
+void read_rules(YamlFieldReader& root, AlertingConfig& result) {
   root.read("interval", result.evaluation_interval);
   if (result.evaluation_interval < std::chrono::seconds(1)) root.add_error("interval", errors::AlertIntervalTooShort{});
   root.read("repeat_interval", result.repeat_interval);
@@ -37,8 +37,8 @@ void read_rules(YamlFieldReader& root, AlertRules& result) {
 
 }  // namespace
 
-Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file_name) {
-  AlertRules result;
+Result<AlertingConfig> parse_alert_rules(std::string_view yaml, std::string_view file_name) {
+  AlertingConfig result;
   YamlErrorCollector yaml_errors(file_name);
   TRYV(YamlFieldReader::read_document(yaml, yaml_errors, {.list_key = "rules"},
                                       [&](YamlFieldReader& root) { read_rules(root, result); }));

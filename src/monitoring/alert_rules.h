@@ -27,18 +27,18 @@ namespace cc::monitoring {
 
 struct AlertRule {
   std::string name;
-  AlertCondition condition;
+  AlertExpression condition;
   std::chrono::milliseconds pending_duration{0};
   LabelMap labels, annotations;
 };
 
-struct AlertRules {
+struct AlertingConfig {
   std::chrono::milliseconds evaluation_interval{15'000}, repeat_interval{std::chrono::hours(4)};
   std::vector<std::string> webhook_urls;
   std::string webhooks_file;  // Optional. The caller, not the parser, reads this file.
   std::vector<AlertRule> rules;
 };
 // Fails with invalid_argument, listing the location of every problem. With a `file_name`, this includes line numbers.
-Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file_name = {});
+Result<AlertingConfig> parse_alert_rules(std::string_view yaml, std::string_view file_name = {});
 
 }  // namespace cc::monitoring

@@ -13,10 +13,10 @@ using testing::HasSubstr;
 using testing::SizeIs;
 
 bool holds(std::string_view condition, const MetricSample& series) {
-  return !parse_alert_condition(condition).value().evaluate({series}).empty();
+  return !parse_alert_expression(condition).value().evaluate({series}).empty();
 }
 std::string complaint(std::string_view condition) {
-  const auto parsed = parse_alert_condition(condition);
+  const auto parsed = parse_alert_expression(condition);
   return parsed ? "none" : parsed.error().message;
 }
 std::string complaint_about_file(std::string_view yaml) {
@@ -55,7 +55,7 @@ config_center_raft_peer_reachable{peer="3"} 0
   using Values = std::vector<double>;
   const auto values = [&](std::string_view condition) {
     Values all;
-    for (const MetricSample& series : parse_alert_condition(condition).value().evaluate(page))
+    for (const MetricSample& series : parse_alert_expression(condition).value().evaluate(page))
       all.push_back(series.value);
     return all;
   };
@@ -102,7 +102,7 @@ TEST(Condition, ReportsErrors) {
 }
 
 TEST(AlertRules, AreParsedFromYaml) {
-  const AlertRules all = parse_alert_rules(R"(
+  const AlertingConfig all = parse_alert_rules(R"(
 interval: 1s
 webhooks: [http://10.0.0.9/alerts]
 rules:

@@ -24,7 +24,7 @@ class CountingStateMachine final : public consensus::StateMachine {
     applied_.index = index;
     return std::string();
   }
-  Result<> deliver(std::move_only_function<void()> callback) override {
+  Result<> deliver_to_readers(std::move_only_function<void()> callback) override {
     ++batches;
     callback();
     return {};
@@ -37,7 +37,7 @@ class CountingStateMachine final : public consensus::StateMachine {
       AppliedPosition last_applied() const override { return applied_; }
       std::uint64_t size_bytes() const override { return 0; }
       Result<> write(const Path& file) override { return write_file(file, "nothing"); }
-      Result<> sync_in_place() override { return {}; }
+      Result<> sync_live_state_file() override { return {}; }
       AppliedPosition applied_;
     };
     return std::make_unique<EmptySnapshot>(applied_);

@@ -27,7 +27,7 @@
 #include "require.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
-#include "server/api/guard_secrets.h"
+#include "server/api/secret_response_filter.h"
 #include "server/api/native/routes.h"
 #include "server/api/spring/routes.h"
 #include "server/service/configs/configs.h"
@@ -86,9 +86,9 @@ class Harness {
 
   void publish(const std::string& address, std::string content) {
     const auto call = admin();
-    const auto done = node_.run(service::publish(
+    const auto done = node_.run(service::publish_config(
         node_.services(), call,
-        {.address = ConfigAddress::parse(address).value(), .content = std::move(content), .format = Format::yaml}));
+        {.address = ConfigAddress::parse(address).value(), .content = std::move(content), .format = ConfigFormat::yaml}));
     require(done.has_value(), done ? "" : "a config is published: " + done.error().message);
   }
 
@@ -113,8 +113,8 @@ class Harness {
   std::string round_trip(std::string_view message, unsigned& status) {
     http::ResourceUsage usage;
     http::Server::Options options;
-    options.secret_guard = [&](const http::Request& request, http::Response& response) {
-      return api::guard_secrets(node_.services(), request, response);
+    options.secret_response_filter = [&](const http::Request& request, http::Response& response) {
+      return api::filter_secret_response(node_.services(), request, response);
     };
     options.on_response = [&](std::string_view, http::Method, unsigned response_status,
                               std::optional<std::chrono::nanoseconds>) { status = response_status; };

@@ -37,27 +37,27 @@ std::vector<std::int64_t> count_columns(std::string_view content) {
   return columns;
 }
 
-void check_flattening(cc::Format format, std::string_view content) {
+void check_flattening(cc::ConfigFormat format, std::string_view content) {
   const auto documents = cc::flatten_config(format, content);
   if (!documents) {
     require(documents.error().code == cc::Code::exhausted, "accepted content has keys, or too many");
     return;
   }
   cc::FlatKeyValues keys;
-  cc::merge_keys(keys, *documents, std::vector<std::string>{"default"});
+  cc::merge_documents_into(keys, *documents, std::vector<std::string>{"default"});
   boost::json::error_code failed;
   boost::json::parse(cc::to_flat_json(keys), failed);
   require(!failed, "flat keys are JSON");
   boost::json::parse(cc::to_nested_json(keys), failed, {}, {.max_depth = 1000});
   require(!failed, "nested keys are JSON: " + cc::to_nested_json(keys));
-  require(cc::validate_syntax(cc::Format::properties, cc::format_properties(keys)).has_value(),
+  require(cc::validate_syntax(cc::ConfigFormat::properties, cc::format_properties(keys)).has_value(),
           "flat keys are properties");
   static_cast<void>(cc::resolve_placeholders(keys));
   static_cast<void>(cc::to_nested_yaml(keys));
 }
 
 // The positions of keys and warnings must exist in the document: search results and editors use them.
-void check_positions(cc::Format format, std::string_view content) {
+void check_positions(cc::ConfigFormat format, std::string_view content) {
   const std::size_t lines = count_columns(content).size();
   cc::for_each_key(format, content, [&](const cc::KeyPosition& key) {
     require(key.line >= 1 && key.line <= lines, "a key stands on a line of the content");
@@ -84,7 +84,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const cc::fuzz::CostLimit cost_limit;
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   if (size == 0) return 0;
-  const auto format = static_cast<cc::Format>(static_cast<std::uint8_t>(data[0] - '0') % 7);
+  const auto format = static_cast<cc::ConfigFormat>(static_cast<std::uint8_t>(data[0] - '0') % 7);
   const std::string content(reinterpret_cast<const char*>(data) + 1, size - 1);
   const cc::Result<> checked = cc::validate_syntax(format, content);
   if (checked) {

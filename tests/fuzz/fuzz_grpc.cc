@@ -70,7 +70,7 @@ void check_output(Http2Session& http2) {
 
 // `drain_output`: between two pieces.
 std::string collect_events(std::string_view bytes, std::size_t step, bool drain_output) {
-  const Http2Session::Options options{.http1_response = "an answer for HTTP/1"};
+  const Http2Session::Options options{.http1_rejection_response = "an answer for HTTP/1"};
   EchoHandler echo(options);
   std::string pending;
   for (std::size_t offset = 0; offset < bytes.size() && !echo.http2.is_terminated(); offset += step) {

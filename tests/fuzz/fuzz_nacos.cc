@@ -15,14 +15,14 @@ using namespace cc;
 using fuzz::require;
 
 void read_message(std::string_view message) {
-  const auto payload = api::nacos::parse_payload(message);
+  const auto payload = api::nacos::parse_grpc_payload(message);
   if (!payload) return;
-  require(message.contains(payload->type) && message.contains(payload->json), "what is read was sent");
+  require(message.contains(payload->message_type) && message.contains(payload->json), "what is read was sent");
   require(payload->credentials == api::nacos::peek_credentials(message),
           "the credentials are the same before the message is whole");
-  const std::string encoded = api::nacos::encode_payload(payload->type, payload->json);
-  const auto reparsed = api::nacos::parse_payload(encoded);
-  require(reparsed && reparsed->type == payload->type && reparsed->json == payload->json,
+  const std::string encoded = api::nacos::encode_grpc_payload(payload->message_type, payload->json);
+  const auto reparsed = api::nacos::parse_grpc_payload(encoded);
+  require(reparsed && reparsed->message_type == payload->message_type && reparsed->json == payload->json,
           "what is written is read again");
 }
 

@@ -17,7 +17,7 @@ using cc::fuzz::require;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const cc::fuzz::CostLimit cost_limit(std::chrono::seconds(3));  // two checks, each with its budget
   if (size == 0) return 0;
-  const auto format = static_cast<cc::Format>(data[0] % 6);
+  const auto format = static_cast<cc::ConfigFormat>(data[0] % 6);
   const std::string_view rest(reinterpret_cast<const char*>(data) + 1, size - 1);
   const std::size_t end = rest.find('\0');
   if (end == std::string_view::npos) return 0;

@@ -45,7 +45,7 @@ json::value parse_json_or_null(std::string_view text) {
 std::string token_subject(std::string_view token) {
   const std::vector<std::string_view> parts = split(token, '.');
   if (parts.size() != 3) return "";
-  return nested_string(parse_json_or_null(from_base64url(parts[1]).value_or("")), {"sub"});
+  return get_nested_string(parse_json_or_null(from_base64url(parts[1]).value_or("")), {"sub"});
 }
 
 }  // namespace
@@ -57,22 +57,22 @@ const json::value* find_nested(const json::value& object, std::initializer_list<
   return node;
 }
 
-std::string nested_string(const json::value& object, std::initializer_list<std::string_view> path) {
+std::string get_nested_string(const json::value& object, std::initializer_list<std::string_view> path) {
   const json::value* const found = find_nested(object, path);
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
-std::int64_t nested_int(const json::value& object, std::initializer_list<std::string_view> path) {
+std::int64_t get_nested_int(const json::value& object, std::initializer_list<std::string_view> path) {
   const json::value* const found = find_nested(object, path);
   return found != nullptr && found->is_int64() ? found->get_int64() : 0;
 }
 
-bool nested_bool(const json::value& object, std::initializer_list<std::string_view> path) {
+bool get_nested_bool(const json::value& object, std::initializer_list<std::string_view> path) {
   const json::value* const found = find_nested(object, path);
   return found != nullptr && found->is_bool() && found->get_bool();
 }
 
-std::span<const json::value> nested_array(const json::value& object, std::initializer_list<std::string_view> path) {
+std::span<const json::value> get_nested_array(const json::value& object, std::initializer_list<std::string_view> path) {
   const json::value* const found = find_nested(object, path);
   if (found == nullptr || !found->is_array()) return {};
   return {found->get_array().data(), found->get_array().size()};
@@ -117,7 +117,7 @@ Result<json::value> KubernetesClient::send(std::string_view verb, const Resource
   if (!response) return fail(connection_error_.emplace(errors::KubernetesNoResponse{.cause = response.error()}));
   json::value body = parse_json_or_null(response->body);
   if (response->status / 100 == 2 && body.is_object()) return body;
-  const std::string message = escape_unprintable(nested_string(body, {"message"}), kMaxKubernetesMessageBytes);
+  const std::string message = escape_unprintable(get_nested_string(body, {"message"}), kMaxKubernetesMessageBytes);
   // Quotas and admission policies also respond with 403.
   if (response->status == 403 && message.contains(fmt::format("cannot {} resource", verb))) {
     return fail(errors::KubernetesForbidden{.account = service_account_,
@@ -173,10 +173,10 @@ Result<> KubernetesClient::add_warning_event(const ResourceRef& workload, const 
   constexpr std::size_t kEventNameBytes = 8;
   json::object event, involved_object;
   involved_object["apiVersion"] = workload.api_version();
-  involved_object["kind"] = nested_string(live_object, {"kind"});
+  involved_object["kind"] = get_nested_string(live_object, {"kind"});
   involved_object["namespace"] = namespace_;
   involved_object["name"] = workload.name;
-  involved_object["uid"] = nested_string(live_object, {"metadata", "uid"});
+  involved_object["uid"] = get_nested_string(live_object, {"metadata", "uid"});
   event["involvedObject"] = std::move(involved_object);
   event["type"] = "Warning";
   event["reason"] = reason;

@@ -57,10 +57,10 @@ class KubernetesClient {
 // Follows a path of member names. Returns a pointer into `object`, or null if a member is missing.
 const boost::json::value* find_nested(const boost::json::value& object, std::initializer_list<std::string_view> path);
 // Typed variants of find_nested(). They return an empty value, 0 or false if the member is missing or of another type.
-std::string nested_string(const boost::json::value& object, std::initializer_list<std::string_view> path);
-std::int64_t nested_int(const boost::json::value& object, std::initializer_list<std::string_view> path);
-bool nested_bool(const boost::json::value& object, std::initializer_list<std::string_view> path);
-std::span<const boost::json::value> nested_array(const boost::json::value& object,
+std::string get_nested_string(const boost::json::value& object, std::initializer_list<std::string_view> path);
+std::int64_t get_nested_int(const boost::json::value& object, std::initializer_list<std::string_view> path);
+bool get_nested_bool(const boost::json::value& object, std::initializer_list<std::string_view> path);
+std::span<const boost::json::value> get_nested_array(const boost::json::value& object,
                                                  std::initializer_list<std::string_view> path);
 
 }  // namespace cc::agent

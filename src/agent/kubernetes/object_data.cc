@@ -15,21 +15,21 @@ namespace {
 
 constexpr std::size_t kMaxObjectDataBytes = 1u << 20;  // the limit of Kubernetes for all values of an object
 
-Result<> add_value(ObjectData& data, const std::string& key, std::string value) {
-  TRYV(validate_data_key(key));
+Result<> add_value(KubeObjectData& data, const std::string& key, std::string value) {
+  TRYV(validate_kube_data_key(key));
   if (!data.emplace(key, std::move(value)).second) return fail(errors::KubernetesKeyTwice{.key = key});
   return {};
 }
 
-Result<> add_variables(ObjectData& data, const ObjectSettings& object, const ConfigSet& configs,
+Result<> add_variables(KubeObjectData& data, const KubeObjectSettings& object, const ConfigSet& configs,
                        const RenderOptions& options) {
   TRYV(check_configs_exist(object.variable_selectors, configs));
   TRY(const MergedConfigs merged, merge_configs(configs, object.variable_selectors, options.profiles));
   TRY(const FlatKeyValues keys,
-      object.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
-  const RenderedVariables variables = to_env_variables(
+      object.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, options.resolve_placeholders));
+  const RenderedEnvVariables variables = to_env_variables(
       keys,
-      {.prefix = object.variable_prefix, .style = object.key_options.variable_style, .verbatim_keys = merged.env_keys});
+      {.prefix = object.variable_prefix, .style = object.key_options.variable_style, .verbatim_keys = merged.env_format_keys});
   for (const auto* warnings : {&merged.warnings, &variables.warnings})
     for (const std::string& warning : *warnings)
       options.on_warning(warning);
@@ -38,11 +38,11 @@ Result<> add_variables(ObjectData& data, const ObjectSettings& object, const Con
   return {};
 }
 
-Result<> add_file(ObjectData& data, const ObjectFileSettings& file, const ConfigSet& configs,
+Result<> add_file(KubeObjectData& data, const KubeObjectFileSettings& file, const ConfigSet& configs,
                   const RenderOptions& options) {
-  if (!file.key.empty()) {
+  if (!file.data_key.empty()) {
     TRY(std::string content, render_content(file, configs, options));
-    return add_value(data, file.key, std::move(content));
+    return add_value(data, file.data_key, std::move(content));
   }
   TRYV(check_configs_exist(file.selectors, configs));
   for (const FetchedConfig* config : select_configs(configs, file.selectors)) {
@@ -55,22 +55,22 @@ Result<> add_file(ObjectData& data, const ObjectFileSettings& file, const Config
 
 }  // namespace
 
-Result<ObjectData> render_object_data(const ObjectSettings& object, const ConfigSet& configs,
+Result<KubeObjectData> render_object_data(const KubeObjectSettings& object_settings, const ConfigSet& configs,
                                       const std::vector<std::string>& profiles) {
-  const bool is_config_map = object.resource.kind == ResourceKind::config_map;
+  const bool is_config_map = object_settings.resource.kind == ResourceKind::config_map;
   // Only these are passed on, so that no import can reach a secret config of another object.
   ConfigSet selected;
-  for (const FetchedConfig* config : select_configs(configs, object.all_selectors())) {
+  for (const FetchedConfig* config : select_configs(configs, object_settings.all_config_selectors())) {
     if (is_config_map && config->is_secret) return fail(errors::KubernetesSecretInConfigMap{.key = config->address});
     selected.by_address.emplace(config->address, *config);
   }
   const RenderOptions options{
       .profiles = profiles,
       .resolve_placeholders = [](const FlatKeyValues& keys) { return resolve_placeholders(keys); },
-      .on_warning = [&](const std::string& warning) { log.warn(warning, {{"object", object.resource.to_string()}}); }};
-  ObjectData data;
-  if (!object.variable_selectors.empty()) TRYV(add_variables(data, object, selected, options));
-  for (const ObjectFileSettings& file : object.files)
+      .on_warning = [&](const std::string& warning) { log.warn(warning, {{"object", object_settings.resource.to_string()}}); }};
+  KubeObjectData data;
+  if (!object_settings.variable_selectors.empty()) TRYV(add_variables(data, object_settings, selected, options));
+  for (const KubeObjectFileSettings& file : object_settings.files)
     TRYV(add_file(data, file, selected, options));
   std::size_t size = 0;
   for (const auto& [key, value] : data) {

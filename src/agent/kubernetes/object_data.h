@@ -13,7 +13,7 @@ namespace cc::agent {
 
 // Fails on a missing config, a secret config in a ConfigMap, a duplicate key, or anything that Kubernetes would reject.
 // Placeholders never resolve to environment variables, because the agent's environment is not the application's.
-Result<ObjectData> render_object_data(const ObjectSettings& object, const ConfigSet& configs,
+Result<KubeObjectData> render_object_data(const KubeObjectSettings& object_settings, const ConfigSet& configs,
                                       const std::vector<std::string>& profiles);
 
 }  // namespace cc::agent

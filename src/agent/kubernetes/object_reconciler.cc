@@ -24,7 +24,7 @@ constexpr std::chrono::seconds kRolloutPollInterval{2};
 constexpr std::chrono::seconds kMinStableTime{5};
 
 // Transient errors are not reported as refusals, because a refusal would stop a gray release.
-OutputStatus failure_status(const ResourceRef& resource, const Error& error) {
+ApplyStatus failure_status(const ResourceRef& resource, const Error& error) {
   const bool is_transient =
       error.is<errors::KubernetesNoResponse>() || error.is<errors::KubernetesObjectNewer>() ||
       error.is<errors::KubernetesObjectOfOtherTimeline>() || error.is<errors::KubernetesRestartWaits>() ||
@@ -36,19 +36,19 @@ OutputStatus failure_status(const ResourceRef& resource, const Error& error) {
           .keeps_old_content = !error.is<errors::KubernetesOtherWriter>()};
 }
 
-OutputStatus write_status(const ManagedObject& object, const Result<>& sync_result) {
+ApplyStatus write_status(const ManagedKubeObject& object, const Result<>& sync_result) {
   if (object.render_error()) return failure_status(object.resource(), *object.render_error());
-  return sync_result ? OutputStatus{} : failure_status(object.resource(), sync_result.error());
+  return sync_result ? ApplyStatus{} : failure_status(object.resource(), sync_result.error());
 }
 
 }  // namespace
 
 ObjectReconciler::ObjectReconciler(const AgentSettings& settings, std::chrono::milliseconds probation_period)
     : probation_period_(probation_period) {
-  for (const ObjectSettings& entry : settings.objects) {
-    for (const ResourceRef& workload : entry.restart_workloads)
+  for (const KubeObjectSettings& entry : settings.objects) {
+    for (const ResourceRef& workload : entry.workloads_to_restart)
       workloads_[workload].object_indexes.push_back(objects_.size());
-    objects_.push_back({.managed = ManagedObject(entry, settings)});
+    objects_.push_back({.managed = ManagedKubeObject(entry, settings)});
   }
 }
 
@@ -56,22 +56,22 @@ void ObjectReconciler::render_objects(const ConfigSet& configs, bool configs_cha
   const SteadyTime now = steady_now();
   bool must_wait = false;
   for (ObjectEntry& entry : objects_) {
-    ManagedObject& object = entry.managed;
-    const bool differs = (configs_changed || object.render_error()) && object.render(configs);
-    if (object.settings().restart_workloads.empty()) object.promote_pending();
+    ManagedKubeObject& object = entry.managed;
+    const bool differs = (configs_changed || object.render_error()) && object.update_pending_content(configs);
+    if (object.settings().workloads_to_restart.empty()) object.promote_pending_content();
     if (differs && object.has_pending_content()) last_change_at_ = now;
-    must_wait |= object.has_pending_content() && !object.is_pending_last_good();  // Rollbacks are not debounced.
+    must_wait |= object.has_pending_content() && !object.pending_matches_last_good();  // Rollbacks are not debounced.
   }
   if (!first_change_at_) first_change_at_ = now;
   if (must_wait && now < std::min(last_change_at_ + kDebounceDelay, *first_change_at_ + kMaxDebounceDelay)) return;
   first_change_at_.reset();
   for (ObjectEntry& entry : objects_)
-    entry.managed.promote_pending();
+    entry.managed.promote_pending_content();
 }
 
 void ObjectReconciler::read_live_resources(KubernetesClient& client) {
   for (ObjectEntry& entry : objects_)
-    entry.sync_result = entry.managed.has_content() ? entry.managed.read_live_object(client) : Result<>();
+    entry.sync_result = entry.managed.has_desired_content() ? entry.managed.refresh_live_object(client) : Result<>();
   for (auto& [name, workload] : workloads_) {
     auto live = client.get(name);
     workload.live_object = live ? std::move(*live) : json::value();
@@ -84,7 +84,7 @@ void ObjectReconciler::read_live_resources(KubernetesClient& client) {
   const auto has_changed_since = [&](const FailedRollout& failed) {
     return std::ranges::any_of(objects_, [&](const ObjectEntry& other) {
       const auto tried = failed.checksums.find(other.managed.resource().to_string());
-      return tried != failed.checksums.end() && other.sync_result && other.managed.has_content() &&
+      return tried != failed.checksums.end() && other.sync_result && other.managed.has_desired_content() &&
              tried->second != other.managed.desired_checksum();
     });
   };
@@ -96,14 +96,14 @@ void ObjectReconciler::read_live_resources(KubernetesClient& client) {
 
 void ObjectReconciler::write_objects(KubernetesClient& client) {
   for (ObjectEntry& entry : objects_) {
-    ManagedObject& object = entry.managed;
-    if (!entry.sync_result || !object.has_content()) continue;
+    ManagedKubeObject& object = entry.managed;
+    if (!entry.sync_result || !object.has_desired_content()) continue;
     const std::string subject = object.resource().to_string();
-    bool with_snapshots = false, in_place = object.settings().restart_workloads.empty();
+    bool with_snapshots = false, in_place = object.settings().workloads_to_restart.empty();
     for (const auto& [name, workload] : workloads_) {
       if (workload.live_object.is_null()) continue;
       const std::string pair = fmt::format("{} in {}", subject, name.to_string());
-      if (std::ranges::count(object.settings().restart_workloads, name) == 0) {
+      if (std::ranges::count(object.settings().workloads_to_restart, name) == 0) {
         if (mounts_with_sub_path(workload.live_object, object.resource()))
           failure_log_.warn_once("running pods never get a change", pair,
                                  "it is mounted with subPath; add it to `restart`");
@@ -123,22 +123,22 @@ void ObjectReconciler::write_objects(KubernetesClient& client) {
 
 Result<> ObjectReconciler::patch_pod_template(KubernetesClient& client, const ResourceRef& workload_ref,
                                               WorkloadEntry& workload) {
-  std::vector<PodContentRef> contents;
-  const ManagedObject* invalid = nullptr;
+  std::vector<KubeObjectVersion> contents;
+  const ManagedKubeObject* invalid = nullptr;
   bool rolling_out = false, in_probation = false;
   for (const std::size_t index : workload.object_indexes) {
-    const ManagedObject& object = objects_[index].managed;
-    if (!objects_[index].sync_result || !object.has_content())
+    const ManagedKubeObject& object = objects_[index].managed;
+    if (!objects_[index].sync_result || !object.has_desired_content())
       return fail(errors::KubernetesRestartWaits{.object = object.resource().to_string()});
     if (object.render_error()) invalid = &object;
     rolling_out |= object.is_rolling_out();
     in_probation |= object.is_in_probation();
-    contents.push_back(object.pod_content());
+    contents.push_back(object.desired_version());
   }
   // An agent that starts does not know how far the last rollout has got.
   workload.is_watched |= rolling_out || (in_probation && !workload.was_seen);
   workload.was_seen = true;
-  const auto patch = make_template_patch(workload.live_object, contents);
+  const auto patch = make_pod_template_patch(workload.live_object, contents);
   if (!patch) return {};
   // Never roll out half of a change, but always allow a rollback.
   if (rolling_out && invalid != nullptr)
@@ -160,21 +160,21 @@ std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& c
                            workload_ref.to_string(), pods.error().message);
     return std::nullopt;
   }
-  for (const json::value& pod : nested_array(*pods, {"items"})) {
+  for (const json::value& pod : get_nested_array(*pods, {"items"})) {
     auto failure = find_pod_failure(pod);
     if (!failure) continue;
     bool is_new = true, is_abandoned = false;
     for (const std::size_t index : workload.object_indexes) {
-      const ManagedObject& object = objects_[index].managed;
+      const ManagedKubeObject& object = objects_[index].managed;
       const std::string pod_checksum =
-          nested_string(pod, {"metadata", "annotations", checksum_annotation_key(object.resource())});
-      if (pod_checksum == object.pod_content().checksum) continue;
+          get_nested_string(pod, {"metadata", "annotations", checksum_annotation_key(object.resource())});
+      if (pod_checksum == object.desired_version().checksum) continue;
       is_new = false;
       is_abandoned |= !pod_checksum.empty() && pod_checksum != object.last_good_checksum();
     }
     if (is_new) return failure;
     // A StatefulSet waits for such a pod forever, even after its template changes again.
-    const ResourceRef stuck{.kind = ResourceKind::pod, .name = nested_string(pod, {"metadata", "name"})};
+    const ResourceRef stuck{.kind = ResourceKind::pod, .name = get_nested_string(pod, {"metadata", "name"})};
     if (!is_abandoned || workload_ref.kind != ResourceKind::stateful_set ||
         !stuck.name.starts_with(workload_ref.name + "-"))
       continue;
@@ -191,13 +191,13 @@ bool ObjectReconciler::fail_rollout(KubernetesClient& client, const ResourceRef&
   FailedRollout failed{.checksums = {},
                        .reason = fmt::format("the rollout of {} failed: {}", workload_ref.to_string(), cause)};
   for (const std::size_t index : workload.object_indexes) {
-    const ManagedObject& object = objects_[index].managed;
+    const ManagedKubeObject& object = objects_[index].managed;
     if (object.is_rolling_out()) failed.checksums.emplace(object.resource().to_string(), object.desired_checksum());
   }
   if (failed.checksums.empty()) {
     for (const std::size_t index : workload.object_indexes) {
-      ManagedObject& object = objects_[index].managed;
-      if (object.roll_back()) failed.checksums.emplace(object.resource().to_string(), object.desired_checksum());
+      ManagedKubeObject& object = objects_[index].managed;
+      if (object.try_roll_back()) failed.checksums.emplace(object.resource().to_string(), object.desired_checksum());
     }
   }
   const bool can_roll_back = !failed.checksums.empty();
@@ -247,9 +247,9 @@ bool ObjectReconciler::poll_rollout(KubernetesClient& client, const ResourceRef&
 
 // Commits the object's content and deletes its old snapshots once its workloads have rolled out.
 void ObjectReconciler::finish_rollout(KubernetesClient& client, ObjectEntry& object) {
-  if (!object.sync_result || !object.managed.has_content()) return;
+  if (!object.sync_result || !object.managed.has_desired_content()) return;
   bool has_old_pods = false, in_probation = false;
-  for (const ResourceRef& name : object.managed.settings().restart_workloads) {
+  for (const ResourceRef& name : object.managed.settings().workloads_to_restart) {
     const WorkloadEntry& workload = workloads_.at(name);
     if (!workload.sync_result || workload.is_watched) return;
     has_old_pods |= workload.status.phase != RolloutPhase::complete;
@@ -257,8 +257,8 @@ void ObjectReconciler::finish_rollout(KubernetesClient& client, ObjectEntry& obj
   }
   if (object.managed.is_rolling_out()) object.sync_result = object.managed.commit_rollout(client);
   if (!in_probation) object.managed.end_probation();
-  // Without `restart_workloads`, snapshots are from earlier settings, and an unknown workload can use them.
-  if (!object.sync_result || has_old_pods || object.managed.settings().restart_workloads.empty()) return;
+  // Without `workloads_to_restart`, snapshots are from earlier settings, and an unknown workload can use them.
+  if (!object.sync_result || has_old_pods || object.managed.settings().workloads_to_restart.empty()) return;
   if (const auto deleted = object.managed.delete_old_snapshots(client); !deleted)
     failure_log_.warn_once("cannot delete an old snapshot", object.managed.resource().to_string(),
                            deleted.error().message);
@@ -322,12 +322,12 @@ ObjectReconciler::ReconcileResult ObjectReconciler::reconcile(const ConfigSet& c
   return log_and_summarize();
 }
 
-OutputStatus ObjectReconciler::object_status(const ResourceRef& resource) const {
+ApplyStatus ObjectReconciler::object_status(const ResourceRef& resource) const {
   const ObjectEntry& object =
       *std::ranges::find_if(objects_, [&](const ObjectEntry& entry) { return entry.managed.resource() == resource; });
-  const ManagedObject& managed = object.managed;
-  OutputStatus worst = write_status(managed, object.sync_result);
-  const auto add = [&](OutputStatus other) {
+  const ManagedKubeObject& managed = object.managed;
+  ApplyStatus worst = write_status(managed, object.sync_result);
+  const auto add = [&](ApplyStatus other) {
     if (other.state > worst.state) worst = std::move(other);
   };
   // The rollout state below describes the previous content.
@@ -336,8 +336,8 @@ OutputStatus ObjectReconciler::object_status(const ResourceRef& resource) const 
     return worst;
   }
   if (managed.failed_rollout())
-    add({.state = ApplyState::refused, .reason = managed.failed_rollout()->reason, .applies_to_last_change = true});
-  for (const ResourceRef& name : managed.settings().restart_workloads) {
+    add({.state = ApplyState::refused, .reason = managed.failed_rollout()->reason, .is_caused_by_last_change = true});
+  for (const ResourceRef& name : managed.settings().workloads_to_restart) {
     const WorkloadEntry& workload = workloads_.at(name);
     if (!workload.sync_result) {
       add(failure_status(name, workload.sync_result.error()));
@@ -347,7 +347,7 @@ OutputStatus ObjectReconciler::object_status(const ResourceRef& resource) const 
              .reason = fmt::format("waits for {}", other.managed.resource().to_string())});
       }
     } else if (!workload.failure_reason.empty()) {
-      add({.state = ApplyState::refused, .reason = workload.failure_reason, .applies_to_last_change = true});
+      add({.state = ApplyState::refused, .reason = workload.failure_reason, .is_caused_by_last_change = true});
     } else if (workload.is_watched) {
       const std::string& held = workload.status.reason;
       add({.state = ApplyState::applying, .reason = held.empty() ? "" : fmt::format("{}: {}", name.to_string(), held)});

@@ -10,10 +10,10 @@
 #include "agent/config_set.h"
 #include "agent/failure_log.h"
 #include "agent/kubernetes/kubernetes_client.h"
-#include "agent/kubernetes/managed_object.h"
+#include "agent/kubernetes/managed_kube_object.h"
 #include "agent/kubernetes/resource.h"
 #include "agent/kubernetes/workload_status.h"
-#include "agent/output_tracker.h"
+#include "agent/apply_status_tracker.h"
 #include "agent/settings.h"
 #include "base/clock.h"
 
@@ -41,11 +41,11 @@ class ObjectReconciler {
   ReconcileResult reconcile(const ConfigSet& configs, bool configs_changed);
 
   // Returns the status as of the last reconcile(). `resource` must be one of the configured objects.
-  OutputStatus object_status(const ResourceRef& resource) const;
+  ApplyStatus object_status(const ResourceRef& resource) const;
 
  private:
   struct ObjectEntry {
-    ManagedObject managed;
+    ManagedKubeObject managed;
     Result<> sync_result{};  // The result of the last read or write.
   };
   struct WorkloadEntry {

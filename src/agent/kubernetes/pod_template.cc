@@ -65,7 +65,7 @@ json::value pod_spec(const json::value& workload) {
 
 }  // namespace
 
-ResourceRef snapshot_resource(const ResourceRef& object, std::string_view checksum) {
+ResourceRef make_snapshot_ref(const ResourceRef& object, std::string_view checksum) {
   return {.kind = object.kind,
           .name = fmt::format("{}-{}", shorten_name(object), checksum.substr(0, kSnapshotSuffixLength))};
 }
@@ -88,38 +88,38 @@ bool workload_uses_object(const json::value& workload, const ResourceRef& object
 
 bool mounts_with_sub_path(const json::value& workload, const ResourceRef& object) {
   const json::value spec = pod_spec(workload);
-  for (json::value volume : nested_array(spec, {"volumes"})) {
+  for (json::value volume : get_nested_array(spec, {"volumes"})) {
     if (find_references(volume, object).empty()) continue;
     const auto has_sub_path = [&](const json::value& mount) {
-      return nested_string(mount, {"name"}) == nested_string(volume, {"name"}) &&
-             !(nested_string(mount, {"subPath"}).empty() && nested_string(mount, {"subPathExpr"}).empty());
+      return get_nested_string(mount, {"name"}) == get_nested_string(volume, {"name"}) &&
+             !(get_nested_string(mount, {"subPath"}).empty() && get_nested_string(mount, {"subPathExpr"}).empty());
     };
-    for (const json::value& container : nested_array(spec, {"containers"}))
-      if (std::ranges::any_of(nested_array(container, {"volumeMounts"}), has_sub_path)) return true;
+    for (const json::value& container : get_nested_array(spec, {"containers"}))
+      if (std::ranges::any_of(get_nested_array(container, {"volumeMounts"}), has_sub_path)) return true;
   }
   return false;
 }
 
-std::optional<json::object> make_template_patch(const json::value& workload, std::span<const PodContentRef> contents) {
+std::optional<json::object> make_pod_template_patch(const json::value& workload, std::span<const KubeObjectVersion> versions) {
   const json::value before = pod_spec(workload);
   json::value spec = before;
   // `workload_annotations` records the checksum at which the template last referred to the object by its own name.
   json::object annotations, workload_annotations;
-  for (const PodContentRef& content : contents) {
+  for (const KubeObjectVersion& content : versions) {
     const std::string annotation = checksum_annotation_key(content.object);
     const std::string current_checksum =
-        nested_string(workload, {"spec", "template", "metadata", "annotations", annotation});
-    const bool is_recorded = nested_string(workload, {"metadata", "annotations", annotation}) == content.checksum;
-    const std::string snapshot = snapshot_resource(content.object, content.checksum).name;
+        get_nested_string(workload, {"spec", "template", "metadata", "annotations", annotation});
+    const bool is_recorded = get_nested_string(workload, {"metadata", "annotations", annotation}) == content.checksum;
+    const std::string snapshot = make_snapshot_ref(content.object, content.checksum).name;
     const std::vector<json::string*> references = find_references(spec, content.object);
     const auto is_object = [&](const json::string* name) { return std::string_view(*name) == content.object.name; };
     // `helm upgrade` and `kubectl apply` bring back the name of the object. That needs no second rollout.
     const auto has_content = [&](const json::string* name) {
-      return is_object(name) ? content.is_in_object : content.is_in_snapshot && std::string_view(*name) == snapshot;
+      return is_object(name) ? content.is_in_live_object : content.has_snapshot && std::string_view(*name) == snapshot;
     };
     if (current_checksum == content.checksum && std::ranges::all_of(references, has_content)) continue;
     annotations[annotation] = content.checksum;
-    const bool use_snapshot = content.is_in_snapshot && !(is_recorded && content.is_in_object);
+    const bool use_snapshot = content.has_snapshot && !(is_recorded && content.is_in_live_object);
     if (is_recorded) workload_annotations[annotation] = nullptr;
     if (use_snapshot && !current_checksum.empty() && current_checksum != content.checksum &&
         std::ranges::any_of(references, is_object))
@@ -136,7 +136,7 @@ std::optional<json::object> make_template_patch(const json::value& workload, std
   if (!lists.empty()) {
     pod["spec"] = std::move(lists);
     // A merge patch replaces whole lists. The resourceVersion keeps it from undoing a concurrent image change.
-    metadata["resourceVersion"] = nested_string(workload, {"metadata", "resourceVersion"});
+    metadata["resourceVersion"] = get_nested_string(workload, {"metadata", "resourceVersion"});
   }
   if (!metadata.empty()) patch["metadata"] = std::move(metadata);
   patch["spec"].emplace_object()["template"] = std::move(pod);

@@ -15,7 +15,7 @@
 
 namespace cc::agent {
 
-ResourceRef snapshot_resource(const ResourceRef& object, std::string_view checksum);
+ResourceRef make_snapshot_ref(const ResourceRef& object, std::string_view checksum);
 bool is_snapshot_name(const ResourceRef& object, std::string_view name);
 
 // Returns the key of the annotation that holds the object's checksum on templates and pods.
@@ -27,16 +27,16 @@ bool workload_uses_object(const boost::json::value& workload, const ResourceRef&
 bool mounts_with_sub_path(const boost::json::value& workload, const ResourceRef& object);
 
 // Identifies the content that pods should get from one object.
-struct PodContentRef {
+struct KubeObjectVersion {
   ResourceRef object;
   std::string checksum;
-  bool is_in_snapshot = false, is_in_object = false;  // At least one is true.
+  bool has_snapshot = false, is_in_live_object = false;  // At least one is true.
 };
 
-// Returns the merge patch that gives the pods `contents`, or nullopt if none is needed. Prefers snapshots, except that
+// Returns the merge patch that gives the pods `versions`, or nullopt if none is needed. Prefers snapshots, except that
 // content previously referenced by the object's own name gets that name back, so that a rollback does not replace
 // healthy pods.
-std::optional<boost::json::object> make_template_patch(const boost::json::value& workload,
-                                                       std::span<const PodContentRef> contents);
+std::optional<boost::json::object> make_pod_template_patch(const boost::json::value& workload,
+                                                       std::span<const KubeObjectVersion> versions);
 
 }  // namespace cc::agent

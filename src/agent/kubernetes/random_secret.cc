@@ -29,7 +29,7 @@ Result<std::vector<std::string>> try_add_keys(KubernetesClient& client, const Re
   }
   if (added.empty()) return added;
   if (live) {
-    metadata["resourceVersion"] = nested_string(*live, {"metadata", "resourceVersion"});
+    metadata["resourceVersion"] = get_nested_string(*live, {"metadata", "resourceVersion"});
   } else {
     metadata["labels"] = json::value_from(labels);
   }
@@ -40,7 +40,7 @@ Result<std::vector<std::string>> try_add_keys(KubernetesClient& client, const Re
 
 }  // namespace
 
-Result<std::vector<std::string>> ensure_random_keys(KubernetesClient& client, const std::string& secret_name,
+Result<std::vector<std::string>> generate_missing_secret_values(KubernetesClient& client, const std::string& secret_name,
                                                     const std::vector<std::string>& keys,
                                                     const std::map<std::string, std::string>& labels) {
   for (int attempt = 1;; ++attempt) {

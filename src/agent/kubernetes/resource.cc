@@ -64,7 +64,7 @@ Result<> validate_resource_name(std::string_view name) {
   return fail(errors::KubernetesNameInvalid{.name = name});
 }
 
-Result<> validate_data_key(std::string_view key) {
+Result<> validate_kube_data_key(std::string_view key) {
   const auto is_allowed = [](char c) {
     return is_lower_or_digit(to_ascii_lower(c)) || c == '-' || c == '_' || c == '.';
   };

@@ -24,11 +24,11 @@ struct ResourceRef {
 };
 
 // The keys and values of a ConfigMap or Secret, not encoded.
-using ObjectData = std::map<std::string, std::string>;
+using KubeObjectData = std::map<std::string, std::string>;
 
 // These return invalid_argument for what Kubernetes does not accept.
 Result<> validate_resource_name(std::string_view name);
-Result<> validate_data_key(std::string_view key);
+Result<> validate_kube_data_key(std::string_view key);
 // Parses "deployment/shop", "statefulset/shop", "daemonset/shop" or "rollout/shop".
 Result<ResourceRef> parse_workload_ref(std::string_view text);
 

@@ -14,7 +14,7 @@ class Backoff {
  public:
   void reset() { next_delay_ = kInitialDelay; }
   // Blocks for 50% to 100% of the current delay, and doubles the delay. Returns early if a stop is requested.
-  void wait(const std::stop_token& stop) {
+  void sleep(const std::stop_token& stop) {
     const auto half = next_delay_ / 2;
     const std::chrono::milliseconds delay = half + half * rng_() / decltype(rng_)::max();
     next_delay_ = std::min(2 * next_delay_, kMaxDelay);

@@ -50,7 +50,7 @@ std::vector<std::string> subject_entries(const X509* certificate, int nid) {
 
 }  // namespace
 
-bool CertificateInfo::has_name(std::string_view name) const {
+bool CertificateInfo::has_subject_name(std::string_view name) const {
   return name == common_name || std::ranges::find(alt_names, name) != alt_names.end();
 }
 
@@ -102,14 +102,14 @@ std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context) {
   return certificate == nullptr ? std::nullopt : to_timestamp(X509_get0_notAfter(certificate));
 }
 
-Result<> validate_renewal_period(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed,
+Result<> check_renewed_certificate_dates(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed_context,
                                  Timestamp now) {
-  const X509* certificate = get_certificate(renewed);
+  const X509* certificate = get_certificate(renewed_context);
   if (certificate == nullptr || !current_expires_at || *current_expires_at <= now) return {};
   return check_valid_at(certificate, now);
 }
 
-Result<> validate_renewal_names(const CertificateInfo& current, const CertificateInfo& renewed,
+Result<> check_renewed_certificate_names(const CertificateInfo& current, const CertificateInfo& renewed,
                                 const std::vector<std::string>& hosts) {
   const auto matches_any_host = [&](const CertificateInfo& info) {
     return std::ranges::any_of(hosts, [&](const std::string& host) { return info.matches_host(host); });
@@ -120,7 +120,7 @@ Result<> validate_renewal_names(const CertificateInfo& current, const Certificat
   if (!matches_any_host(current) || matches_any_host(renewed) || std::ranges::any_of(current.alt_names, is_retained))
     return {};
   return fail(errors::NewCertificateHasOtherNames{
-      .names = renewed.alt_names.empty() ? ErrorValue(errors::CertificateNamesNone{}) : ErrorValue(renewed.alt_names),
+      .names = renewed.alt_names.empty() ? MessageArg(errors::CertificateNamesNone{}) : MessageArg(renewed.alt_names),
       .names_in_use = current.alt_names});
 }
 

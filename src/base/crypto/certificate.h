@@ -23,7 +23,7 @@ struct CertificateInfo {
   // Matches `host` against `alt_names` as a TLS client would: case is ignored, and "*." matches one label.
   bool matches_host(std::string_view host) const;
   // Returns true if `name` equals the common name or one of `alt_names`. Wildcards are not expanded.
-  bool has_name(std::string_view name) const;
+  bool has_subject_name(std::string_view name) const;
 };
 CertificateInfo certificate_info(const x509_st* certificate);
 
@@ -31,12 +31,12 @@ CertificateInfo certificate_info(const x509_st* certificate);
 std::optional<CertificateInfo> certificate_info(const ssl_ctx_st* context);
 std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context);
 
-// Guards a certificate reload. Fails if the certificate in `renewed` is expired or not yet valid, unless the current
+// Guards a certificate reload. Fails if the certificate in `renewed_context` is expired or not yet valid, unless the current
 // certificate has expired too, or its expiry is unknown.
-Result<> validate_renewal_period(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed, Timestamp now);
+Result<> check_renewed_certificate_dates(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed_context, Timestamp now);
 // Guards a certificate reload. Fails if `current` matches one of `hosts`, whereas `renewed` matches none of them and
 // shares no alternative name with `current`.
-Result<> validate_renewal_names(const CertificateInfo& current, const CertificateInfo& renewed,
+Result<> check_renewed_certificate_names(const CertificateInfo& current, const CertificateInfo& renewed,
                                 const std::vector<std::string>& hosts);
 
 }  // namespace cc

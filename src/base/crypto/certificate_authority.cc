@@ -141,13 +141,13 @@ Result<CertificateAndKey> make_certificate_authority(std::string_view common_nam
   return encode_pem(x509, private_key.get());
 }
 
-Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names,
+Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& subject_names,
                                             Timestamp now, std::chrono::days validity,
                                             std::string_view organizational_unit) {
   const X509Ptr issuer = decode_certificate(authority.certificate_pem);
   const PrivateKeyPtr signer = decode_private_key(authority.key_pem), private_key(EVP_EC_gen("P-256"));
-  if (!issuer || !signer || !private_key || names.empty()) return openssl_error("read the CA");
-  const X509Ptr certificate = make_base_certificate(names.front(), private_key.get(), now, validity);
+  if (!issuer || !signer || !private_key || subject_names.empty()) return openssl_error("read the CA");
+  const X509Ptr certificate = make_base_certificate(subject_names.front(), private_key.get(), now, validity);
   X509* const x509 = certificate.get();
   X509_set_issuer_name(x509, X509_get_subject_name(issuer.get()));
   if (!organizational_unit.empty() &&
@@ -160,7 +160,7 @@ Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, 
       !add_extension(x509, issuer.get(), NID_ext_key_usage, "serverAuth,clientAuth") ||
       !add_extension(x509, issuer.get(), NID_subject_key_identifier, "hash") ||
       !add_extension(x509, issuer.get(), NID_authority_key_identifier, "keyid:always") ||
-      !add_subject_names(x509, names) || X509_sign(x509, signer.get(), EVP_sha256()) == 0)
+      !add_subject_names(x509, subject_names) || X509_sign(x509, signer.get(), EVP_sha256()) == 0)
     return openssl_error("make a certificate");
   return encode_pem(x509, private_key.get());
 }

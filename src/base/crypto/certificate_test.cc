@@ -33,13 +33,13 @@ TEST(Certificate, IsNotReplacedByAnInvalidOneWhileItIsValid) {
   const std::shared_ptr<SSL_CTX> next(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
   ASSERT_EQ(SSL_CTX_use_certificate_chain_file(next.get(), authority.certificate_file("expired").c_str()), 1);
   const Timestamp now = SystemClock().wall_time();
-  const auto refused = validate_renewal_period(now + std::chrono::hours(1), next.get(), now);
+  const auto refused = check_renewed_certificate_dates(now + std::chrono::hours(1), next.get(), now);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error(), HasReason("new_certificate_expired"));
-  EXPECT_TRUE(validate_renewal_period(now - std::chrono::hours(1), next.get(), now))
+  EXPECT_TRUE(check_renewed_certificate_dates(now - std::chrono::hours(1), next.get(), now))
       << "the one in use has expired, too";
-  EXPECT_TRUE(validate_renewal_period(now + std::chrono::hours(1), next.get(), now - std::chrono::minutes(10)));
-  EXPECT_FALSE(validate_renewal_period(now + std::chrono::hours(1), next.get(), now - std::chrono::hours(2)))
+  EXPECT_TRUE(check_renewed_certificate_dates(now + std::chrono::hours(1), next.get(), now - std::chrono::minutes(10)));
+  EXPECT_FALSE(check_renewed_certificate_dates(now + std::chrono::hours(1), next.get(), now - std::chrono::hours(2)))
       << "not valid yet";
 }
 
@@ -60,11 +60,11 @@ TEST(Certificate, HasTheNamesOfItsHosts) {
 
 TEST(Certificate, IsNotReplacedByOneForAnotherHost) {
   const CertificateInfo in_use{.alt_names = {"app1", "config.example.com"}}, other{.alt_names = {"app2"}};
-  EXPECT_FALSE(validate_renewal_names(in_use, other, {"app1", "10.0.0.1"}));
-  EXPECT_TRUE(validate_renewal_names(in_use, {.alt_names = {"10.0.0.1"}}, {"app1", "10.0.0.1"}));
-  EXPECT_TRUE(validate_renewal_names(in_use, {.alt_names = {"config.example.com"}}, {"app1", "10.0.0.1"}))
+  EXPECT_FALSE(check_renewed_certificate_names(in_use, other, {"app1", "10.0.0.1"}));
+  EXPECT_TRUE(check_renewed_certificate_names(in_use, {.alt_names = {"10.0.0.1"}}, {"app1", "10.0.0.1"}));
+  EXPECT_TRUE(check_renewed_certificate_names(in_use, {.alt_names = {"config.example.com"}}, {"app1", "10.0.0.1"}))
       << "a name that clients use is kept";
-  EXPECT_TRUE(validate_renewal_names(other, in_use, {"app3"}))
+  EXPECT_TRUE(check_renewed_certificate_names(other, in_use, {"app3"}))
       << "the current one is also for another name, so the check cannot decide";
 }
 

@@ -35,7 +35,7 @@ std::string derive_public_key(std::string_view secret) {
   return array_to_base64url(SigningKeyPair(secret).public_key);
 }
 
-std::string sign_with_secret(std::string_view secret, std::string_view bytes) {
+std::string sign_with_derived_key(std::string_view secret, std::string_view bytes) {
   std::array<unsigned char, crypto_sign_BYTES> signature{};
   crypto_sign_detached(signature.data(), nullptr, as_unsigned_bytes(bytes), bytes.size(),
                        SigningKeyPair(secret).private_key.data());

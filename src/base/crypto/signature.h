@@ -8,7 +8,7 @@ namespace cc {
 
 std::string derive_public_key(std::string_view secret);
 // Signing is deterministic: the same secret and bytes always yield the same signature.
-std::string sign_with_secret(std::string_view secret, std::string_view bytes);
+std::string sign_with_derived_key(std::string_view secret, std::string_view bytes);
 // Also returns false if the key or signature is malformed, or if the signature's encoding is not canonical.
 bool verify_signature(std::string_view public_key, std::string_view bytes, std::string_view signature);
 

@@ -62,8 +62,8 @@ std::string local_host_name() {
   return ::gethostname(name.data(), name.size() - 1) == 0 && name.front() != '\0' ? name.data() : "localhost";
 }
 
-LocalAddresses list_local_addresses() {
-  LocalAddresses addresses;
+LocalIpAddresses list_local_ip_addresses() {
+  LocalIpAddresses addresses;
   ifaddrs* first = nullptr;
   if (::getifaddrs(&first) != 0) return addresses;
   for (const ifaddrs* entry = first; entry != nullptr; entry = entry->ifa_next) {

@@ -12,13 +12,13 @@ namespace cc {
 std::string local_host_name();  // Falls back to "localhost".
 
 // The IP addresses of this machine's network interfaces.
-struct LocalAddresses {
+struct LocalIpAddresses {
   std::vector<std::string> loopback, non_loopback;
 };
-LocalAddresses list_local_addresses();  // Returns empty lists on failure.
+LocalIpAddresses list_local_ip_addresses();  // Returns empty lists on failure.
 
 // Returns whether packets to `address` currently stay on this machine, without sending any. Unlike
-// list_local_addresses(), it needs no netlink socket, which a node's systemd unit forbids. Fails with unavailable if
+// list_local_ip_addresses(), it needs no netlink socket, which a node's systemd unit forbids. Fails with unavailable if
 // the route lookup fails unexpectedly.
 Result<bool> is_local_address(const IpAddress& address);
 

@@ -31,7 +31,7 @@ locale_t load_utf8_locale(const Path& directory) {
 
 }  // namespace
 
-std::optional<Path> portable_runtime_dir() {
+std::optional<Path> bundled_runtime_dir() {
   // AT_BASE is the address of the loader, or 0 if the loader was executed directly, which is what the launcher does.
   if (::getauxval(AT_BASE) != 0) return std::nullopt;
   Dl_info libc{};
@@ -45,13 +45,13 @@ std::optional<Path> portable_runtime_dir() {
 Path executable_path(std::error_code& error) {
   error.clear();
   // In the portable package, /proc/self/exe is the loader.
-  if (const auto directory = portable_runtime_dir()) return (*directory / "../../bin/config-center").lexically_normal();
+  if (const auto directory = bundled_runtime_dir()) return (*directory / "../../bin/config-center").lexically_normal();
   return std::filesystem::read_symlink("/proc/self/exe", error);
 }
 
 locale_t utf8_locale() {
   static locale_t locale = [] {
-    const auto directory = portable_runtime_dir();
+    const auto directory = bundled_runtime_dir();
     return directory ? load_utf8_locale(*directory / "locale") : new_utf8_locale();
   }();
   return locale;

@@ -13,7 +13,7 @@
 namespace cc {
 
 // Returns the directory of the bundled files, or nullopt if this process uses the system's libraries.
-std::optional<Path> portable_runtime_dir();
+std::optional<Path> bundled_runtime_dir();
 
 // Returns the path to execute to start this program again. In the portable package, that is the launcher.
 Path executable_path(std::error_code& error);

@@ -84,10 +84,10 @@ std::uint64_t memory_limit_bytes() {
 }
 
 // A pod without a CPU limit sees all processors of a large machine, and each I/O thread has its own view and sockets.
-unsigned default_thread_count(const ResourceLimits& available) {
+unsigned default_thread_count(const ResourceLimits& limits) {
   constexpr std::uint64_t kMaxThreads = 64, kBytesPerThread = 64u << 20, kFilesPerThread = 64;
   const std::uint64_t threads = std::min(
-      {available.cpu_count, available.memory_bytes / kBytesPerThread, available.max_open_files / kFilesPerThread});
+      {limits.cpu_count, limits.memory_bytes / kBytesPerThread, limits.max_open_files / kFilesPerThread});
   return static_cast<unsigned>(std::clamp<std::uint64_t>(threads, 1, kMaxThreads));
 }
 
@@ -103,7 +103,7 @@ unsigned default_thread_count() {
   return threads;
 }
 
-std::size_t per_thread_cache_bytes(std::size_t desired_bytes) {
+std::size_t clamp_per_thread_cache_bytes(std::size_t desired_bytes) {
   constexpr std::uint64_t kMemoryDivisor = 32;  // share of all memory for one type of cache
   static const std::uint64_t max = memory_limit_bytes() / kMemoryDivisor / default_thread_count();
   return static_cast<std::size_t>(std::min<std::uint64_t>(desired_bytes, max));

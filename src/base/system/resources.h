@@ -24,12 +24,12 @@ struct ResourceLimits {
   std::uint64_t cpu_count = 1, memory_bytes = 0, max_open_files = 0;
 };
 // Returns one thread per CPU, reduced so that each has 64 MiB and 64 file descriptors, and clamped to [1, 64].
-unsigned default_thread_count(const ResourceLimits& available);
+unsigned default_thread_count(const ResourceLimits& limits);
 // Uses this process's CPU affinity, cgroup limits and hard limit on open files, as of the first call.
 unsigned default_thread_count();
 
 // Returns the capacity for a cache that exists once per I/O thread: `desired_bytes`, capped so that
 // default_thread_count() such caches use at most 1/32 of the memory limit.
-std::size_t per_thread_cache_bytes(std::size_t desired_bytes);
+std::size_t clamp_per_thread_cache_bytes(std::size_t desired_bytes);
 
 }  // namespace cc

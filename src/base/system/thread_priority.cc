@@ -54,12 +54,12 @@ ThreadUsage sample_thread_usage() {
 
 }  // namespace
 
-void set_background_priority() {
+void set_thread_background_priority() {
   constexpr int kNice = 10;  // 1/9 of the share of an ordinary thread
   ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice);
 }
 
-void set_idle_priority() {
+void set_thread_idle_priority() {
   const sched_param none{};
   ::sched_setscheduler(::gettid(), SCHED_IDLE, &none);
   last_usage = sample_thread_usage();

@@ -33,8 +33,8 @@ Priority after(void (*set_priority)()) {
 
 TEST(ThreadPriority, ChangesOnlyTheCallingThread) {
   const Priority before = current_priority();
-  EXPECT_EQ(after(set_background_priority).nice, std::max(before.nice, 10));
-  EXPECT_EQ(after(set_idle_priority).policy, SCHED_IDLE);
+  EXPECT_EQ(after(set_thread_background_priority).nice, std::max(before.nice, 10));
+  EXPECT_EQ(after(set_thread_idle_priority).policy, SCHED_IDLE);
   EXPECT_EQ(current_priority(), before);
 }
 
@@ -89,7 +89,7 @@ WorkStats measure_work(void (*set_priority)()) {
 
 // If the machine is so busy that the thread must wait as long anyway, no pause is needed.
 TEST(ThreadPriority, SlowsDownAnIdleThreadWhileOthersRun) {
-  EXPECT_GE(measure_work(set_idle_priority).times_as_long, 4);
+  EXPECT_GE(measure_work(set_thread_idle_priority).times_as_long, 4);
 }
 
 TEST(ThreadPriority, NeverPausesAnOrdinaryThread) {

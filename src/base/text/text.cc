@@ -83,7 +83,7 @@ std::string format_duration(milliseconds duration) {
   return fmt::format("{}ms", count);
 }
 
-Result<std::uint64_t> parse_size(std::string_view text) {
+Result<std::uint64_t> parse_byte_size(std::string_view text) {
   const auto parsed = parse_leading_number(text);
   if (parsed) {
     if (parsed->second.empty()) return parsed->first;
@@ -95,7 +95,7 @@ Result<std::uint64_t> parse_size(std::string_view text) {
   return fail(errors::NotASize{.text = text});
 }
 
-std::string format_size(std::uint64_t bytes) {
+std::string format_byte_size(std::uint64_t bytes) {
   constexpr std::array<std::string_view, 4> kUnits = {"KiB", "MiB", "GiB", "TiB"};
   if (bytes < 1024) return fmt::format("{} B", bytes);
   double value = static_cast<double>(bytes) / 1024;
@@ -152,7 +152,7 @@ Result<Timestamp> parse_timestamp(std::string_view text) {
          milliseconds(fraction);
 }
 
-std::unexpected<Error> invalid_uint_error(std::string_view text, const ErrorValue& field_name) {
+std::unexpected<Error> invalid_uint_error(std::string_view text, const MessageArg& field_name) {
   return fail(errors::NotAWholeNumber{.what = field_name, .text = text});
 }
 

@@ -18,8 +18,8 @@ Result<std::chrono::milliseconds> parse_duration(std::string_view text);
 std::string format_duration(std::chrono::milliseconds duration);  // Uses the largest unit that is exact.
 
 // Parses a size such as "512", "64KiB", "1MiB" or "2GiB" into bytes. KB, MB and GB are powers of ten.
-Result<std::uint64_t> parse_size(std::string_view text);
-std::string format_size(std::uint64_t bytes);  // Rounds for display, as in "1.5 MiB". Not for parse_size().
+Result<std::uint64_t> parse_byte_size(std::string_view text);
+std::string format_byte_size(std::uint64_t bytes);  // Rounds for display, as in "1.5 MiB". Not for parse_byte_size().
 
 // Formats as RFC 3339 in UTC with milliseconds: "2026-01-02T03:04:05.678Z".
 std::string format_timestamp(Timestamp time);
@@ -29,7 +29,7 @@ Result<Timestamp> parse_timestamp(std::string_view text);
 // Parses a string that consists only of decimal digits. `field_name` identifies the input in the error message.
 Result<std::uint64_t> parse_uint(std::string_view text, std::string_view field_name);
 // Returns the error with which parse_uint() rejects `text`.
-std::unexpected<Error> invalid_uint_error(std::string_view text, const ErrorValue& field_name);
+std::unexpected<Error> invalid_uint_error(std::string_view text, const MessageArg& field_name);
 // This overload takes a translatable phrase from the error catalog as `field_name`.
 template <std::convertible_to<LocalizedMessage> FieldName>
 Result<std::uint64_t> parse_uint(std::string_view text, const FieldName& field_name) {

@@ -21,11 +21,11 @@ TEST(Text, ParsesDurationsWithAUnit) {
 }
 
 TEST(Text, ParsesSizesWithOrWithoutAUnit) {
-  EXPECT_EQ(parse_size("512").value(), 512u);
-  EXPECT_EQ(parse_size("64KiB").value(), 65536u);
-  EXPECT_EQ(parse_size("2GB").value(), 2'000'000'000u);
-  EXPECT_EQ(format_size(1536), "1.5 KiB");
-  EXPECT_FALSE(parse_size("1 MiB"));
+  EXPECT_EQ(parse_byte_size("512").value(), 512u);
+  EXPECT_EQ(parse_byte_size("64KiB").value(), 65536u);
+  EXPECT_EQ(parse_byte_size("2GB").value(), 2'000'000'000u);
+  EXPECT_EQ(format_byte_size(1536), "1.5 KiB");
+  EXPECT_FALSE(parse_byte_size("1 MiB"));
 }
 
 TEST(Text, WritesTimesInUtcWithMilliseconds) {

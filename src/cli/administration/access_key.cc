@@ -56,15 +56,15 @@ std::string join_with_commas(const std::vector<std::string>& items) {
   return fmt::format("{}", fmt::join(items, ","));
 }
 
-std::string format_workload_rule(const WorkloadRule& rule) {
+std::string format_workload_rule(const WorkloadIdentityRule& rule) {
   std::string text = rule.issuer;
   for (const auto& [name, values] : rule.claims)
     text += fmt::format(" {}={}", name, fmt::join(values, "|"));
   return text;
 }
 
-Result<WorkloadRule> parse_workload_rule(const AccessKeyOptions& options) {
-  WorkloadRule rule{.issuer = options.issuer, .claims = {}};
+Result<WorkloadIdentityRule> parse_workload_rule(const AccessKeyOptions& options) {
+  WorkloadIdentityRule rule{.issuer = options.issuer, .claims = {}};
   for (const std::string& claim : options.claims) {
     const std::size_t equals = claim.find('=');
     if (equals == std::string::npos)
@@ -102,7 +102,7 @@ Result<> list_access_keys(Session& session, const AccessKeyOptions& options) {
   return session.print(keys.json, [&] {
     const ApplicationNameFormatter names(session);
     TextTable table(
-        translate_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
+        translate_table_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
                            "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
     for (const contract::AccessKeyResponse& key : keys)
       table.add_row(access_key_row(key, names));
@@ -218,7 +218,7 @@ void add_access_key_command(CLI::App& root, Session& session) {
       {"config-center key add shop --environment prod", "config-center key list", "config-center key delete ck_..."}));
 
   CLI::App* command = add_command(*group, "list", "List access keys, without their secrets");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->add_flag("--replace", options->only_needing_rotation,
                     "Only those that expire soon, or whose creator has left");
   command->footer(format_examples({"config-center key list", "config-center key list --replace"}));

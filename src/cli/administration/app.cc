@@ -50,8 +50,8 @@ Result<> list_applications(Session& session, const AppOptions& options) {
       std::ranges::any_of(items, [](const Application& application) { return !application.team.empty(); });
   return session.print_list(
       items,
-      has_teams ? translate_headers({"NAME", "TEAM", "DESCRIPTION", "CREATED"})
-                : translate_headers({"NAME", "DESCRIPTION", "CREATED"}),
+      has_teams ? translate_table_headers({"NAME", "TEAM", "DESCRIPTION", "CREATED"})
+                : translate_table_headers({"NAME", "DESCRIPTION", "CREATED"}),
       [&](const Application& application) {
         const std::string name = names.display_name(application.name);
         return has_teams ? make_row(name, application.team, application.description, application.created_at)
@@ -72,7 +72,7 @@ Result<> show_application(Session& session, const std::string& name) {
 // The administrator of a team may not read a name that is still free. A denial would be recorded in the audit log.
 Result<bool> application_exists(Session& session, const contract::PutApplicationRequest& change) {
   if (!change.team) {
-    const auto existing = session.call_if_found(contract::kReadApplication, {change.name});
+    const auto existing = session.call_ignoring_not_found(contract::kReadApplication, {change.name});
     if (existing) return existing->has_value();
     if (existing.error().code != Code::permission_denied) return fail(existing.error());
     return fail(Code::permission_denied,
@@ -91,7 +91,7 @@ Result<> add_application(Session& session, const AppOptions& options) {
     return fail(Code::already_exists,
                 tr("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
   }
-  return session.apply_change(contract::kPutApplication, build_application_change(options),
+  return session.call_and_print(contract::kPutApplication, build_application_change(options),
                               tr("add the application \"{}\"", name), tr("added the application \"{}\"\n", name));
 }
 
@@ -103,7 +103,7 @@ Result<> set_application(Session& session, const AppOptions& options) {
   if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
     session.notice_text =
         tr("Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
-  return session.apply_change(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
+  return session.call_and_print(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
                               tr("changed the application \"{}\"\n", change.name));
 }
 
@@ -168,7 +168,7 @@ void add_app_command(CLI::App& root, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List applications");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center app list"}));
   set_handler(*command, session, [&session, options] { return list_applications(session, *options); });
 

@@ -21,11 +21,11 @@ namespace cc::cli {
 namespace {
 
 struct AccessReportOptions {
-  contract::AccessQuery query;
+  contract::AccessReportQuery query;
   std::string export_file;
 };
 
-std::string format_access_reasons(const contract::AccessEntry& entry, const ApplicationNameFormatter& names) {
+std::string format_access_reasons(const contract::AccessReportEntry& entry, const ApplicationNameFormatter& names) {
   if (entry.kind == "anonymous") return entry.reasons.empty() ? "security.anonymous_read" : "app set --anonymous-read";
   std::vector<std::string> reasons;
   for (const contract::AccessReason& reason : entry.reasons) {
@@ -60,12 +60,12 @@ std::string format_csv_line(const std::vector<std::string>& values) {
 }
 
 Result<> export_access_report(Session& session, const AccessReportOptions& options,
-                              const std::vector<contract::AccessEntry>& entries,
+                              const std::vector<contract::AccessReportEntry>& entries,
                               const ApplicationNameFormatter& names) {
   // With a byte order mark, spreadsheets read it as UTF-8.
   std::string text = "\xEF\xBB\xBF" + format_csv_line({"application", "kind", "name", "description", "read", "reveal",
                                                        "publish", "reason"});
-  for (const contract::AccessEntry& entry : entries) {
+  for (const contract::AccessReportEntry& entry : entries) {
     text += format_csv_line({options.query.application, entry.kind, entry.name, entry.description,
                              format_list(entry.read_environments), format_list(entry.reveal_environments),
                              format_list(entry.publish_environments), format_access_reasons(entry, names)});
@@ -76,12 +76,12 @@ Result<> export_access_report(Session& session, const AccessReportOptions& optio
 }
 
 Result<> run_access_report(Session& session, const AccessReportOptions& options) {
-  TRY(const auto entries, session.list_all(contract::kReportAccess, options.query));
+  TRY(const auto entries, session.list_all(contract::kReadAccessReport, options.query));
   const ApplicationNameFormatter names(session);
   if (!options.export_file.empty()) return export_access_report(session, options, entries, names);
   return session.print_list(
-      entries, translate_headers({"WHO", "READS", "REVEALS", "PUBLISHES", "WHY"}),
-      [&](const contract::AccessEntry& entry) {
+      entries, translate_table_headers({"WHO", "READS", "REVEALS", "PUBLISHES", "WHY"}),
+      [&](const contract::AccessReportEntry& entry) {
         return make_row(entry.name, format_list(entry.read_environments), format_list(entry.reveal_environments),
                         format_list(entry.publish_environments), format_access_reasons(entry, names));
       },

@@ -24,11 +24,11 @@ std::string app_cluster_path(const AppClusterOptions& options) {
 Result<> list_clusters(Session& session, const AppClusterOptions& options) {
   TRY(const AddressFilter filter, parse_address_filter(options.scope));
   if (!filter.cluster.empty()) return usage_error(tr("list the clusters of ENVIRONMENT or ENVIRONMENT/APPLICATION"));
-  TRY(const auto items, session.list_all(contract::kListClusters, {filter.environment, filter.application}));
+  TRY(const auto items, session.list_all(contract::kListConfigClusters, {filter.environment, filter.application}));
   const ApplicationNameFormatter names(session);
   return session.print_list(
-      items, translate_headers({"ENVIRONMENT", "APPLICATION", "CLUSTER", "DESCRIPTION", "CREATED"}),
-      [&](const Cluster& cluster) {
+      items, translate_table_headers({"ENVIRONMENT", "APPLICATION", "CLUSTER", "DESCRIPTION", "CREATED"}),
+      [&](const ConfigCluster& cluster) {
         return make_row(cluster.environment, names.display_name(cluster.application), cluster.name, cluster.description,
                         cluster.created_at);
       },
@@ -38,14 +38,14 @@ Result<> list_clusters(Session& session, const AppClusterOptions& options) {
 // `action`, `success_message`: the messages for --dry-run and for the result.
 Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& action,
                          const std::string& success_message) {
-  return session.apply_change(contract::kPutCluster,
+  return session.call_and_print(contract::kPutConfigCluster,
                               {{options.environment, options.application, options.name}, options.description}, action,
                               success_message);
 }
 
 Result<bool> app_cluster_exists(Session& session, const AppClusterOptions& options) {
-  TRY(const auto clusters, session.list_all(contract::kListClusters, {options.environment, options.application}));
-  return std::ranges::find(clusters, options.name, &Cluster::name) != clusters.end();
+  TRY(const auto clusters, session.list_all(contract::kListConfigClusters, {options.environment, options.application}));
+  return std::ranges::find(clusters, options.name, &ConfigCluster::name) != clusters.end();
 }
 
 Result<> require_app_cluster(Session& session, const AppClusterOptions& options) {
@@ -76,7 +76,7 @@ Result<> set_cluster(Session& session, const AppClusterOptions& options) {
 Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
   const std::string action = tr("delete the cluster {}", app_cluster_path(options));
   TRYV(session.confirm(action));
-  return session.apply_change(contract::kDeleteCluster, {options.environment, options.application, options.name},
+  return session.call_and_print(contract::kDeleteConfigCluster, {options.environment, options.application, options.name},
                               action, tr("deleted the cluster {}\n", app_cluster_path(options)));
 }
 

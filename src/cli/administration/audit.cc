@@ -77,7 +77,7 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   ExportLineCounter lines;
   Result<> written;
   http::ClientRequest request =
-      api_client::make_request(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
+      api_client::make_request(contract::kListAuditRecords, {filter, {.limit = 0}});  // 0 is not sent
   request.headers.emplace_back("Accept", contract::kAuditExportMediaType);
   request.long_poll_timeout = std::chrono::minutes(10);
   const auto write = [&](std::string_view bytes) {
@@ -131,11 +131,11 @@ std::string format_audit_message(const AuditRecord& record) {
 Result<> run_audit(Session& session, const AuditOptions& options) {
   TRY(const AuditFilter filter, build_audit_filter(options));
   if (!options.export_file.empty()) return export_records(session, options, filter);
-  TRY(const auto records, session.list_all(contract::kReadAudit, {filter}, options.page));
+  TRY(const auto records, session.list_all(contract::kListAuditRecords, {filter}, options.page));
   if (records.empty()) TRYV(validate_audit_filter(session, filter));
   return session.print_list(
       records,
-      translate_headers(
+      translate_table_headers(
           {"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "NODE", "MESSAGE"}),
       [](const AuditRecord& record) {
         return make_row(record.id, record.time, record.actor, record.client_ip, record.action, record.target,
@@ -165,7 +165,7 @@ void add_audit_command(CLI::App& root, Session& session) {
   command
       ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - for standard output")
       ->type_name("FILE");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({
       "config-center audit --since 24h",
       "config-center audit --target prod/shop --config-changes",

@@ -43,7 +43,7 @@ Result<> validate_audit_option(std::string_view option, const std::string& value
 }
 
 Result<std::vector<AuditRecord>> fetch_latest_records(Session& session, const AuditFilter& filter, std::size_t count) {
-  TRY(auto page, session.call(contract::kReadAudit, {filter, {.limit = count}}));
+  TRY(auto page, session.call(contract::kListAuditRecords, {filter, {.limit = count}}));
   return std::move(page.items);
 }
 
@@ -76,7 +76,7 @@ Result<> validate_audit_actor(Session& session, const AuditFilter& filter) {
   // Other callers may read only the records of the target.
   TRY(const auto caller, session.call(contract::kWhoAmI));
   const bool reads_all = std::ranges::any_of(caller.grants, [](const Grant& grant) {
-    return role_allows(grant.role, Permission::read_audit) && grant.scope == Scope{};
+    return role_allows(grant.role, Permission::read_audit) && grant.scope == AccessScope{};
   });
   const std::string target = reads_all ? "" : filter.target;
   TRY(const auto matches, fetch_latest_records(session, {.actor = actor, .target = target}, 1));

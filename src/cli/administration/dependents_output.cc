@@ -25,7 +25,7 @@ std::string format_dependent_effect(const std::string& effect, ChangePhase phase
 
 std::string render_dependents_table(const std::vector<contract::DependentResource>& dependents, ChangePhase phase) {
   if (dependents.empty()) return "";
-  TextTable table(translate_headers({"DEPENDENT", "NAME", "SCOPE", "STATE"}));
+  TextTable table(translate_table_headers({"DEPENDENT", "NAME", "SCOPE", "STATE"}));
   for (const contract::DependentResource& dependent : dependents)
     table.add_row({translate_term("dependent", dependent.kind), dependent.name, dependent.scope,
                    format_dependent_effect(dependent.effect, phase)});

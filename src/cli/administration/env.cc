@@ -37,7 +37,7 @@ Result<EnvironmentUpdate> build_environment_change(const EnvOptions& options) {
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
   if (!options.exempt.empty()) change.exempt_applications = options.exempt;
   if (options.exempt == std::vector<std::string>{"none"}) change.exempt_applications.emplace();
-  return apply_rule_options(std::move(change), options.rules);
+  return apply_change_rule_options(std::move(change), options.rules);
 }
 
 // Current and future freeze times, written as for --freeze.
@@ -57,7 +57,7 @@ Result<> list_environments(Session& session) {
   TRY(const auto items, session.list_all(contract::kListEnvironments));
   return session.print_list(
       items,
-      translate_headers(
+      translate_table_headers(
           {"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
       [](const Environment& environment) {
         return make_row(environment.name, to_cell_if_nonzero(environment.sort_order), environment.color,
@@ -107,14 +107,14 @@ Result<> copy_environment(Session& session, const std::string& from, const Envir
 
 Result<> add_environment(Session& session, const EnvOptions& options) {
   const std::string& name = options.change.name;
-  TRY(const auto existing, session.call_if_found(contract::kReadEnvironment, {name}));
+  TRY(const auto existing, session.call_ignoring_not_found(contract::kReadEnvironment, {name}));
   if (existing) {
     return fail(Code::already_exists,
                 tr("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
   }
   TRY(const EnvironmentUpdate change, build_environment_change(options));
   if (!options.copy_from.empty()) return copy_environment(session, options.copy_from, change);
-  return session.apply_change(contract::kPutEnvironment, change, tr("add the environment \"{}\"", name),
+  return session.call_and_print(contract::kPutEnvironment, change, tr("add the environment \"{}\"", name),
                               tr("added the environment {}\n", name));
 }
 
@@ -127,14 +127,14 @@ Result<> set_environment(Session& session, const EnvOptions& options) {
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
   TRYV(confirm_if_rules_weakened(session, before, change));
-  return session.apply_change(contract::kPutEnvironment, change, tr("change the environment \"{}\"", change.name),
+  return session.call_and_print(contract::kPutEnvironment, change, tr("change the environment \"{}\"", change.name),
                               tr("changed the environment {}\n", change.name));
 }
 
 Result<> remove_environment(Session& session, const std::string& name) {
   const std::string action = tr("delete the environment \"{}\"", name);
   TRYV(session.confirm(action));
-  return session.apply_change(contract::kDeleteEnvironment, {name}, action, tr("deleted the environment {}\n", name));
+  return session.call_and_print(contract::kDeleteEnvironment, {name}, action, tr("deleted the environment {}\n", name));
 }
 
 void add_environment_options(CLI::App& command, EnvOptions& options) {
@@ -153,7 +153,7 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
                   "Reject content that parsers read differently: all, none, or rule codes from lint")
       ->type_name("CODE,...")
       ->delimiter(',');
-  add_rule_options(command, options.rules);
+  add_change_rule_options(command, options.rules);
   command
       .add_option("--exempt", options.exempt,
                   "Application whose writes through the Consul, Nacos and Apollo APIs skip the steps, or none; may be "

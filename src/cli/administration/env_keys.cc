@@ -19,13 +19,13 @@ struct EnvKeysOptions {
 };
 
 Result<> print_environment_keys(Session& session,
-                                const api_client::ParsedResponse<contract::EnvironmentKeysResponse>& keys) {
+                                const api_client::ParsedResponse<contract::EnvironmentKeyPatternsResponse>& keys) {
   return session.print(keys.json, [&] {
     const ApplicationNameFormatter names(session);
-    TextTable table(translate_headers({"APPLICATION", "KEY"}));
+    TextTable table(translate_table_headers({"APPLICATION", "KEY"}));
     for (const std::string& pattern : keys.patterns)
       table.add_row({tr("(all)"), pattern});
-    for (const EnvironmentKeyPatterns& entry : keys.applications) {
+    for (const EnvironmentSpecificKeyPatterns& entry : keys.applications) {
       for (const std::string& pattern : entry.patterns)
         table.add_row({names.display_name(entry.application), pattern});
     }
@@ -35,29 +35,29 @@ Result<> print_environment_keys(Session& session,
 }
 
 Result<> list_environment_keys(Session& session) {
-  TRY(const auto keys, session.call(contract::kReadEnvironmentKeys));
+  TRY(const auto keys, session.call(contract::kReadEnvironmentKeyPatterns));
   return print_environment_keys(session, keys);
 }
 
 // nullopt restores the defaults.
 Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
                               std::optional<std::vector<std::string>> patterns) {
-  const contract::PutEnvironmentKeysRequest change{options.application, std::move(patterns)};
+  const contract::PutEnvironmentKeyPatternsRequest change{options.application, std::move(patterns)};
   if (session.dry_run) {
     return session.validate_and_print_dry_run(
-        api_client::make_request(contract::kPutEnvironmentKeys, change),
+        api_client::make_request(contract::kPutEnvironmentKeyPatterns, change),
         options.application.empty() ? tr("change the environment-specific keys for all applications")
                                     : tr("change the environment-specific keys for {}", options.application));
   }
-  TRY(const auto keys, session.call(contract::kPutEnvironmentKeys, change));
+  TRY(const auto keys, session.call(contract::kPutEnvironmentKeyPatterns, change));
   return print_environment_keys(session, keys);
 }
 
 // The patterns for all applications, or those of one application.
 Result<std::vector<std::string>> fetch_patterns(Session& session, const EnvKeysOptions& options) {
-  TRY(const auto keys, session.call(contract::kReadEnvironmentKeys));
+  TRY(const auto keys, session.call(contract::kReadEnvironmentKeyPatterns));
   if (options.application.empty()) return keys.patterns;
-  const auto it = std::ranges::find(keys.applications, options.application, &EnvironmentKeyPatterns::application);
+  const auto it = std::ranges::find(keys.applications, options.application, &EnvironmentSpecificKeyPatterns::application);
   return it != keys.applications.end() ? it->patterns : std::vector<std::string>();
 }
 

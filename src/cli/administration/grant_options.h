@@ -14,7 +14,7 @@ namespace cc::cli {
 
 // Adds the argument ROLE, and the options of the scope. With `environments`, --environment may be repeated and is
 // stored there.
-void add_grant_options(CLI::App& command, std::string& role, Scope& scope,
+void add_grant_options(CLI::App& command, std::string& role, AccessScope& scope,
                        std::vector<std::string>* environments = nullptr);
 
 }  // namespace cc::cli

@@ -9,7 +9,7 @@
 namespace cc::cli {
 namespace {
 
-std::string format_grant_scope(const Scope& scope, const ApplicationNameFormatter& name_formatter) {
+std::string format_grant_scope(const AccessScope& scope, const ApplicationNameFormatter& name_formatter) {
   std::vector<std::string> parts;
   if (!scope.environment.empty()) parts.push_back(tr("environment {}", scope.environment));
   if (name_formatter.is_shared(scope.application))
@@ -26,7 +26,7 @@ std::string format_grants(const std::vector<Grant>& grants, const ApplicationNam
   std::vector<std::string> parts;
   for (const auto& [granted, scope] : grants) {
     const std::string_view role = to_string(granted);
-    parts.push_back(scope == Scope{} ? tr("{} everywhere", role)
+    parts.push_back(scope == AccessScope{} ? tr("{} everywhere", role)
                                      : tr("{} in {}", role, format_grant_scope(scope, name_formatter)));
   }
   const std::string separator = translate("; ");

@@ -21,7 +21,7 @@ struct MappingOptions {
   std::string kind, name, target;
 };
 
-Result<MappingKind> validate_mapping_options(const MappingOptions& options) {
+Result<NameMappingKind> validate_mapping_options(const MappingOptions& options) {
   const auto kind = parse_mapping_kind(options.kind);
   if (!kind) return usage_error(kind.error());
   if (auto valid = validate_mapping_name(*kind, options.name); !valid) return usage_error(std::move(valid).error());
@@ -29,16 +29,16 @@ Result<MappingKind> validate_mapping_options(const MappingOptions& options) {
 }
 
 Result<> list_mappings(Session& session) {
-  TRY(const auto mappings, session.call(contract::kListMappings));
+  TRY(const auto mappings, session.call(contract::kListNameMappings));
   return session.print_list(
-      api_client::ParsedResponse<std::vector<contract::MappingInfo>>{mappings.items, mappings.json.at("items")},
-      translate_headers({"KIND", "NAME", "TARGET"}),
+      api_client::ParsedResponse<std::vector<contract::NameMappingInfo>>{mappings.items, mappings.json.at("items")},
+      translate_table_headers({"KIND", "NAME", "TARGET"}),
       [](const auto& mapping) { return make_row(mapping.kind, mapping.name, mapping.target); }, tr("no mappings"));
 }
 
-std::string format_mapping_losses(const contract::MappingPreview& preview) {
+std::string format_mapping_losses(const contract::NameMappingPreview& preview) {
   std::string text;
-  for (const contract::MappingImpact& loss : preview.impacts) {
+  for (const contract::NameMappingImpact& loss : preview.impacts) {
     const std::string names = escape_lines_for_terminal(fmt::to_string(fmt::join(loss.instances, ", "))) +
                               (loss.instance_count > loss.instances.size() ? ", …" : "");
     text += loss.replacement_address.empty()
@@ -61,7 +61,7 @@ Result<> change_mapping(Session& session, const contract::Operation<Request, Res
   http::ClientRequest dry_run = api_client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  contract::MappingPreview preview;
+  contract::NameMappingPreview preview;
   if (!response.body.empty()) {
     TRY(const auto received, api_client::parse_response(operation, response));
     preview = received.preview;
@@ -74,22 +74,22 @@ Result<> change_mapping(Session& session, const contract::Operation<Request, Res
         output, [&] { return format_mapping_losses(preview) + tr("would {}; nothing was changed\n", action); });
   }
   fmt::print(stderr, "{}", format_mapping_losses(preview));
-  const auto has_no_replacement = [](const contract::MappingImpact& loss) { return loss.replacement_address.empty(); };
+  const auto has_no_replacement = [](const contract::NameMappingImpact& loss) { return loss.replacement_address.empty(); };
   if (always_confirm || std::ranges::any_of(preview.impacts, has_no_replacement)) TRYV(session.confirm(action));
-  return session.apply_change(operation, request, action, success_message);
+  return session.call_and_print(operation, request, action, success_message);
 }
 
 Result<> set_mapping(Session& session, const MappingOptions& options) {
-  TRY(const MappingKind kind, validate_mapping_options(options));
-  if (kind == MappingKind::nacos_group) warn_if_unknown_application(session, options.target);
-  return change_mapping(session, contract::kPutMapping, Mapping{kind, options.name, options.target}, false,
+  TRY(const NameMappingKind kind, validate_mapping_options(options));
+  if (kind == NameMappingKind::nacos_group) warn_if_unknown_application(session, options.target);
+  return change_mapping(session, contract::kPutNameMapping, NameMappingEntry{kind, options.name, options.target}, false,
                         tr("map {} {} to {}", options.kind, options.name, options.target),
                         tr("mapped {} {} to {}\n", options.kind, options.name, options.target));
 }
 
 Result<> delete_mapping(Session& session, const MappingOptions& options) {
-  TRY(const MappingKind kind, validate_mapping_options(options));
-  return change_mapping(session, contract::kDeleteMapping, contract::DeleteMappingRequest{kind, options.name}, true,
+  TRY(const NameMappingKind kind, validate_mapping_options(options));
+  return change_mapping(session, contract::kDeleteNameMapping, contract::DeleteNameMappingRequest{kind, options.name}, true,
                         tr("delete the mapping {} {}", options.kind, options.name),
                         tr("deleted the mapping {} {}\n", options.kind, options.name));
 }

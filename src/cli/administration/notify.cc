@@ -78,7 +78,7 @@ std::string format_receiver_status(const contract::SubscriptionResponse& subscri
 Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
   TRY(const auto items, session.list_all(contract::kListSubscriptions, {}, options.page));
   return session.print(items.json, [&] {
-    TextTable table(translate_headers({"NAME", "SCOPE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
+    TextTable table(translate_table_headers({"NAME", "SCOPE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
     for (const contract::SubscriptionResponse& subscription : items)
       table.add_row({subscription.name, format_subscription_scope(subscription), subscription.receiver_type,
                      subscription.address, format_receiver_status(subscription), format_events(subscription)});
@@ -106,7 +106,7 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
   if (!change.address)
     return usage_error(
         tr("specify the address of the receiver with --address, or with --address-file if it contains a token"));
-  TRY(const auto existing, session.call_if_found(contract::kReadSubscription, {options.name}));
+  TRY(const auto existing, session.call_ignoring_not_found(contract::kReadSubscription, {options.name}));
   if (existing) {
     return fail(
         Code::already_exists,
@@ -136,7 +136,7 @@ Result<> set_subscription(Session& session, const NotifyOptions& options) {
 Result<> remove_subscription(Session& session, const NotifyOptions& options) {
   const std::string action = tr("delete the subscription \"{}\"", options.name);
   TRYV(session.confirm(action));
-  return session.apply_change(contract::kDeleteSubscription, {options.name}, action,
+  return session.call_and_print(contract::kDeleteSubscription, {options.name}, action,
                               tr("deleted the subscription {}\n", options.name));
 }
 
@@ -159,7 +159,7 @@ Result<> list_deliveries(Session& session, const NotifyOptions& options) {
   }
   TRY(const auto items, session.list_all(contract::kListDeliveries, filter, options.page));
   return session.print(items.json, [&] {
-    TextTable table(translate_headers(
+    TextTable table(translate_table_headers(
         {"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "RESPONSE"}));
     for (const NotificationDelivery& delivery : items)
       table.add_row(make_row(delivery.first_audit_id, delivery.time, delivery.action, delivery.target,
@@ -231,7 +231,7 @@ void add_notify_command(CLI::App& root, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List subscriptions and the state of their receivers");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center notify list"}));
   set_handler(*command, session, [&session, options] { return list_subscriptions(session, *options); });
 
@@ -289,7 +289,7 @@ void add_notify_command(CLI::App& root, Session& session) {
       ->add_option("--state", options->state, "Only messages in this state: delivered, failed, waiting (for a retry)")
       ->type_name("STATE")
       ->check(one_of({"delivered", "failed", "waiting"}));
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center notify deliveries shop-team --state failed"}));
   set_handler(*command, session, [&session, options] { return list_deliveries(session, *options); });
 

@@ -11,7 +11,7 @@ namespace {
 Result<> list_roles(Session& session) {
   TRY(const auto roles, session.call(contract::kListRoles));
   return session.print(roles.json.at("items"), [&] {
-    TextTable table(translate_headers({"ROLE", "DESCRIPTION", "PERMISSIONS"}));
+    TextTable table(translate_table_headers({"ROLE", "DESCRIPTION", "PERMISSIONS"}));
     for (const contract::RoleSummary& role : roles.items)
       table.add_row({role.name, translate_term("role", role.description), format_list(role.permissions)});
     return table.render();

@@ -17,17 +17,17 @@
 namespace cc::cli {
 namespace {
 
-Result<RequiredStepsUpdate> build_steps_change(const ChangeRuleOptions& options) {
-  if (options.rollout_steps == std::vector<std::string>{"none"}) return RequiredStepsUpdate{};
+Result<RolloutStepsUpdate> build_steps_change(const ChangeRuleOptions& options) {
+  if (options.rollout_steps == std::vector<std::string>{"none"}) return RolloutStepsUpdate{};
   TRY(const contract::StepPlan plan, parse_step_plan(options.rollout_steps, options.step_interval));
   auto steps = contract::to_gray_steps(plan);
   if (!steps) return usage_error(std::move(steps).error());
-  return RequiredStepsUpdate{.value = RequiredRolloutSteps::from_gray_steps(*steps)};
+  return RolloutStepsUpdate{.value = RequiredRolloutSteps::from_gray_steps(*steps)};
 }
 
 }  // namespace
 
-void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
+void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options) {
   command
       .add_option("--approvals", options.required_approvals,
                   "Number of approvals that a change needs before it is published; 0: no review")
@@ -55,24 +55,24 @@ void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options) {
                    "Remove existing freeze times, keeping only those in this command");
 }
 
-Result<EnvironmentUpdate> apply_rule_options(EnvironmentUpdate change, const ChangeRuleOptions& options) {
-  change.approvals = options.required_approvals;
+Result<EnvironmentUpdate> apply_change_rule_options(EnvironmentUpdate update, const ChangeRuleOptions& options) {
+  update.approvals = options.required_approvals;
   if (!options.rollout_steps.empty()) {
-    TRY(change.steps, build_steps_change(options));
+    TRY(update.steps, build_steps_change(options));
   }
-  std::vector<FreezeWindow>& freezes = options.clear_freezes ? change.freezes.emplace() : change.added_freezes;
+  std::vector<FreezeWindow>& freezes = options.clear_freezes ? update.freezes.emplace() : update.added_freezes;
   for (const std::string& spec : options.freezes) {
-    TRY(freezes.emplace_back(), parse_freeze(spec, SystemClock().wall_time()));
+    TRY(freezes.emplace_back(), parse_freeze_window(spec, SystemClock().wall_time()));
   }
-  return change;
+  return update;
 }
 
-Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& change) {
-  const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
-                          .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
-                          .freezes = change.freezes.value_or(before.freezes),
-                          .steps = change.steps ? change.steps->value : before.steps,
-                          .exempt_applications = change.exempt_applications.value_or(before.exempt_applications)};
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& update) {
+  const Environment after{.refuse_warnings = update.refuse_warnings.value_or(before.refuse_warnings),
+                          .approvals = static_cast<std::uint32_t>(update.approvals.value_or(before.approvals)),
+                          .freezes = update.freezes.value_or(before.freezes),
+                          .steps = update.steps ? update.steps->value : before.steps,
+                          .exempt_applications = update.exempt_applications.value_or(before.exempt_applications)};
   const std::vector<std::string> rules = find_weakened_rules(before, after, SystemClock().wall_time());
   if (rules.empty() || !is_stdin_tty()) return {};
   return session.confirm(tr("weaken the rules of {} ({})", before.name, format_list(rules)));

@@ -25,13 +25,13 @@ struct ChangeRuleOptions {
 };
 
 // --approvals, --freeze, --steps and --every.
-void add_rule_options(CLI::App& command, ChangeRuleOptions& options);
+void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options);
 void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options);
 
-// Returns `change` with the rules from the command line applied.
-Result<EnvironmentUpdate> apply_rule_options(EnvironmentUpdate change, const ChangeRuleOptions& options);
+// Returns `update` with the rules from the command line applied.
+Result<EnvironmentUpdate> apply_change_rule_options(EnvironmentUpdate update, const ChangeRuleOptions& options);
 
 // Only prompts in interactive use, because scripts set rules deliberately.
-Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& change);
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& update);
 
 }  // namespace cc::cli

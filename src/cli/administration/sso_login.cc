@@ -131,7 +131,7 @@ Result<http::ClientRequest> run_sso_flow(Session& session, const contract::SsoPr
   if (!provider.url.empty()) TRYV(require_same_server(server, provider.url));
   const std::string verifier = to_base64url(random_bytes(32));
   const std::string link =
-      fmt::format("{}/v1/sso/login?challenge={}", server, identity::compute_code_challenge(verifier));
+      fmt::format("{}/v1/sso/login?challenge={}", server, identity::compute_pkce_challenge(verifier));
   TRY(const std::string code,
       use_device_code || browser_program().empty() ? prompt_for_code(link) : receive_code_from_browser(link));
   const auto claimed = identity::parse_login_code(code);

@@ -27,7 +27,7 @@ struct TeamOptions {
   std::string name, role, environment;
   std::optional<std::string> description;
   std::vector<std::string> users, groups, environments;
-  Scope scope;
+  AccessScope scope;
   bool admin = false, all_applications = false;
   ChangeRuleOptions rules;
   ListOptions page;
@@ -47,7 +47,7 @@ std::string format_team_members(const Team& team) {
 Result<> list_teams(Session& session, const TeamOptions& options) {
   TRY(const auto items, session.list_all(contract::kListTeams, {}, options.page));
   return session.print_list(
-      items, translate_headers({"NAME", "MEMBERS", "APPLICATIONS", "DESCRIPTION"}),
+      items, translate_table_headers({"NAME", "MEMBERS", "APPLICATIONS", "DESCRIPTION"}),
       [](const contract::TeamResponse& team) {
         return make_row(team.name, format_team_members(team), format_list(team.applications), team.description);
       },
@@ -61,9 +61,9 @@ Result<> show_team(Session& session, const TeamOptions& options) {
 
 Result<> create_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
-  TRY(const auto existing, session.call_if_found(contract::kReadTeam, {name}));
+  TRY(const auto existing, session.call_ignoring_not_found(contract::kReadTeam, {name}));
   if (existing) return fail(Code::already_exists, tr("the team \"{}\" already exists", name));
-  return session.apply_change(
+  return session.call_and_print(
       contract::kPutTeam, {.team = {name}, .description = options.description}, tr("add the team \"{}\"", name),
       tr("added the team {0}\nto add a team administrator: config-center team member add {0} USER --admin\n", name));
 }
@@ -71,14 +71,14 @@ Result<> create_team(Session& session, const TeamOptions& options) {
 Result<> set_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
   TRYV(session.call(contract::kReadTeam, {name}));
-  return session.apply_change(contract::kPutTeam, {.team = {name}, .description = options.description},
+  return session.call_and_print(contract::kPutTeam, {.team = {name}, .description = options.description},
                               tr("change the team \"{}\"", name), tr("changed the team {}\n", name));
 }
 
 Result<> remove_team(Session& session, const TeamOptions& options) {
   const std::string action = tr("delete the team \"{}\"", options.name);
   TRYV(session.confirm(action));
-  return session.apply_change(contract::kDeleteTeam, {options.name}, action, tr("deleted the team {}\n", options.name));
+  return session.call_and_print(contract::kDeleteTeam, {options.name}, action, tr("deleted the team {}\n", options.name));
 }
 
 // Sends the requests in order, until one fails. `format_team` describes the team afterwards. requires: there is a
@@ -127,8 +127,8 @@ Result<> change_team_members(Session& session, const TeamOptions& options, bool 
 
 Result<> change_team_grants(Session& session, const TeamOptions& options, bool revoke) {
   TRY(const Role role, parse_role(options.role));
-  Scope scope = options.scope;
-  if (scope == Scope{} && !options.all_applications) scope.team = options.name;
+  AccessScope scope = options.scope;
+  if (scope == AccessScope{} && !options.all_applications) scope.team = options.name;
   std::vector<contract::TeamGrantRequest> requests;
   for (const std::string& environment :
        options.environments.empty() ? std::vector<std::string>(1) : options.environments) {
@@ -147,7 +147,7 @@ Result<> change_team_grants(Session& session, const TeamOptions& options, bool r
 }
 
 Result<> set_team_rules(Session& session, const TeamOptions& options) {
-  TRY(const EnvironmentUpdate rules, apply_rule_options({.name = options.environment}, options.rules));
+  TRY(const EnvironmentUpdate rules, apply_change_rule_options({.name = options.environment}, options.rules));
   if (contract::to_json(rules).as_object().empty())
     return usage_error(tr("no changes: specify --approvals, --freeze, --no-freezes or --steps"));
   TRY(const auto team, session.call(contract::kReadTeam, {options.name}));
@@ -163,7 +163,7 @@ Result<> set_team_rules(Session& session, const TeamOptions& options) {
                                              .freezes = rules.freezes,
                                              .added_freezes = rules.added_freezes,
                                              .steps = rules.steps};
-  return session.apply_change(contract::kPutTeamRules, change,
+  return session.call_and_print(contract::kPutTeamRules, change,
                               tr("change the rules of the team {} in {}", options.name, options.environment),
                               tr("changed the rules of the team {} in {}\n", options.name, options.environment));
 }
@@ -194,13 +194,13 @@ void add_team_member_commands(CLI::App& team, Session& session, const std::share
   command->footer(format_examples({"config-center team member add sales lilei --admin",
                                    "config-center team member add sales --group sales-developers"}));
   set_handler(*command, session,
-              [&session, options] { return change_team_members(session, *options, /*removes=*/false); });
+              [&session, options] { return change_team_members(session, *options, /*remove=*/false); });
 
   command = add_member_command("delete", "Remove users or groups from a team");
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center team member delete sales lilei --yes"}));
   set_handler(*command, session,
-              [&session, options] { return change_team_members(session, *options, /*removes=*/true); });
+              [&session, options] { return change_team_members(session, *options, /*remove=*/true); });
 }
 
 void add_team_grant_options(CLI::App& command, Session& session, TeamOptions& options) {
@@ -224,7 +224,7 @@ void add_team_command(CLI::App& root, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List teams");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center team list"}));
   set_handler(*command, session, [&session, options] { return list_teams(session, *options); });
 
@@ -258,17 +258,17 @@ void add_team_command(CLI::App& root, Session& session) {
                                    "config-center team grant sales publisher --environment dev --environment staging",
                                    "config-center team grant platform admin --all-applications"}));
   set_handler(*command, session,
-              [&session, options] { return change_team_grants(session, *options, /*takes=*/false); });
+              [&session, options] { return change_team_grants(session, *options, /*revoke=*/false); });
 
   command = add_named_command("revoke", "Revoke a role; specify the same scope as in the grant");
   add_team_grant_options(*command, session, *options);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center team revoke sales publisher --environment staging --yes"}));
-  set_handler(*command, session, [&session, options] { return change_team_grants(session, *options, /*takes=*/true); });
+  set_handler(*command, session, [&session, options] { return change_team_grants(session, *options, /*revoke=*/true); });
 
   command = add_named_command("rules", "Set stricter rules for a team's applications than the environment has");
   command->add_option("environment", options->environment, "Environment name")->required()->type_name("ENV");
-  add_rule_options(*command, options->rules);
+  add_change_rule_options(*command, options->rules);
   add_no_freezes_flag(*command, options->rules);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);

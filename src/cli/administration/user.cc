@@ -23,7 +23,7 @@ namespace {
 
 struct UserOptions {
   std::string name, role;
-  Scope scope;
+  AccessScope scope;
   std::optional<std::string> display_name;
   bool generate = false;
   PasswordSource password, current_password;
@@ -50,7 +50,7 @@ Result<> list_users(Session& session, const UserOptions& options) {
   TRY(const auto users, session.list_all(contract::kListUsers, {}, options.page));
   return session.print(users.json, [&] {
     const ApplicationNameFormatter names(session);
-    TextTable table(translate_headers({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
+    TextTable table(translate_table_headers({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
     for (const contract::UserResponse& user : users)
       table.add_row(make_row(user.name, user.display_name, format_user_state(user), user.failed_logins,
                              format_grants_and_teams(user, names), format_display_time(user.created_at)));
@@ -64,7 +64,7 @@ Result<> show_user(Session& session, const UserOptions& options) {
 }
 
 Result<> create_user(Session& session, const UserOptions& options) {
-  TRY(const auto existing, session.call_if_found(contract::kReadUser, {options.name}));
+  TRY(const auto existing, session.call_ignoring_not_found(contract::kReadUser, {options.name}));
   if (existing) return fail(Code::already_exists, tr("the user \"{}\" already exists", options.name));
   std::string password = random_password(kGeneratedPasswordLength);
   const bool has_password = options.password.from_stdin || !options.password.file.empty();
@@ -97,7 +97,7 @@ Result<> change_user(Session& session, const contract::PutUserRequest& change, c
 }
 
 Result<> unlock_user(Session& session, const UserOptions& options) {
-  return session.apply_change(contract::kUnlockUser, {options.name}, tr("unlock the user \"{}\"", options.name),
+  return session.call_and_print(contract::kUnlockUser, {options.name}, tr("unlock the user \"{}\"", options.name),
                               tr("unlocked the user {}\n", options.name));
 }
 
@@ -126,7 +126,7 @@ Result<> set_password(Session& session, UserOptions options) {
 }
 
 // Needs no login, only permission to read the node's data directory.
-Result<> reset_user_password(Session& session, const UserOptions& options, const NodeOptions& node) {
+Result<> reset_user_password(Session& session, const UserOptions& options, const NodeSettingsOptions& node) {
   TRY(const node::Settings settings, load_node_settings_without_vault(node));
   const bool has_password = options.password.from_stdin || !options.password.file.empty();
   std::string password = random_password(kGeneratedPasswordLength);
@@ -185,7 +185,7 @@ void add_user_command(CLI::App& root, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List users");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center user list"}));
   set_handler(*command, session, [&session, options] { return list_users(session, *options); });
 
@@ -246,7 +246,7 @@ void add_user_command(CLI::App& root, Session& session) {
   set_handler(*command, session, [&session, options] { return set_password(session, *options); });
 
   command = add_named_command("reset-password", "Reset a password without logging in; run this on a node's machine");
-  auto node = std::make_shared<NodeOptions>();
+  auto node = std::make_shared<NodeSettingsOptions>();
   add_node_options(*command, node);
   add_password_options(*command, options->password);
   command->add_flag("--generate", options->generate, "Generate a random password and print it once (default)");
@@ -265,7 +265,7 @@ void add_user_command(CLI::App& root, Session& session) {
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center user grant lilei developer",
                                    "config-center user grant lilei publisher --environment prod --application shop"}));
-  set_handler(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/false); });
+  set_handler(*command, session, [&session, options] { return change_grants(session, *options, /*revoke=*/false); });
 
   command = add_named_command("revoke", "Revoke a role; specify the same scope as in the grant");
   add_grant_options(*command, options->role, options->scope);
@@ -273,7 +273,7 @@ void add_user_command(CLI::App& root, Session& session) {
   add_dry_run_flag(*command, session);
   command->footer(
       format_examples({"config-center user revoke lilei publisher --environment prod --application shop --yes"}));
-  set_handler(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/true); });
+  set_handler(*command, session, [&session, options] { return change_grants(session, *options, /*revoke=*/true); });
 
   add_roles_command(*group, session);
   add_whoami_command(*group, session);

@@ -37,8 +37,8 @@ Result<agent::FileSettings> common_file_settings(const FileAgentOptions& options
   if (!options.mode.empty()) {
     TRY(file.permissions.mode, agent::parse_file_mode(options.mode));
   }
-  if (!options.check.empty()) file.check_action.command = agent::shell_command(options.check);
-  if (!options.command.empty()) file.on_change.command = agent::shell_command(options.command);
+  if (!options.check.empty()) file.check_hook.command = agent::make_shell_argv(options.check);
+  if (!options.command.empty()) file.on_change.command = agent::make_shell_argv(options.command);
   if (!options.signal.empty()) {
     TRY(file.on_change.signal, agent::parse_signal(options.signal));
   }
@@ -61,7 +61,7 @@ Result<agent::AgentSettings> settings_from_options(const FileAgentOptions& optio
     file.selectors = {spec.substr(0, equals)};
     file.path = std::filesystem::absolute(spec.substr(equals + 1));
     if (auto valid = validate_file_settings(file); !valid) return usage_error(std::move(valid).error());
-    if (auto valid = validate_last_path_unique(settings.files); !valid) return usage_error(std::move(valid).error());
+    if (auto valid = check_no_path_conflict_with_last(settings.files); !valid) return usage_error(std::move(valid).error());
   }
   return settings;
 }
@@ -96,11 +96,11 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   apply_default(shared.cache_dir, "CONFIG_CENTER_COPIES", settings.cache_dir);
   if (!is_set("CONFIG_CENTER_TOKEN_FILE")) apply_default(shared.token_file, "CONFIG_CENTER_TOKEN", settings.token_file);
   apply_default(session.server_option, "CONFIG_CENTER_SERVER", fmt::format("{}", fmt::join(settings.servers, ",")));
-  apply_default(session.tls_option.ca_file, "CONFIG_CENTER_CA_FILE", settings.ca_file);
-  apply_default(session.tls_option.cert_file, "CONFIG_CENTER_CERT_FILE", settings.cert_file);
-  apply_default(session.tls_option.key_file, "CONFIG_CENTER_CERT_KEY_FILE", settings.key_file);
+  apply_default(session.tls_file_options.ca_file, "CONFIG_CENTER_CA_FILE", settings.ca_file);
+  apply_default(session.tls_file_options.cert_file, "CONFIG_CENTER_CERT_FILE", settings.cert_file);
+  apply_default(session.tls_file_options.key_file, "CONFIG_CENTER_CERT_KEY_FILE", settings.key_file);
   TRY(agent::ServerPoolOptions servers, make_server_pool_options(session, shared, settings.start_timeout));
-  agent::DiskCache cache = make_config_cache(shared, servers, settings.all_selectors());
+  agent::DiskCache cache = make_config_cache(shared, servers, settings.all_config_selectors());
   return PreparedAgent{.settings = std::move(settings), .servers = std::move(servers), .cache = std::move(cache)};
 }
 
@@ -118,7 +118,7 @@ void log_reload_failure(const Error& reason) {
 
 Result<int> run_file_agent(Session& session, const FileAgentOptions& options) {
   const std::string original_server = session.server_option;
-  const TlsFiles original_tls = session.tls_option;
+  const TlsFiles original_tls = session.tls_file_options;
   TRY(PreparedAgent prepared, prepare_agent(session, options));
   std::optional<PreparedAgent> previous;  // the settings before the last reload
   DeferredSignals signals;
@@ -136,7 +136,7 @@ Result<int> run_file_agent(Session& session, const FileAgentOptions& options) {
     drain_signal(signals);
     if (signal != SIGHUP) return 0;
     session.server_option = original_server;
-    session.tls_option = original_tls;
+    session.tls_file_options = original_tls;
     auto next = prepare_agent(session, options);
     if (next) {
       kAgentLog.info("settings reloaded");

@@ -80,13 +80,13 @@ Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, cons
                                   .instance_headers = headers_with_host_name()};
 }
 
-agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
-                                   const std::vector<std::string>& addresses) {
+agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& pool_options,
+                                   const std::vector<std::string>& selectors) {
   const char* const variable = std::getenv("CONFIG_CENTER_COPIES");
   const std::string directory = options.cache_dir.empty() && variable != nullptr ? variable : options.cache_dir;
   if (options.no_cache || (options.cache_dir.empty() && directory == "none")) return {};
-  return {directory.empty() ? default_cache_dir() : Path(directory), servers.urls, servers.token_source().value_or(""),
-          addresses};
+  return {directory.empty() ? default_cache_dir() : Path(directory), pool_options.urls, pool_options.token_source().value_or(""),
+          selectors};
 }
 
 Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout) {

@@ -22,8 +22,8 @@ void add_agent_options(CLI::App& command, AgentOptions& options);
 // of single requests is derived from `timeout`, the maximum waiting time of the caller.
 Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, const AgentOptions& options,
                                                           std::chrono::milliseconds timeout);
-agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
-                                   const std::vector<std::string>& addresses);
+agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& pool_options,
+                                   const std::vector<std::string>& selectors);
 // Applies --log-format, and overwrites `start_timeout` if that option was given.
 Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout);
 

@@ -29,26 +29,26 @@ struct InstancesOptions {
 
 }  // namespace
 
-Result<contract::InstanceFilter> parse_instance_filter(const std::string& scope) {
+Result<contract::ListInstancesRequest> parse_instance_filter(const std::string& scope) {
   TRY(const AddressFilter parts, parse_address_filter(scope));
-  if (!parts.name_prefix.empty()) return contract::InstanceFilter{.address = scope};
+  if (!parts.name_prefix.empty()) return contract::ListInstancesRequest{.address = scope};
   std::string prefix = scope;
   while (prefix.ends_with('/'))
     prefix.pop_back();
-  return prefix.empty() ? contract::InstanceFilter() : contract::InstanceFilter{.prefix = prefix + "/"};
+  return prefix.empty() ? contract::ListInstancesRequest() : contract::ListInstancesRequest{.prefix = prefix + "/"};
 }
 
-std::string format_state_counts(const InstanceStateCounts& states) {
+std::string format_state_counts(const InstanceStateCounts& state_counts) {
   std::vector<std::string> parts;
-  if (states.applied != 0) parts.push_back(tr("{} applied", states.applied));
-  if (states.running != 0) parts.push_back(tr("{} running", states.running));
-  if (states.refused != 0) parts.push_back(tr("{} refused", states.refused));
-  if (states.lost != 0) parts.push_back(tr("{} lost", states.lost));
-  if (states.unknown != 0) parts.push_back(tr("{} unknown", states.unknown));
+  if (state_counts.applied != 0) parts.push_back(tr("{} applied", state_counts.applied));
+  if (state_counts.running != 0) parts.push_back(tr("{} running", state_counts.running));
+  if (state_counts.refused != 0) parts.push_back(tr("{} refused", state_counts.refused));
+  if (state_counts.lost != 0) parts.push_back(tr("{} lost", state_counts.lost));
+  if (state_counts.unknown != 0) parts.push_back(tr("{} unknown", state_counts.unknown));
   return format_list(parts);
 }
 
-std::string format_missing_nodes(const std::set<NodeId>& nodes) {
+std::string format_unreachable_nodes(const std::set<NodeId>& nodes) {
   std::vector<std::string> names;
   names.reserve(nodes.size());
   for (const NodeId& node : nodes)
@@ -58,14 +58,14 @@ std::string format_missing_nodes(const std::set<NodeId>& nodes) {
                    format_list(names));
 }
 
-void warn_about_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
-  if (!nodes.empty()) session.add_notice(format_missing_nodes(nodes));
+void warn_about_unreachable_nodes(Session& session, const std::set<NodeId>& nodes) {
+  if (!nodes.empty()) session.add_notice(format_unreachable_nodes(nodes));
 }
 
 namespace {
 
 // "release 2: the pool is empty"
-std::string format_last_refusal(const std::optional<contract::InstanceRefusal>& refusal) {
+std::string format_last_refusal(const std::optional<contract::InstanceConfigRefusal>& refusal) {
   if (!refusal) return {};
   const std::string content = !refusal->gray_name.empty()    ? gray_display_name(refusal->gray_name)
                               : refusal->release_number != 0 ? tr("release {}", refusal->release_number)
@@ -88,7 +88,7 @@ void report_refusal_reasons(Session& session, const std::vector<contract::Instan
 }
 
 Result<> list_instances(Session& session, const InstancesOptions& options) {
-  TRY(contract::InstanceFilter filter, parse_instance_filter(options.scope));
+  TRY(contract::ListInstancesRequest filter, parse_instance_filter(options.scope));
   filter.page.limit = PageRequest::kMaxLimit;
   api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
   // An instance has a row for each of its configs.
@@ -109,8 +109,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
         ++foreign_reader_counts[application];
       states.add(page.items[i].state);
       all_instances.insert(identity);
-      if (page.items[i].is_outdated) behind.insert(identity);
-      if (options.only_behind && !page.items[i].is_outdated) continue;
+      if (page.items[i].has_outdated_release) behind.insert(identity);
+      if (options.only_behind && !page.items[i].has_outdated_release) continue;
       rows.push_back(std::move(page.items[i]));
       rows.json.as_array().push_back(std::move(page.json.at("items").at(i)));
     }
@@ -137,16 +137,16 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
         tr("a refusal is shown without a reason: the instance gave none, or you lack the reveal or read_draft "
            "permission"));
   }
-  warn_about_missing_nodes(session, missing);
+  warn_about_unreachable_nodes(session, missing);
   if (is_warming_up)
     session.add_notice(tr("incomplete: a node started within the last minute, so instances may be missing"));
   return session.print_list(
       rows,
-      translate_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "APPLICATION",
+      translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "APPLICATION",
                          "CLIENT", "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN", "LAST REFUSAL"}),
       [](const contract::Instance& instance) {
         return make_row(instance.address, to_cell_if_nonzero(instance.release_number),
-                        translate_term("instance", std::string(to_string(instance.state))), instance.is_outdated,
+                        translate_term("instance", std::string(to_string(instance.state))), instance.has_outdated_release,
                         instance.gray_name, instance.ip, instance.name, instance.application, instance.user_agent,
                         instance.protocol, instance.node.text(), instance.site,
                         instance.access_key_name.empty() ? instance.access_key_id

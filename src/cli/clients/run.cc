@@ -1,6 +1,6 @@
 #include <CLI/CLI.hpp>
 
-#include "agent/action.h"
+#include "agent/hook.h"
 #include "agent/program_runner.h"
 #include "base/text/text.h"
 #include "cli/clients/agent_options.h"
@@ -11,7 +11,7 @@ namespace cc::cli {
 namespace {
 
 struct RunOptions {
-  agent::ProgramSettings program;
+  agent::ChildProcessSettings program;
   AgentOptions agent;
   bool restart = false;
   std::string signal, stop_signal, stop_timeout, splay;
@@ -34,11 +34,11 @@ Result<> parse_duration_into(const std::string& text, std::chrono::milliseconds&
 }
 
 Result<int> run_with_configs(Session& session, RunOptions& options) {
-  agent::ProgramSettings& program = options.program;
+  agent::ChildProcessSettings& program = options.program;
   for (const std::string& name : program.selectors)
     if (auto valid = agent::validate_selector(name); !valid) return usage_error(std::move(valid).error());
-  if (options.restart) program.change_mode = agent::ChangeMode::restart;
-  if (!options.signal.empty()) program.change_mode = agent::ChangeMode::signal;
+  if (options.restart) program.change_mode = agent::ConfigChangeMode::restart;
+  if (!options.signal.empty()) program.change_mode = agent::ConfigChangeMode::signal;
   TRYV(parse_signal_option(options.signal, program.change_signal));
   TRYV(parse_signal_option(options.stop_signal, program.stop_signal));
   TRYV(parse_duration_into(options.stop_timeout, program.stop_timeout));
@@ -47,7 +47,7 @@ Result<int> run_with_configs(Session& session, RunOptions& options) {
   TRY(agent::ServerPoolOptions pool_options, make_server_pool_options(session, options.agent, program.start_timeout));
   const agent::DiskCache cache = make_config_cache(options.agent, pool_options, program.selectors);
   agent::ServerPool servers(std::move(pool_options));
-  return agent::run_program(program, servers, cache);
+  return agent::supervise_child_process(program, servers, cache);
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ void add_run_command(CLI::App& root, Session& session) {
       ->add_option_function<std::string>(
           "--variable-style",
           [options](const std::string& text) {
-            options->program.key_options.variable_style = agent::parse_variable_style(text).value();
+            options->program.key_options.variable_style = agent::parse_env_name_style(text).value();
           },
           "How to name db.maxSize. spring (default): DB_MAXSIZE; dotnet: db__maxSize; unchanged: db.maxSize")
       ->check(one_of({"spring", "dotnet", "unchanged"}))

@@ -96,7 +96,7 @@ class ConfigWatcher {
       servers.instance_headers = http::instance_headers_from_env();
       reporter_.emplace(std::move(servers));
     }
-    TRY(api_client::ChangeBatch batch, with_retry([&] { return api_client::read_snapshot(sender(), items_, {}); }));
+    TRY(api_client::ChangeBatch batch, with_retry([&] { return api_client::fetch_watch_snapshot(sender(), items_, {}); }));
     for (const contract::WatchEvent& change : batch.changes) {
       const bool should_report =
           options_.after_revision ? change.revision > *options_.after_revision : options_.initial && !change.deleted;
@@ -135,7 +135,7 @@ class ConfigWatcher {
     return [this](http::ClientRequest request) -> Result<http::ClientResponse> {
       TRY(http::ClientResponse response, session_.send(std::move(request)));
       if (response.status >= 400)
-        return fail(api_client::downgrade_stale_auth_error(response, session_.to_error(response)));
+        return fail(api_client::make_auth_error_retryable_if_stale(response, session_.to_error(response)));
       return response;
     };
   }
@@ -209,7 +209,7 @@ class ConfigWatcher {
       if (!is_prefix(target)) {
         TRY(const ConfigAddress address, parse_config_address(target));
         TRY(const http::ClientResponse response,
-            with_retry([&] { return session_.send(api_client::make_request(contract::kReadConfigHead, {address})); }));
+            with_retry([&] { return session_.send(api_client::make_request(contract::kHeadConfig, {address})); }));
         if (response.status != 404) continue;
         fmt::print(stderr, "{}", tr("{} does not exist; waiting for it\n", address.to_string()));
       }
@@ -293,15 +293,15 @@ class ConfigWatcher {
       return std::nullopt;
     }
     if (!response) return fail(std::move(response).error());
-    if (!is_masked(*response)) return *std::move(response);
+    if (!is_secret_masked(*response)) return *std::move(response);
     // The command could write the mask to the file of a program.
     if (options_.once) return fail(reveal_required_error(address));
     fmt::print(stderr, "{}\n", reveal_required_error(address).message);
     return std::nullopt;
   }
 
-  void set_report(const agent::ConfigReport& report, bool deleted) {
-    std::erase_if(reports_, [&](const agent::ConfigReport& other) { return other.address == report.address; });
+  void set_report(const agent::ConfigApplyReport& report, bool deleted) {
+    std::erase_if(reports_, [&](const agent::ConfigApplyReport& other) { return other.address == report.address; });
     if (!deleted) reports_.push_back(report);
     reporter_->report(reports_);
   }
@@ -336,7 +336,7 @@ class ConfigWatcher {
       TRYV(write_file(input, content, 0600));
       variables["CONFIG_CENTER_FILE"] = input.string();
     }
-    agent::ConfigReport report{.address = change.address, .revision = revision, .state = agent::ApplyState::applying};
+    agent::ConfigApplyReport report{.address = change.address, .revision = revision, .state = agent::ApplyState::applying};
     set_report(report, deleted);
     TRY(const int status, run_hook(options_.command, variables, input, signals));
     report.state = status == 0 ? agent::ApplyState::applied : agent::ApplyState::refused;
@@ -361,7 +361,7 @@ class ConfigWatcher {
   Revision latest_read_revision_ = 0;          // of the contents that the command got
   bool has_printed_ = false;
   LruCache<CachedContent> content_cache_{kMaxContentCacheBytes};  // by address; the server sends deltas against these
-  std::vector<agent::ConfigReport> reports_;
+  std::vector<agent::ConfigApplyReport> reports_;
   std::optional<agent::StatusReporter> reporter_;  // with a command
 };
 

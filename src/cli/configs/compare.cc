@@ -34,17 +34,17 @@ std::string release_cell(std::optional<ReleaseNumber> release_number) {
 
 // One line for each key that differs, or one for the config if it has no keys.
 void add_comparison_rows(TextTable& table, const contract::ConfigDiff& config) {
-  using contract::DiffKind;
-  if (config.kind == DiffKind::keys_changed) {
+  using contract::ConfigDiffKind;
+  if (config.kind == ConfigDiffKind::keys_changed) {
     for (const contract::KeyDiff& key : config.keys) {
-      const auto [left, right] = format_compared_values(key.left, key.right);
-      table.add_row({config.name, format_compared_key(key), left, right});
+      const auto [left, right] = format_diff_values(key.left, key.right);
+      table.add_row({config.name, format_diff_key(key), left, right});
     }
     return;
   }
-  const std::string summary = config.kind == DiffKind::text_changed ? tr("(same keys, different text)")
-                              : config.kind == DiffKind::hidden     ? tr("(secret, not compared)")
-                              : config.kind == DiffKind::other      ? tr("(different text)")
+  const std::string summary = config.kind == ConfigDiffKind::text_changed ? tr("(same keys, different text)")
+                              : config.kind == ConfigDiffKind::hidden     ? tr("(secret, not compared)")
+                              : config.kind == ConfigDiffKind::other      ? tr("(different text)")
                                                                     : "";
   table.add_row({config.name, summary, release_cell(config.left_release), release_cell(config.right_release)});
 }
@@ -67,7 +67,7 @@ std::string format_side_title(const std::string& name, std::optional<ReleaseNumb
 // The unified diff of both texts; nullopt if one is secret.
 Result<std::optional<std::string>> compute_text_diff(Session& session, const DiffOptions& options,
                                                      const contract::ConfigDiff& config) {
-  if (config.kind == contract::DiffKind::hidden) return std::nullopt;
+  if (config.kind == contract::ConfigDiffKind::hidden) return std::nullopt;
   const std::string suffix = config.name.empty() ? "" : "/" + config.name;
   const std::string left = options.left + suffix, right = options.right + suffix;
   TRY(const auto old_text, fetch_side_content(session, left, config.left_release));
@@ -102,8 +102,8 @@ Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(
     Session& session, contract::CompareRequest request, const contract::ReadConsistency& consistency) {
   const auto read_page = [&]() -> Result<api_client::ParsedResponse<contract::CompareResponse>> {
     TRY(const http::ClientResponse response,
-        session.call(api_client::with_consistency(api_client::make_request(contract::kCompare, request), consistency)));
-    return api_client::parse_response(contract::kCompare, response);
+        session.call(api_client::with_consistency(api_client::make_request(contract::kCompareConfigs, request), consistency)));
+    return api_client::parse_response(contract::kCompareConfigs, response);
   };
   if (request.left.scope.contains('/')) return read_page();
   request.limit = PageRequest::kMaxLimit;
@@ -125,12 +125,12 @@ Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(
 
 }  // namespace
 
-std::string format_compared_key(const contract::KeyDiff& key_diff) {
+std::string format_diff_key(const contract::KeyDiff& key_diff) {
   const std::string text = key_diff.item_name.empty() ? key_diff.key : key_diff.key + " (" + key_diff.item_name + ")";
   return key_diff.moved ? tr("{}, moved", text) : text;
 }
 
-std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
+std::pair<std::string, std::string> format_diff_values(const std::optional<std::string>& left,
                                                            const std::optional<std::string>& right) {
   std::optional<std::string> short_left = left, short_right = right;
   abbreviate_values(short_left, short_right, std::string::npos);

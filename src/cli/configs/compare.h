@@ -19,10 +19,10 @@ struct DiffOptions {
 };
 
 // The key of a row, with the name of its list item: "routes[2].uri (cart)".
-std::string format_compared_key(const contract::KeyDiff& key_diff);
+std::string format_diff_key(const contract::KeyDiff& key_diff);
 
 // Formats the two values of a row. In long values, equal parts are replaced by "…" and all differences are kept.
-std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
+std::pair<std::string, std::string> format_diff_values(const std::optional<std::string>& left,
                                                            const std::optional<std::string>& right);
 
 // Prints the differences, and returns whether there are any.

@@ -30,7 +30,7 @@ std::string suggest_item_name(const std::vector<Item>& items, const std::string&
 
 // nullopt if everything exists, or if the application is only new in this environment.
 Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const ConfigAddress& address) {
-  TRY(const auto known, session.call_if_found(contract::kReadApplication, {address.application}));
+  TRY(const auto known, session.call_ignoring_not_found(contract::kReadApplication, {address.application}));
   if (!known) {
     TRYV(session.call(contract::kReadEnvironment, {address.environment}));  // must exist
     TRY(const auto applications, session.list_all(contract::kListApplications));
@@ -44,8 +44,8 @@ Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const C
                           suggest_item_name(applications, address.application)};
   }
   if (address.cluster.empty()) return std::nullopt;
-  TRY(const auto clusters, session.list_all(contract::kListClusters, {address.environment, address.application}));
-  if (clusters.empty() || std::ranges::find(clusters, address.cluster, &Cluster::name) != clusters.end())
+  TRY(const auto clusters, session.list_all(contract::kListConfigClusters, {address.environment, address.application}));
+  if (clusters.empty() || std::ranges::find(clusters, address.cluster, &ConfigCluster::name) != clusters.end())
     return std::nullopt;
   return NewScopePrompt{tr("the cluster \"{}\" of {} is new", address.cluster, address.application),
                         tr("use the new cluster \"{}\" of {}", address.cluster, address.application),

@@ -26,7 +26,7 @@ Result<> check_draft_ownership(Session& session, const ConfigAddress& address) {
 }
 
 Result<std::string> describe_latest_change(Session& session, const ConfigAddress& address) {
-  TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 1}}));
+  TRY(const auto history, session.call(contract::kReadReleaseHistory, {.address = address, .page = {.limit = 1}}));
   if (history.items.empty()) return tr("the config was never published");
   const ReleaseInfo& latest = history.items.front();
   const std::string time = format_display_time(latest.published_at);

@@ -63,13 +63,13 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
   sides.draft = std::move(draft.body);
   TRY(sides.published, fetch_published_config(session, address, read_consistency));
   if (!sides.is_outdated()) return sides;
-  if (is_masked(draft) || (sides.published && sides.published->is_masked))
+  if (is_secret_masked(draft) || (sides.published && sides.published->is_masked))
     return fail(reveal_required_error(address.to_string()));
   if (sides.base_release == "0") return sides;
   TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "release"));
   TRY(http::ClientResponse base,
       session.call(api_client::make_request(contract::kReadConfig, {address, base_release})));
-  if (is_masked(base)) return fail(reveal_required_error(address.to_string()));
+  if (is_secret_masked(base)) return fail(reveal_required_error(address.to_string()));
   sides.base = std::move(base.body);
   return sides;
 }
@@ -112,10 +112,10 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
   }
   TRY(const ReleaseRange range, parse_release_range(options.right));
   const bool structured = session.output_format != OutputFormat::table;
-  const contract::DiffQuery query{
+  const contract::ReleaseDiffQuery query{
       .address = address, .diff_range = range.from + ".." + range.to, .output_format = structured ? "json" : "unified"};
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDiff, query),
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadReleaseDiff, query),
                                                 options.read_consistency)));
   if (structured) {
     TRY(const boost::json::value lines, session.parse_json_body(response));

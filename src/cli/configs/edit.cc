@@ -61,7 +61,7 @@ Result<EditBase> load_edit_base(Session& session, const EditOptions& options, co
   if (response.status >= 400) return fail(session.to_error(response));
   TRY(base.draft_revision, parse_uint(response.header("X-Config-Revision"), "revision"));
   TRY(base.base_release, parse_uint(response.header("X-Config-Base-Release"), "release"));
-  base.masked = is_masked(response);
+  base.masked = is_secret_masked(response);
   base.content = std::move(response.body);
   return base;
 }

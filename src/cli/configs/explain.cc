@@ -23,10 +23,10 @@ namespace {
 using contract::ChangeAttribution;
 
 std::string format_unknown_change_reason(const ChangeAttribution& change) {
-  if (change.unknown_reason == contract::kHistoryDeleted) return tr("older releases were deleted");
-  if (change.unknown_reason == contract::kHistoryUnavailable) return tr("the archive is not responding");
-  if (change.unknown_reason == contract::kHistoryTooLong) return tr("older releases were not searched");
-  if (change.unknown_reason == contract::kHistorySecret) return tr("the previous release is secret");
+  if (change.unknown_reason == contract::kUnknownReasonHistoryDeleted) return tr("older releases were deleted");
+  if (change.unknown_reason == contract::kUnknownReasonHistoryUnavailable) return tr("the archive is not responding");
+  if (change.unknown_reason == contract::kUnknownReasonHistoryTooLong) return tr("older releases were not searched");
+  if (change.unknown_reason == contract::kUnknownReasonHistorySecret) return tr("the previous release is secret");
   return escape_for_terminal(change.unknown_reason);
 }
 
@@ -65,17 +65,17 @@ std::string format_source_value(const contract::KeySource& source) {
 
 std::string format_override_reason(const contract::KeySource& source) {
   if (source.overridden_by == contract::kOverriddenByPriority) return tr("lower priority");
-  if (source.overridden_by == contract::kOverriddenByList) return tr("its list is replaced");
+  if (source.overridden_by == contract::kOverriddenByListReplacement) return tr("its list is replaced");
   if (source.overridden_by == contract::kOverriddenByGrayRelease) return tr("replaced by a gray release");
   if (source.overridden_by == contract::kOverriddenByCluster) return tr("replaced by the cluster's own config");
   return source.overridden_by;
 }
 
-std::string unread_source_warning(const contract::UnreadableSource& unread) {
+std::string unread_source_warning(const contract::UnreadableKeySource& unread) {
   const std::string name = escape_for_terminal(unread.name);
-  if (unread.reason == contract::kUnreadableSecret)
+  if (unread.reason == contract::kUnreadableReasonSecret)
     return tr("The instance may get a different value: {} is secret, and requires the reveal permission", name);
-  if (unread.reason == contract::kUnreadableSharedApplication)
+  if (unread.reason == contract::kUnreadableReasonSharedApplication)
     return tr("The instance may get a different value: you cannot read the shared application ({})", name);
   return tr("The instance may get a different value: an encrypted value in {} selects profiles or imports", name);
 }
@@ -110,14 +110,14 @@ std::string format_explanation(const contract::ExplainKeyResponse& explanation) 
   if (!explanation.similar_keys.empty())
     out += tr("Similar:   {}\n", escape_for_terminal(format_list(explanation.similar_keys)));
   if (!explanation.overridden.empty()) {
-    TextTable table(translate_headers({"OVERRIDDEN", "REASON", "VALUE"}));
+    TextTable table(translate_table_headers({"OVERRIDDEN", "REASON", "VALUE"}));
     for (const contract::KeySource& entry : explanation.overridden)
       table.add_row(
           {fmt::format("{}:{}", entry.config, entry.line), format_override_reason(entry), format_source_value(entry)});
     out += "\n" + render_table(table);
   }
-  if (!explanation.unreadable.empty()) out += "\n";
-  for (const contract::UnreadableSource& entry : explanation.unreadable)
+  if (!explanation.unreadable_sources.empty()) out += "\n";
+  for (const contract::UnreadableKeySource& entry : explanation.unreadable_sources)
     out += unread_source_warning(entry) + "\n";
   return out;
 }
@@ -130,14 +130,14 @@ std::string format_listed_value(const std::optional<contract::KeySource>& source
 }
 
 std::string format_key_list(const contract::ExplainKeyResponse& explanation) {
-  TextTable table(translate_headers({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
+  TextTable table(translate_table_headers({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
   for (const contract::KeyInheritance& entry : explanation.keys) {
     table.add_row({entry.key, format_listed_value(entry.local), format_listed_value(entry.inherited),
                    entry.inherited ? entry.inherited->config : std::string()});
   }
   std::string out = render_table(table);
   if (explanation.has_more_keys) out += tr("Only {} keys are listed\n", explanation.keys.size());
-  for (const contract::UnreadableSource& entry : explanation.unreadable)
+  for (const contract::UnreadableKeySource& entry : explanation.unreadable_sources)
     out += unread_source_warning(entry) + "\n";
   return out;
 }
@@ -162,7 +162,7 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
       session.call(api_client::with_consistency(api_client::make_request(contract::kExplainKey, request),
                                                 options.read_consistency)));
   TRY(const auto explanation, api_client::parse_response(contract::kExplainKey, response));
-  TRYV(validate_merged_scope(session, options.scope, explanation.configs));
+  TRYV(validate_merged_config_scope(session, options.scope, explanation.configs));
   const bool list_all = request.key.empty();
   TRYV(session.print(explanation.json,
                      [&] { return list_all ? format_key_list(explanation) : format_explanation(explanation); }));
@@ -173,7 +173,7 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
 
 std::string format_blame(const contract::BlameResponse& blame, std::string_view content) {
   const std::vector<std::string_view> lines = split(content, '\n');
-  TextTable table(translate_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
+  TextTable table(translate_table_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
   for (const contract::BlameHunk& range : blame.hunks) {
     const ChangeAttribution& change = blame.changes.at(range.change_index);
     const bool is_known = change.unknown_reason.empty();

@@ -34,7 +34,7 @@ Result<> print_value(Session& session, const GetOptions& options, const FlatKeyV
   const std::string& name = options.key;
   if (const auto found = std::ranges::find(keys, name, &FlatKeyValue::key); found != keys.end()) {
     return session.print({{"address", options.address}, {"name", name}, {"value", found->value}},
-                         [&] { return escape_if_tty(found->value + "\n"); });
+                         [&] { return escape_control_chars_if_tty(found->value + "\n"); });
   }
   FlatKeyValues children;
   boost::json::object values;
@@ -50,18 +50,18 @@ Result<> print_value(Session& session, const GetOptions& options, const FlatKeyV
                 tr("{} has no key \"{}\"", options.address, name) + format_suggestion(suggest_name(name, names)));
   }
   return session.print({{"address", options.address}, {"name", name}, {"values", values}},
-                       [&] { return escape_if_tty(format_properties(children)); });
+                       [&] { return escape_control_chars_if_tty(format_properties(children)); });
 }
 
 // Reads the config as an application without profiles does.
 Result<> print_config_value(Session& session, const GetOptions& options, const http::ClientResponse& config) {
-  if (is_masked(config)) return fail(reveal_required_error(options.address));
-  TRY(const Format format, parse_format(config.header("X-Config-Format")));
+  if (is_secret_masked(config)) return fail(reveal_required_error(options.address));
+  TRY(const ConfigFormat format, parse_format(config.header("X-Config-Format")));
   if (!can_flatten(format))
     return usage_error(tr("{} is in {} format, which has no keys", options.address, to_string(format)));
   TRY(const FlatDocuments documents, flatten_config(format, config.body));
   FlatKeyValues keys;
-  merge_keys(keys, documents, std::vector<std::string>{"default"});
+  merge_documents_into(keys, documents, std::vector<std::string>{"default"});
   return print_value(session, options, keys);
 }
 
@@ -80,13 +80,13 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   if (!options.configs.empty()) request.configs = options.configs;
   if (options.output_format != "properties") request.output_format = options.output_format;
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadMerged, request),
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadMergedConfig, request),
                                                 options.read_consistency)));
-  TRY(const auto merged, api_client::parse_response(contract::kReadMerged, response));
+  TRY(const auto merged, api_client::parse_response(contract::kReadMergedConfig, response));
   FlatKeyValues keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
-  TRYV(validate_merged_scope(session, options.address, merged.sources));
+  TRYV(validate_merged_config_scope(session, options.address, merged.sources));
   if (!merged.omitted_configs.empty())
     session.add_notice(
         tr("left out: {}; include them with --configs", escape_for_terminal(format_list(merged.omitted_configs))));
@@ -94,7 +94,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   const std::string text = merged.document ? *merged.document : format_properties(keys);
   if (!options.output_file.empty() && options.output_file != "-")
     return write_output_file(options.output_file, text, merged.secret ? kPrivateFileMode : kDefaultFileMode);
-  return session.print(merged.json, [&] { return escape_if_tty(text); });
+  return session.print(merged.json, [&] { return escape_control_chars_if_tty(text); });
 }
 
 Result<> run_get(Session& session, const GetOptions& options) {
@@ -116,7 +116,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
   }
   if (!options.key.empty()) return print_config_value(session, options, response);
   const bool to_file = !options.output_file.empty() && options.output_file != "-";
-  const bool secret = !response.header("X-Config-Secret").empty(), masked = is_masked(response);
+  const bool secret = !response.header("X-Config-Secret").empty(), masked = is_secret_masked(response);
   // Only JSON and YAML can say that the content is a placeholder.
   if (masked && (to_file || human_readable)) return fail(reveal_required_error(options.address));
   if (masked) fmt::print(stderr, "{}\n", reveal_required_error(options.address).message);
@@ -145,7 +145,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
   } else {
     output["content"] = response.body;
   }
-  return session.print(output, [&] { return escape_if_tty(response.body); });
+  return session.print(output, [&] { return escape_control_chars_if_tty(response.body); });
 }
 
 }  // namespace

@@ -22,8 +22,8 @@ std::string ci_variable(std::initializer_list<const char*> names) {
   return "";
 }
 
-ReleaseSource release_source_from_ci() {
-  ReleaseSource source{.repository = ci_variable({"CI_PROJECT_URL", "GIT_URL"}),
+ReleaseProvenance release_source_from_ci() {
+  ReleaseProvenance source{.repository = ci_variable({"CI_PROJECT_URL", "GIT_URL"}),
                        .commit = ci_variable({"GITHUB_SHA", "CI_COMMIT_SHA", "GIT_COMMIT"}),
                        .run_url = ci_variable({"CI_JOB_URL", "BUILD_URL"})};
   if (const std::string name = ci_variable({"GITHUB_REPOSITORY"}); !name.empty()) {
@@ -50,8 +50,8 @@ bool is_running_in_ci() {
 
 }  // namespace
 
-ReleaseSource detect_release_source(const std::filesystem::path& path) {
-  ReleaseSource source = release_source_from_ci();
+ReleaseProvenance detect_release_source(const std::filesystem::path& path) {
+  ReleaseProvenance source = release_source_from_ci();
   std::error_code error;
   const std::filesystem::path canonical_path = std::filesystem::canonical(path, error);
   if (error) return source;
@@ -68,12 +68,12 @@ ReleaseSource detect_release_source(const std::filesystem::path& path) {
 }
 
 std::string make_ci_pipeline_header(const std::filesystem::path& file, bool force) {
-  return is_running_in_ci() ? format_pipeline_header({.source = detect_release_source(file), .force = force}) : "";
+  return is_running_in_ci() ? format_ci_pipeline_header({.provenance = detect_release_source(file), .force = force}) : "";
 }
 
 std::string format_release_source(const std::string& encoded_source) {
   constexpr std::size_t kShortCommitLength = 10;
-  const ReleaseSource source = parse_release_source(encoded_source);
+  const ReleaseProvenance source = parse_provenance(encoded_source);
   std::string location = source.repository;
   if (const std::size_t slashes = location.find("://"); slashes != std::string::npos) location.erase(0, slashes + 3);
   if (!source.commit.empty()) location += (location.empty() ? "" : "@") + source.commit.substr(0, kShortCommitLength);

@@ -4,19 +4,19 @@
 #include <filesystem>
 #include <string>
 
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 
 namespace cc::cli {
 
 // Queries Git if it tracks `path`, and otherwise reads the CI environment variables. Outside CI, the commit is omitted
 // if the files differ from it.
-ReleaseSource detect_release_source(const std::filesystem::path& path);
+ReleaseProvenance detect_release_source(const std::filesystem::path& path);
 
 // Returns the Session::pipeline_header for a command that is also used interactively: "" outside CI. `file` may be
 // empty.
 std::string make_ci_pipeline_header(const std::filesystem::path& file, bool force);
 
-// "github.com/acme/configs@4ed1a48, started by li, https://…" for ReleaseInfo::source_json; "" if it names nothing.
+// "github.com/acme/configs@4ed1a48, started by li, https://…" for ReleaseInfo::provenance_json; "" if it names nothing.
 std::string format_release_source(const std::string& encoded_source);
 
 }  // namespace cc::cli

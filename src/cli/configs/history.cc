@@ -37,7 +37,7 @@ std::string format_release_warnings(const ReleaseInfo& release) {
 // The comment, after how the release was made.
 std::string release_comment(const ReleaseInfo& release) {
   std::string comment = release.comment;
-  if (const std::string source = format_release_source(release.source_json); !source.empty())
+  if (const std::string source = format_release_source(release.provenance_json); !source.empty())
     comment += (comment.empty() ? "(" : " (") + source + ")";
   if (release.rolled_back_from) comment = tr("(back to {}) {}", *release.rolled_back_from, comment);
   if (!release.draft_author.empty()) comment = tr("(draft by {}) {}", release.draft_author, comment);
@@ -58,14 +58,14 @@ std::string gray_content_comment(const GrayContentInfo& gray) {
 Result<> print_config_history(Session& session, const HistoryOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   TRY(const auto releases,
-      session.list_all(contract::kReadHistory, {.address = address}, options.page, options.read_consistency));
+      session.list_all(contract::kReadReleaseHistory, {.address = address}, options.page, options.read_consistency));
   if (!releases.empty() && options.page.cursor.empty())
     warn_if_release_failed(session, address, releases.front().revision, releases.front().published_at);
   return session.print(releases.json, [&] {
     const bool any_warnings =
         std::ranges::any_of(releases, [](const ReleaseInfo& release) { return !release.warnings_json.empty(); });
     std::vector<std::string> header =
-        translate_headers({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
+        translate_table_headers({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
     if (any_warnings) header.push_back(tr("WARNINGS"));
     TextTable table(header);
     for (const contract::HistoryEntry& release : releases) {
@@ -77,7 +77,7 @@ Result<> print_config_history(Session& session, const HistoryOptions& options) {
       }
       std::vector<std::string> row =
           make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.published_at,
-                   release.author, release.deleted ? "" : format_size(release.size_bytes), release.md5,
+                   release.author, release.deleted ? "" : format_byte_size(release.size_bytes), release.md5,
                    release_comment(release));
       if (any_warnings) row.push_back(format_release_warnings(release));
       table.add_row(std::move(row));
@@ -115,7 +115,7 @@ void add_history_command(CLI::App& root, Session& session) {
   add_time_range_options(*command, options->period);
   command->add_option("--author", options->author, "Only actions by this user or access key")->type_name("NAME");
   command->add_flag("--emergency", options->emergency, "Only emergency publishes");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
       "config-center history --since 1h",

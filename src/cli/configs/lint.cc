@@ -62,16 +62,16 @@ json::object build_sarif_report(const std::vector<FileLintResult>& files) {
 }
 
 // Adds violations of the schema, unless the parser already rejects the file.
-void check_schema(const schema::Schema& schema, Format format, std::string_view content, const lint::Parsers& parsers,
+void check_schema(const schema::Schema& schema, ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
                   std::vector<lint::Problem>& problems) {
   if (std::ranges::find(problems, lint::kSyntaxErrorCode, &lint::Problem::code) != problems.end()) return;
   schema::merge_problems(problems, schema.validate(format, content, true, parsers));
 }
 
-Result<FileLintResult> lint_file(const LintOptions& options, const std::string& name, const lint::Parsers& parsers,
+Result<FileLintResult> lint_file(const LintOptions& options, const std::string& name, const lint::ParserSpecs& parsers,
                                  const schema::Schema* schema) {
   TRY(std::string content, read_file_or_stdin(name));
-  Format format = format_from_extension(name);
+  ConfigFormat format = format_from_extension(name);
   if (!options.format.empty()) {
     TRY(format, parse_format(options.format));
   }
@@ -91,9 +91,9 @@ Result<FileLintResult> lint_file(const LintOptions& options, const std::string& 
     file.problems = lint::lint_content(format, content, parsers);
   }
   if (schema != nullptr)
-    check_schema(*schema, format, content, options.parsers.empty() ? lint::Parsers() : parsers, file.problems);
+    check_schema(*schema, format, content, options.parsers.empty() ? lint::ParserSpecs() : parsers, file.problems);
   if (!options.allow_passwords) {
-    for (lint::Problem& problem : lint::lint_passwords(format, content))
+    for (lint::Problem& problem : lint::lint_plaintext_passwords(format, content))
       file.problems.push_back(std::move(problem));
   }
   file.verdict = lint::compute_verdict(file.problems);
@@ -103,7 +103,7 @@ Result<FileLintResult> lint_file(const LintOptions& options, const std::string& 
 Result<int> run_lint(const Session& session, const LintOptions& options) {
   if (options.fix && std::ranges::find(options.files, "-") != options.files.end())
     return usage_error(tr("--fix needs a file, not standard input"));
-  lint::Parsers parsers;
+  lint::ParserSpecs parsers;
   for (const std::string& name : options.parsers) {
     auto parser = lint::resolve_parser(name);
     if (!parser) return usage_error(std::move(parser).error());
@@ -145,7 +145,7 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
     for (const lint::Problem& problem : file.problems) {
       fmt::print("{}:{}:{}: {}: {} [{}]\n", escape_for_terminal(file.name), problem.line, problem.column,
                  translate_term("severity", std::string(to_string(problem.severity))),
-                 escape_for_terminal(localize_phrase(lint::to_error_value(problem))), problem.code);
+                 escape_for_terminal(localize_message(lint::to_error_value(problem))), problem.code);
     }
   }
   return status;

@@ -28,10 +28,10 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
           options.page, options.read_consistency));
   return session.print_list(
       configs,
-      translate_headers({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
+      translate_table_headers({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
       [](const contract::ConfigInfo& config) {
         return make_row(config.address, to_string(config.format), config.secret, config.release_number, config.revision,
-                        format_size(config.size), config.author, config.time, config.comment);
+                        format_byte_size(config.size), config.author, config.time, config.comment);
       },
       tr("no config matches"));
 }
@@ -46,7 +46,7 @@ void add_list_command(CLI::App& root, Session& session) {
   command->add_option("-s,--search", options->search, "Only configs whose address contains this text")
       ->type_name("WORDS");
   command->add_flag("--content", options->in_content, "Search the content instead of the addresses");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
       "config-center list",

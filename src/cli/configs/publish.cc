@@ -34,11 +34,11 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
                          const contract::PublishConfigRequest& config) {
   const ConfigAddress& address = config.address;
   std::string content = config.content;
-  std::optional<Format> requested_format = config.format;
+  std::optional<ConfigFormat> requested_format = config.format;
   bool secret_draft = false;
   if (options.from_draft) {
     TRY(http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
-    if (is_masked(draft)) {
+    if (is_secret_masked(draft)) {
       TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
       return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
     }
@@ -47,13 +47,13 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
     content = std::move(draft.body);
   }
   TRY(const auto before, fetch_published_config(session, address));
-  const Format format = requested_format.value_or(before ? before->format : detect_format(address.name, content));
+  const ConfigFormat format = requested_format.value_or(before ? before->format : detect_format(address.name, content));
   TRY(const bool was_secret, before ? before->is_secret : is_secret_config(session, address));
   const bool secret = config.secret.value_or(was_secret || secret_draft);
-  const bool hidden = secret || secret_draft || (before && could_expose_secret(*before, content));
+  const bool hidden = secret || secret_draft || (before && diff_could_expose_secret(*before, content));
   TRYV(validate_content_on_server(session, address, format, content, hidden));
   TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
-  const std::string size = format_size(content.size());
+  const std::string size = format_byte_size(content.size());
   const std::string action = secret ? tr("publish {} ({}, {}, secret)", options.address, to_string(format), size)
                                     : tr("publish {} ({}, {})", options.address, to_string(format), size);
   return print_release_preview(session, action, address, before, content, hidden);

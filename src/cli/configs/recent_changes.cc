@@ -116,7 +116,7 @@ std::vector<std::string> change_labels(const contract::RecentChange& change) {
   }
   if (change.change_request != 0) labels.push_back(tr("change request {}", change.change_request));
   if (const auto& instances = change.instances) {
-    labels.push_back(tr("{} of {} instances", instances->updated, instances->total));
+    labels.push_back(tr("{} of {} instances", instances->updated_instances, instances->total));
     if (instances->states.total() != 0) labels.push_back(format_state_counts(instances->states));
     if (instances->incomplete) labels.push_back(tr("incomplete: a node did not respond or has just started"));
   }
@@ -179,24 +179,24 @@ Result<> validate_query_names(Session& session, const RecentChangesQuery& query)
 
 }  // namespace
 
-std::string format_config_diff_summary(const contract::ConfigDiffSummary& config) {
-  using contract::DiffKind;
+std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_summary) {
+  using contract::ConfigDiffKind;
   std::vector<std::string> lines;
-  lines.reserve(config.keys.size());
-  for (const contract::KeyDiff& key : config.keys)
+  lines.reserve(diff_summary.keys.size());
+  for (const contract::KeyDiff& key : diff_summary.keys)
     lines.push_back(format_key_change(
-        {.key = format_compared_key(key), .before = key.left, .after = key.right, .config_count = 1}));
-  if (const std::uint64_t more = config.omitted_key_count; more != 0)
+        {.key = format_diff_key(key), .before = key.left, .after = key.right, .config_count = 1}));
+  if (const std::uint64_t more = diff_summary.omitted_key_count; more != 0)
     lines.push_back(tr_plural(more, "and {} other key", "and {} other keys", more));
-  if (config.kind == DiffKind::right_only) lines.push_back(tr("created"));
-  if (config.kind == DiffKind::left_only) lines.push_back(tr("deleted"));
-  if (config.kind == DiffKind::hidden) lines.push_back(tr("(secret, not compared)"));
-  if (config.kind == DiffKind::text_changed) lines.push_back(tr("(same keys, different text)"));
-  if (lines.empty() && config.left_release != config.right_release)
-    lines.push_back(tr("release {} → {}", config.left_release.value_or(0), config.right_release.value_or(0)));
-  std::string text = lines.empty() ? "  " + config.name + '\n' : "";
+  if (diff_summary.kind == ConfigDiffKind::right_only) lines.push_back(tr("created"));
+  if (diff_summary.kind == ConfigDiffKind::left_only) lines.push_back(tr("deleted"));
+  if (diff_summary.kind == ConfigDiffKind::hidden) lines.push_back(tr("(secret, not compared)"));
+  if (diff_summary.kind == ConfigDiffKind::text_changed) lines.push_back(tr("(same keys, different text)"));
+  if (lines.empty() && diff_summary.left_release != diff_summary.right_release)
+    lines.push_back(tr("release {} → {}", diff_summary.left_release.value_or(0), diff_summary.right_release.value_or(0)));
+  std::string text = lines.empty() ? "  " + diff_summary.name + '\n' : "";
   for (const std::string& line : lines)
-    text += "  " + config.name + "  " + line + '\n';
+    text += "  " + diff_summary.name + "  " + line + '\n';
   return text;
 }
 

@@ -9,7 +9,7 @@
 namespace cc::cli {
 
 // "  prod/shop/default/a.yaml: pool.size 10 → 3", one line for each key.
-std::string format_config_diff_summary(const contract::ConfigDiffSummary& config);
+std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_summary);
 
 Result<> print_recent_changes(Session& session, const contract::RecentChangesQuery& query,
                               const ListOptions& list_options, const ReadConsistency& consistency);

@@ -75,7 +75,7 @@ Result<> wait_and_print_commit_result(Session& session, api_client::ParsedRespon
   TRYV(wait_for_commit_rollout(session, result));
   report_warnings(session, result.published);
   return session.print(result.json, [&] {
-    TextTable table(translate_headers({"CONFIG", "RELEASE"}));
+    TextTable table(translate_table_headers({"CONFIG", "RELEASE"}));
     for (const contract::PublishResponse& config : result.published) {
       const bool is_pending = is_rolling_out(result.rollout) && config.release_number == 0 &&
                               config.rollout_skip_reason.empty() && !config.unchanged;
@@ -103,10 +103,10 @@ Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, 
 
 Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
   PublishedConfig config{.content = std::move(response.body),
-                         .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
+                         .format = parse_format(response.header("X-Config-Format")).value_or(ConfigFormat::text),
                          .is_secret = !response.header("X-Config-Secret").empty(),
-                         .is_masked = is_masked(response),
-                         .gray_name = std::string(response.header("X-Config-Gray"))};
+                         .is_masked = is_secret_masked(response),
+                         .gray_release_name = std::string(response.header("X-Config-Gray"))};
   TRY(config.release_number, parse_uint(response.header("X-Config-Release"), "X-Config-Release"));
   TRY(config.revision, parse_uint(response.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
@@ -114,13 +114,13 @@ Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
 
 Result<bool> is_secret_config(Session& session, const ConfigAddress& address) {
   TRY(const http::ClientResponse response,
-      session.send(api_client::make_request(contract::kReadConfigHead,
+      session.send(api_client::make_request(contract::kHeadConfig,
                                             {.address = address, .value_mode = contract::kValueModeEncrypted})));
   if (response.status >= 400 && response.status != 404) return fail(session.to_error(response));
   return !response.header("X-Config-Secret").empty();
 }
 
-bool is_masked(const http::ClientResponse& response) {
+bool is_secret_masked(const http::ClientResponse& response) {
   return !response.header("X-Config-Masked").empty();
 }
 
@@ -128,14 +128,14 @@ Error reveal_required_error(std::string_view address) {
   return {Code::permission_denied, tr("{} is secret: reading its content requires the reveal permission", address)};
 }
 
-Result<> check_draft_revision(std::string_view address, std::string_view actual,
-                              std::optional<std::uint64_t> expected) {
-  if (!expected || actual == std::to_string(*expected)) return {};
-  if (actual.empty()) {
-    return fail(Code::conflict, tr("there is no draft of {}, but --if-match requires revision {}", address, *expected));
+Result<> check_draft_revision(std::string_view address, std::string_view actual_revision,
+                              std::optional<std::uint64_t> expected_revision) {
+  if (!expected_revision || actual_revision == std::to_string(*expected_revision)) return {};
+  if (actual_revision.empty()) {
+    return fail(Code::conflict, tr("there is no draft of {}, but --if-match requires revision {}", address, *expected_revision));
   }
   return fail(Code::conflict,
-              tr("the draft of {} has revision {}, but --if-match requires {}", address, actual, *expected));
+              tr("the draft of {} has revision {}, but --if-match requires {}", address, actual_revision, *expected_revision));
 }
 
 std::string secret_diff_placeholder(std::string_view address) {
@@ -163,31 +163,31 @@ std::string colorize_diff(std::string_view diff_text, bool use_color) {
   return out;
 }
 
-bool could_expose_secret(const PublishedConfig& current, std::string_view content) {
+bool diff_could_expose_secret(const PublishedConfig& current, std::string_view content) {
   return current.is_secret ||
          !std::ranges::includes(collect_encrypted_values(content), collect_encrypted_values(current.content));
 }
 
 std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current,
-                              std::string_view content, bool secret) {
+                              std::string_view content, bool is_secret) {
   const bool masked = current && current->is_masked;
   if (!masked && current && current->content == content) return "";
-  if (current && could_expose_secret(*current, content)) secret = true;
-  if (masked || (secret && !is_stdout_tty())) return secret_diff_placeholder(address);
+  if (current && diff_could_expose_secret(*current, content)) is_secret = true;
+  if (masked || (is_secret && !is_stdout_tty())) return secret_diff_placeholder(address);
   if (!current) return format_unified_diff("", content, tr("(nothing published)"), address);
-  const std::string label = current->gray_name.empty() ? tr("{} (release {})", address, current->release_number)
-                                                       : tr("{} (gray release {})", address, current->gray_name);
+  const std::string label = current->gray_release_name.empty() ? tr("{} (release {})", address, current->release_number)
+                                                       : tr("{} (gray release {})", address, current->gray_release_name);
   return format_unified_diff(current->content, content, label, address);
 }
 
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
-                               const std::optional<PublishedConfig>& current, std::string_view content, bool secret) {
-  return print_dry_run_diff(session, action, make_preview_diff(address.to_string(), current, content, secret));
+                               const std::optional<PublishedConfig>& current, std::string_view content, bool is_secret) {
+  return print_dry_run_diff(session, action, make_preview_diff(address.to_string(), current, content, is_secret));
 }
 
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content) {
-  if (is_masked(content)) return print_dry_run_diff(session, action, secret_diff_placeholder(address.to_string()));
+  if (is_secret_masked(content)) return print_dry_run_diff(session, action, secret_diff_placeholder(address.to_string()));
   TRY(const auto current, fetch_published_config(session, address));
   return print_release_preview(session, action, address, current, content.body,
                                !content.header("X-Config-Secret").empty());

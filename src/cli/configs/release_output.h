@@ -27,10 +27,10 @@ struct PublishedConfig {
   std::string content;
   ReleaseNumber release_number = 0;
   Revision revision = 0;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   bool is_secret = false;
   bool is_masked = false;      // the caller may not see it, and `content` is only a placeholder
-  std::string gray_name = {};  // the name of the gray release that has this content, if any
+  std::string gray_release_name = {};  // the name of the gray release that has this content, if any
 };
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
                                                               const ReadConsistency& read_consistency = {});
@@ -40,12 +40,12 @@ Result<PublishedConfig> parse_published_config(http::ClientResponse response);
 // Returns true if the next release will be secret. A secret config stays secret after it is deleted.
 Result<bool> is_secret_config(Session& session, const ConfigAddress& address);
 // Whether the body is only the placeholder for a secret content that the caller may not see.
-bool is_masked(const http::ClientResponse& response);
+bool is_secret_masked(const http::ClientResponse& response);
 // Returns the error for a command that needs a secret config's content but received the mask.
 Error reveal_required_error(std::string_view address);
 
-// Fails if the draft's revision is not `expected`. `actual` is its current revision, or empty if there is no draft.
-Result<> check_draft_revision(std::string_view address, std::string_view actual, std::optional<std::uint64_t> expected);
+// Fails if the draft's revision is not `expected_revision`. `actual_revision` is its current revision, or empty if there is no draft.
+Result<> check_draft_revision(std::string_view address, std::string_view actual_revision, std::optional<std::uint64_t> expected_revision);
 
 // The line that replaces the diff of a secret config.
 std::string secret_diff_placeholder(std::string_view address);
@@ -55,17 +55,17 @@ std::string colorize_diff(std::string_view diff_text, bool use_color);
 
 // Returns true if `content` may contain a secret of `current` in plaintext. This is assumed as soon as one encrypted
 // value is missing, because `get` decrypts them and only the server encrypts them again.
-bool could_expose_secret(const PublishedConfig& current, std::string_view content);
+bool diff_could_expose_secret(const PublishedConfig& current, std::string_view content);
 
-// Returns the diff from the published content to `content`. If the content is secret or could_expose_secret(), the diff
+// Returns the diff from the published content to `content`. If the content is secret or diff_could_expose_secret(), the diff
 // is only shown on a terminal, because other output may be stored, for example by a pipeline.
 std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current,
-                              std::string_view content, bool secret);
+                              std::string_view content, bool is_secret);
 
 // For --dry-run: prints `action` and the diff against the published content.
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const std::optional<PublishedConfig>& current, std::string_view content,
-                               bool secret = false);
+                               bool is_secret = false);
 // Overload for content fetched from the server: a draft, an old release or a gray release.
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content);

@@ -49,8 +49,8 @@ std::string format_warning_lines(const std::vector<Error>& warnings) {
 
 // Warns before a rollback puts old passwords back. Returns whether the user wants to keep the current ones.
 Result<bool> prompt_keep_passwords(Session& session, const contract::RollbackPreview& preview) {
-  if (preview.reverted_passwords.empty()) return false;
-  fmt::print(stderr, "{}", format_warning_lines(preview.reverted_passwords));
+  if (preview.reverted_password_warnings.empty()) return false;
+  fmt::print(stderr, "{}", format_warning_lines(preview.reverted_password_warnings));
   if (session.assume_yes || session.dry_run) {
     fmt::print(stderr, "{}", tr("to keep the current passwords: --keep-passwords\n"));
     return false;
@@ -80,7 +80,7 @@ Result<> abandon_gray_releases(Session& session, const RollbackOptions& options,
   for (const std::string& name : std::vector(release.gray_releases)) {
     if (!confirm_abandon(session, options, release.address, name)) continue;
     // It may have ended together with that of another config.
-    TRYV(session.call_if_found(contract::kAbandonGrayRelease, {.gray = {address, name}, .comment = options.message}));
+    TRYV(session.call_ignoring_not_found(contract::kAbandonGrayRelease, {.gray = {address, name}, .comment = options.message}));
     session.add_notice(tr("abandoned the gray release {} of {}", name, release.address));
     std::erase(release.gray_releases, name);
     json.as_object()["gray_releases"] = contract::to_json(release.gray_releases);
@@ -92,7 +92,7 @@ Result<> abandon_gray_releases(Session& session, const RollbackOptions& options,
 Result<> roll_back_config(Session& session, const RollbackOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   const std::string release_number = std::to_string(options.release_number);
-  const contract::RollBackConfigRequest request{.address = address,
+  const contract::RollbackConfigRequest request{.address = address,
                                                 .release_number = options.release_number,
                                                 .comment = options.message,
                                                 .precondition = contract::make_precondition(options.if_match)};
@@ -126,7 +126,7 @@ Result<> check_unchanged_since(Session& session, const contract::RevisionChanges
   std::vector<std::string> changed;
   for (const ReleaseInfo& release : commit.changes) {
     TRY(const ConfigAddress address, parse_config_address(release.address_text));
-    TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 1}}));
+    TRY(const auto history, session.call(contract::kReadReleaseHistory, {.address = address, .page = {.limit = 1}}));
     if (!history.items.empty() && history.items.front().revision == commit.revision) continue;
     TRY(const std::string change, describe_latest_change(session, address));
     changed.push_back(tr("{}: {}", release.address_text, change));
@@ -176,11 +176,11 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
                    options.revision, gray.address, gray.name));
   }
   if (!options.force) TRYV(check_unchanged_since(session, changed));
-  const contract::RollBackRevisionRequest request{
+  const contract::RollbackRevisionRequest request{
       .revision = options.revision, .comment = options.message, .force = options.force};
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackRevision, request)));
-    TextTable table(translate_headers({"CONFIG", "CURRENT", "AFTER ROLLBACK"}));
+    TextTable table(translate_table_headers({"CONFIG", "CURRENT", "AFTER ROLLBACK"}));
     for (const contract::HistoryEntry& release : changed.changes) {
       const ReleaseNumber before = release.previous_release.value_or(0);
       table.add_row({release.address_text, release.deleted ? tr("deleted") : tr("release {}", release.number),
@@ -203,7 +203,7 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
     text += format_config_diff_summary(config);
   if (const std::uint64_t more = preview.config_count - preview.configs.size(); more != 0)
     text += "  " + tr_plural(more, "and {} other config", "and {} other configs", more) + '\n';
-  return text + format_warning_lines(preview.unreverted_changes);
+  return text + format_warning_lines(preview.unreverted_change_warnings);
 }
 
 // The output of --dry-run. For programs it has all of the preview.
@@ -218,18 +218,18 @@ Result<> print_rollback_dry_run(Session& session, const api_client::ParsedRespon
 
 Result<> open_rollback_request(Session& session, const RollbackOptions& options, const contract::RollbackTarget& target,
                                const api_client::ParsedResponse<contract::RollbackPreview>& preview) {
-  const contract::RollbackProposal body{.target = target,
+  const contract::ProposeRollbackRequest body{.target = target,
                                         .preview_revision = preview.revision,
                                         .title = options.change_request.title,
                                         .description = options.message,
                                         .reviewers = options.change_request.reviewers};
   if (session.dry_run) {
-    TRYV(session.send_dry_run(api_client::make_request(contract::kOpenRollbackRequest, body)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kProposeRollback, body)));
     const std::string action = tr_plural(preview.config_count, "open a change request for {} config",
                                          "open a change request for {} configs", preview.config_count);
     return print_rollback_dry_run(session, preview, action, format_rollback_preview(preview));
   }
-  TRY(const auto request, session.call(contract::kOpenRollbackRequest, body));
+  TRY(const auto request, session.call(contract::kProposeRollback, body));
   return session.print(request.json, [&] {
     return format_rollback_preview(preview) + tr("opened {}\n", summarize_change_request(request));
   });
@@ -253,7 +253,7 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   TRY(contract::RollbackTarget target, build_rollback_target(options));
   TRY(auto preview, session.call(contract::kPreviewRollback, target));
   if (target.keep_passwords) {
-    fmt::print(stderr, "{}", format_warning_lines(preview.reverted_passwords));  // those without a current value
+    fmt::print(stderr, "{}", format_warning_lines(preview.reverted_password_warnings));  // those without a current value
   } else {
     TRY(target.keep_passwords, prompt_keep_passwords(session, preview));
     if (target.keep_passwords) {
@@ -263,21 +263,21 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   // After the preview, which guards against later changes.
   if (options.if_match) {
     TRY(const ConfigAddress address, parse_config_address(options.scope));
-    TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 1}}));
+    TRY(const auto history, session.call(contract::kReadReleaseHistory, {.address = address, .page = {.limit = 1}}));
     if (history.items.empty() || history.items.front().revision != *options.if_match)
       return fail(Code::conflict, tr("nothing was rolled back: {} changed in the meantime", options.scope));
   }
-  if (preview.config_count == 0 && !preview.unreverted_changes.empty()) {
+  if (preview.config_count == 0 && !preview.unreverted_change_warnings.empty()) {
     return fail(Code::conflict,
                 tr("nothing was rolled back, but instances get different content than they did at that time:\n{}",
-                   trim(format_warning_lines(preview.unreverted_changes))));
+                   trim(format_warning_lines(preview.unreverted_change_warnings))));
   }
   if (preview.config_count == 0) {
     return session.print({{"revision", preview.revision}, {"published", boost::json::array()}},
                          [] { return tr("nothing to roll back: the configs are already as they were\n"); });
   }
   if (session.output_format != OutputFormat::table)
-    fmt::print(stderr, "{}", format_warning_lines(preview.unreverted_changes));
+    fmt::print(stderr, "{}", format_warning_lines(preview.unreverted_change_warnings));
   if (options.change_request.is_set()) return open_rollback_request(session, options, target, preview);
   const contract::RollbackRequest request{
       .target = target, .preview_revision = preview.revision, .comment = options.message};
@@ -302,7 +302,7 @@ Result<bool> should_keep_passwords(Session& session, const RollbackOptions& opti
   const auto preview = session.call(contract::kPreviewRollback, target);
   if (preview) {
     TRY(const bool keep, prompt_keep_passwords(session, *preview));
-    if (!keep) fmt::print(stderr, "{}", format_warning_lines(preview->unreverted_changes));
+    if (!keep) fmt::print(stderr, "{}", format_warning_lines(preview->unreverted_change_warnings));
     return keep;
   }
   const Code code = preview.error().code;
@@ -316,7 +316,7 @@ Result<bool> should_keep_passwords(Session& session, const RollbackOptions& opti
 Result<RollbackOptions> select_previous_release(Session& session, RollbackOptions options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   // Between two releases there can be a deletion, and restores.
-  TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 20}}));
+  TRY(const auto history, session.call(contract::kReadReleaseHistory, {.address = address, .page = {.limit = 20}}));
   std::span releases(history.items);
   // A restore that has published the same content again is no change to undo.
   while (releases.size() > 1 && releases[0].author == "restore" && !releases[1].deleted &&

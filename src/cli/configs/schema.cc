@@ -61,7 +61,7 @@ Result<> get_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.pattern));
   TRY(const http::ClientResponse response,
       session.call(api_client::make_request(contract::kReadSchema, {address, options.effective})));
-  if (session.output_format == OutputFormat::table) return write_stdout(escape_if_tty(response.body));
+  if (session.output_format == OutputFormat::table) return write_stdout(escape_control_chars_if_tty(response.body));
   TRY(const boost::json::value schema, session.parse_json_body(response));
   return session.print(schema, {});
 }
@@ -69,9 +69,9 @@ Result<> get_schema(Session& session, const SchemaOptions& options) {
 Result<> list_schemas(Session& session, const SchemaOptions& options) {
   TRY(const auto items, session.list_all(contract::kListSchemas, {}, options.page));
   return session.print_list(
-      items, translate_headers({"PATTERN", "REVISION", "SIZE", "AUTHOR", "TIME"}),
+      items, translate_table_headers({"PATTERN", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const contract::SchemaInfo& info) {
-        return make_row(info.pattern, info.revision, format_size(info.size), info.author, info.time);
+        return make_row(info.pattern, info.revision, format_byte_size(info.size), info.author, info.time);
       },
       tr("no schemas; save one with: config-center schema set PATTERN --file schema.json"));
 }
@@ -92,7 +92,7 @@ Result<> generate_schema(Session& session, const SchemaOptions& options) {
   for (const std::string& address : options.addresses)
     TRYV(parse_config_address(address));
   TRY(const http::ClientResponse response,
-      session.call(api_client::make_request(contract::kProposeSchema, {options.addresses})));
+      session.call(api_client::make_request(contract::kInferSchema, {options.addresses})));
   TRY(const boost::json::value schema, session.parse_json_body(response));
   return session.print(schema, [&] { return to_pretty_json(schema); });
 }
@@ -138,7 +138,7 @@ void add_schema_command(CLI::App& root, Session& session) {
   set_handler(*command, session, [&session, options] { return get_schema(session, *options); });
 
   command = add_command(*group, "list", "List the patterns that have a schema");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center schema list"}));
   set_handler(*command, session, [&session, options] { return list_schemas(session, *options); });
 

@@ -51,7 +51,7 @@ void add_search_command(CLI::App& root, Session& session) {
   command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("PREFIX");
   command->add_flag("--keys", options->keys_only, "Search keys only");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
       "config-center search server.port",

@@ -44,7 +44,7 @@ Result<> run_decrypt(Session& session, const DecryptOptions& options) {
   if (scope.application.empty()) return usage_error(tr("specify the application: environment/application"));
   TRY(const auto response,
       session.call(contract::kDecryptValue, {scope.environment, scope.application, options.ciphertext}));
-  return session.print(response.json, [&] { return escape_if_tty(response.value + "\n"); });
+  return session.print(response.json, [&] { return escape_control_chars_if_tty(response.value + "\n"); });
 }
 
 struct FindSecretsOptions {
@@ -56,7 +56,7 @@ Result<> find_secrets(Session& session, const FindSecretsOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   TRY(const auto configs,
       session.list_all(contract::kListConfigs, {.filter = scope, .search_in = "passwords"}, options.page));
-  TextTable table(translate_headers({"CONFIG", "LINE", "KEY"}));
+  TextTable table(translate_table_headers({"CONFIG", "LINE", "KEY"}));
   for (const contract::ConfigInfo& config : configs) {
     for (const TextMatch& match : config.matches)
       table.add_row(make_row(config.address, match.line, match.key));
@@ -70,7 +70,7 @@ void add_find_secrets_command(CLI::App& group, Session& session) {
       add_command(group, "find", "List plaintext passwords in published configs, without showing their values");
   command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("PREFIX");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center secret find prod"}));
   set_handler(*command, session, [options, &session] { return find_secrets(session, *options); });
 }

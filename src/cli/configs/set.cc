@@ -24,7 +24,7 @@
 #include "documents/edit/copy_keys.h"
 #include "documents/edit/set_value.h"
 #include "documents/keys/flat_keys.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 
 namespace cc::cli {
 namespace {
@@ -49,18 +49,18 @@ struct ConfigEdit {
 };
 
 // What to do about a key that the content does not have.
-std::string missing_key_hint(Format format, std::string_view content, const Assignment& assignment) {
+std::string missing_key_hint(ConfigFormat format, std::string_view content, const Assignment& assignment) {
   std::vector<std::string> names;
   for (const FlatDocument& document : flatten_config(format, content).value_or(FlatDocuments()))
     for (const FlatKeyValue& entry : document.keys)
       names.push_back(entry.key);
   const std::string to_add =
-      is_untyped_format(format) ? tr(" (use --add to add it)") : tr("; use config-center edit to add it");
+      is_key_value_format(format) ? tr(" (use --add to add it)") : tr("; use config-center edit to add it");
   return (assignment.value ? to_add : "") + format_suggestion(suggest_name(assignment.key, names));
 }
 
 // `with_hint`: whether an error for a missing key says what to do.
-Result<std::string> apply_assignments(Format format, std::string content, const std::vector<Assignment>& assignments,
+Result<std::string> apply_assignments(ConfigFormat format, std::string content, const std::vector<Assignment>& assignments,
                                       bool add_missing, bool with_hint) {
   for (const Assignment& assignment : assignments) {
     auto changed = assignment.value ? set_config_value(format, content, assignment.key, *assignment.value, add_missing)
@@ -85,7 +85,7 @@ std::optional<PublishedConfig> find_inherited_config(Session& session, const Con
 }
 
 // The number of the last document that has the key, or a list with this name.
-std::optional<std::size_t> find_document_with_key(Format format, std::string_view content, const std::string& key) {
+std::optional<std::size_t> find_document_with_key(ConfigFormat format, std::string_view content, const std::string& key) {
   const FlatDocuments documents = flatten_config(format, content).value_or(FlatDocuments());
   for (std::size_t number = documents.size(); number-- > 0;) {
     const auto matches = [&](const FlatKeyValue& entry) {
@@ -100,14 +100,14 @@ std::optional<std::size_t> find_document_with_key(Format format, std::string_vie
 // whole.
 Result<std::string> copy_inherited_keys(std::string content, const PublishedConfig& inherited,
                                         const std::vector<Assignment>& assignments) {
-  const Format format = inherited.format;
+  const ConfigFormat format = inherited.format;
   for (const Assignment& assignment : assignments) {
     const std::string name = assignment.key.substr(0, assignment.key.find('['));
     const auto from = find_document_with_key(format, inherited.content, name);
     if (!assignment.value || !from || find_document_with_key(format, content, name)) continue;
     const KeyCopySpec copied{
         .target_document_index = 0, .target_key = name, .source_document_index = *from, .source_key = name};
-    if (content.empty() && format == Format::json) content = "{}";
+    if (content.empty() && format == ConfigFormat::json) content = "{}";
     TRY(content, copy_keys(format, content, inherited.content, {&copied, 1}));
   }
   return content;
@@ -232,7 +232,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
   }
   if (options.change_request.is_set()) return propose_edits(session, options, edits);
   // Otherwise it does not act as a pipeline: its contents are not files, which would have all earlier changes.
-  if (options.force) session.pipeline_header = format_pipeline_header({.source = {}, .force = true});
+  if (options.force) session.pipeline_header = format_ci_pipeline_header({.provenance = {}, .force = true});
   const contract::WriteConfigsRequest writes = build_config_writes(options, edits);
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));

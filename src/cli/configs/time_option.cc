@@ -112,15 +112,15 @@ bool looks_like_zone(std::string_view word) {
   if (name.empty()) return word.size() > 1 && word[1] >= '0' && word[1] <= '9';
   return std::ranges::any_of(kAbbreviations,
                              [&](std::string_view candidate) { return equals_ignore_case(candidate, name); }) ||
-         load_utc_offsets(std::string(word), Timestamp()).has_value();
+         load_time_zone_transitions(std::string(word), Timestamp()).has_value();
 }
 
 Result<Timestamp> from_zone_time(Timestamp civil_time, const std::string& zone) {
-  const auto offsets = load_utc_offsets(zone, civil_time - std::chrono::days(2));
+  const auto offsets = load_time_zone_transitions(zone, civil_time - std::chrono::days(2));
   if (!offsets) return usage_error(tr("unknown time zone {}; use a name such as Europe/Berlin", zone));
   Timestamp time = civil_time;
-  for (const UtcOffset& offset : *offsets) {
-    if (offset.starts_at <= civil_time - offset.offset) time = civil_time - offset.offset;
+  for (const TimeZoneTransition& offset : *offsets) {
+    if (offset.starts_at <= civil_time - offset.utc_offset) time = civil_time - offset.utc_offset;
   }
   return time;
 }
@@ -194,7 +194,7 @@ Result<TimeRange> parse_time_range(const TimeRangeOptions& options, Timestamp no
   return period;
 }
 
-Result<FreezeWindow> parse_freeze(std::string_view text, Timestamp now) {
+Result<FreezeWindow> parse_freeze_window(std::string_view text, Timestamp now) {
   const std::string normalized = normalize_time_separators(trim(text));
   if (!normalized.empty() && normalized.front() >= '0' && normalized.front() <= '9') {
     const auto [range, rest] = split_after_words(normalized, 1);

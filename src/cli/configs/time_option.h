@@ -39,6 +39,6 @@ Result<TimeRange> parse_time_range(const TimeRangeOptions& options, Timestamp no
 
 // Parses "2026-12-24T18:00/2026-12-27T08:00 Christmas" or "Fri 16:00-Mon 08:00 Europe/Berlin weekend". A one-off freeze
 // can also have a zone before its reason.
-Result<FreezeWindow> parse_freeze(std::string_view text, Timestamp now);
+Result<FreezeWindow> parse_freeze_window(std::string_view text, Timestamp now);
 
 }  // namespace cc::cli

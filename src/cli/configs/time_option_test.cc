@@ -15,7 +15,7 @@ namespace {
 constexpr Timestamp kNoon = std::chrono::sys_days(std::chrono::year(2026) / 1 / 10) + std::chrono::hours(12);
 
 Result<FreezeWindow> parse_test_freeze(std::string_view text) {
-  return parse_freeze(text, kNoon);
+  return parse_freeze_window(text, kNoon);
 }
 
 std::string utc(std::string_view text, TimeDirection relative = TimeDirection::past) {

@@ -14,34 +14,34 @@ namespace {
 
 constexpr std::size_t kMaxListedWarnings = 20;
 
-std::string localize_warning(const contract::Warning& warning) {
-  if (const auto& known = warning.localized)
-    return localize_error(restore_error(Code::invalid_argument, known->reason, known->values, warning.message));
+std::string localize_warning(const contract::LintWarning& warning) {
+  if (const auto& known = warning.localized_message)
+    return localize_error(error_from_fields(Code::invalid_argument, known->reason, known->values, warning.message));
   return warning.message;
 }
 
-std::string message_without_position(const contract::Problem& problem) {
+std::string message_without_position(const contract::ValidationProblem& problem) {
   Error error = to_error(problem);
   if (!error.is<errors::SyntaxError>()) return problem.reason;
   return localize_error(
-      restore_error(error.code, errors::Other::kReason, {{"text", error.values["problem"]}}, problem.reason));
+      error_from_fields(error.code, errors::Other::kReason, {{"text", error.values["problem"]}}, problem.reason));
 }
 
 class WarningReporter {
  public:
   explicit WarningReporter(Session& session) : session_(session) {}
 
-  void add(const std::string& address, const std::vector<contract::Warning>& warnings) {
-    for (const contract::Warning& warning : warnings)
+  void add(const std::string& address, const std::vector<contract::LintWarning>& warnings) {
+    for (const contract::LintWarning& warning : warnings)
       add(address, warning, localize_warning(warning));
   }
 
-  void add(const std::string& address, const contract::Warning& warning, const std::string& message) {
+  void add(const std::string& address, const contract::LintWarning& warning, const std::string& message) {
     if (++count_ > kMaxListedWarnings) return;
     session_.add_notice(tr("warning: {}:{}:{}: {} [{}]", address, warning.line, warning.column,
                            escape_for_terminal(message), warning.code));
-    if (!warning.text.empty())
-      session_.add_notice(fmt::format("{:>5} | {}", warning.line, escape_for_terminal(warning.text)));
+    if (!warning.line_text.empty())
+      session_.add_notice(fmt::format("{:>5} | {}", warning.line, escape_for_terminal(warning.line_text)));
   }
 
   void finish() {
@@ -58,7 +58,7 @@ class WarningReporter {
 
 }  // namespace
 
-void report_warnings(Session& session, const std::string& address, const std::vector<contract::Warning>& warnings) {
+void report_warnings(Session& session, const std::string& address, const std::vector<contract::LintWarning>& warnings) {
   WarningReporter reporter(session);
   reporter.add(address, warnings);
   reporter.finish();
@@ -74,14 +74,14 @@ void report_warnings(Session& session, const std::vector<contract::PublishRespon
   reporter.finish();
 }
 
-Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format,
-                                    std::string_view content, bool secret) {
+Result<> validate_content_on_server(Session& session, const ConfigAddress& address, ConfigFormat format,
+                                    std::string_view content, bool is_secret) {
   TRY(const auto result, session.call(contract::kCheckConfig, {address, std::string(content), format}));
-  const auto is_hidden = [&](const contract::Problem& problem) {
-    return secret && !problem.code.empty() && problem.code != lint::kSyntaxErrorCode;
+  const auto is_hidden = [&](const contract::ValidationProblem& problem) {
+    return is_secret && !problem.code.empty() && problem.code != lint::kSyntaxErrorCode;
   };
   std::string errors;  // one on each line
-  for (const contract::Problem& problem : result.problems) {
+  for (const contract::ValidationProblem& problem : result.problems) {
     if (problem.severity != "error") continue;
     errors += errors.empty() ? "" : "\n";
     errors += is_hidden(problem) ? tr("{}: line {}, column {}: violates the rule {}", address.name,
@@ -90,13 +90,13 @@ Result<> validate_content_on_server(Session& session, const ConfigAddress& addre
   }
   if (!errors.empty()) return fail(Code::invalid_argument, std::move(errors));
   WarningReporter reporter(session);
-  for (const contract::Problem& problem : result.problems) {
-    contract::Warning warning{
+  for (const contract::ValidationProblem& problem : result.problems) {
+    contract::LintWarning warning{
         .code = problem.code, .line = problem.line.value_or(0), .column = problem.column.value_or(0)};
     if (is_hidden(problem)) {
       reporter.add(address.to_string(), warning, tr("parsers reject this or read it differently"));
     } else if (problem.severity == "warning" && !problem.code.empty()) {
-      warning.text = problem.text.value_or("");
+      warning.line_text = problem.line_text.value_or("");
       reporter.add(address.to_string(), warning, message_without_position(problem));
     }
   }

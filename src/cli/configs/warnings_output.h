@@ -8,13 +8,13 @@
 namespace cc::cli {
 
 // Adds warnings to the notices after the command's output, with their lines. `address` names the config or the schema.
-void report_warnings(Session& session, const std::string& address, const std::vector<contract::Warning>& warnings);
+void report_warnings(Session& session, const std::string& address, const std::vector<contract::LintWarning>& warnings);
 // Reports the warnings and the gray releases of each published config.
 void report_warnings(Session& session, const std::vector<contract::PublishResponse>& publish_results);
 
 // For --dry-run: checks the content with POST /v1/check. Returns invalid_argument if it is rejected, and prints its
 // warnings. For a secret content these contain only the rule and the line.
-Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format,
-                                    std::string_view content, bool secret);
+Result<> validate_content_on_server(Session& session, const ConfigAddress& address, ConfigFormat format,
+                                    std::string_view content, bool is_secret);
 
 }  // namespace cc::cli

@@ -170,7 +170,7 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   return session.print(requests.json, [&] {
     if (requests.empty()) return tr("no change requests\n");
     TextTable table(
-        translate_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
+        translate_table_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
     for (const ChangeRequest& request : requests) {
       table.add_row(make_row(request.number, request.environment, request.title, request.configs.size(),
                              request_status(request), format_approval_count(request), request.author,
@@ -185,7 +185,7 @@ std::string format_metadata_changes(const ProposedConfigDetails& config) {
   if (!config.published_secret) return "";  // the request is closed
   const std::string address = config.address.to_string();
   if (config.remove) return tr("{}: will be deleted\n", address);
-  const std::string_view format = to_string(config.format.value_or(Format::text));
+  const std::string_view format = to_string(config.format.value_or(ConfigFormat::text));
   std::string text;
   for (const std::string& name : config.gray_releases_to_abandon)
     text += tr("{}: abandons the gray release {}\n", address, name);
@@ -256,7 +256,7 @@ std::string format_threads(const std::vector<ReviewEvent>& events) {
 }
 
 std::string format_review_events(const std::vector<ReviewEvent>& events) {
-  TextTable table(translate_headers({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
+  TextTable table(translate_table_headers({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
   for (const ReviewEvent& event : events) {
     if (event.action == "comment") continue;
     table.add_row(make_row(event.time, event.user, translate_term("event", event.action),
@@ -616,7 +616,7 @@ void add_change_request_command(CLI::App& root, Session& session) {
       ->type_name("STATUS");
   command->add_option("--author", options->author, "Only those opened by this user")->type_name("USER");
   command->add_flag("--waiting", options->waiting, "Only those awaiting your review or sent back to you");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   command->footer(format_examples({"config-center change list", "config-center change list --waiting",
                                    "config-center change list prod/shop --status all"}));
   set_handler(*command, session, [&session, options] { return list_changes(session, *options); });

@@ -92,16 +92,16 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const http::ClientResponse response,
       session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}),
                                                 options.read_consistency)));
-  if (is_masked(response) && session.output_format == OutputFormat::table)
+  if (is_secret_masked(response) && session.output_format == OutputFormat::table)
     return fail(reveal_required_error(options.address));
-  if (is_masked(response)) session.add_notice(reveal_required_error(options.address).message);
+  if (is_secret_masked(response)) session.add_notice(reveal_required_error(options.address).message);
   return session.print({{"address", options.address},
                         {"format", response.header("X-Config-Format")},
                         {"base_release", response.header("X-Config-Base-Release")},
                         {"etag", response.header("ETag")},
-                        {"masked", is_masked(response)},
+                        {"masked", is_secret_masked(response)},
                         {"content", response.body}},
-                       [&] { return escape_if_tty(response.body); });
+                       [&] { return escape_control_chars_if_tty(response.body); });
 }
 
 Result<> run_draft_discard(Session& session, const DraftOptions& options) {
@@ -125,10 +125,10 @@ Result<> list_drafts(Session& session, const DraftOptions& options) {
   TRY(const auto drafts,
       session.list_all(contract::kListDrafts, {.filter = scope}, options.page, options.read_consistency));
   return session.print_list(
-      drafts, translate_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
+      drafts, translate_table_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const Draft& draft) {
         return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision,
-                        format_size(draft.size_bytes), draft.author, draft.saved_at);
+                        format_byte_size(draft.size_bytes), draft.author, draft.saved_at);
       },
       tr("no drafts"));
 }
@@ -267,7 +267,7 @@ void add_draft_command(CLI::App& root, Session& session) {
   command = add_command(*group, "list", "List drafts");
   command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("PREFIX");
-  add_page_options(*command, options->page);
+  add_pagination_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({"config-center draft list", "config-center draft list dev/shop"}));
   set_handler(*command, session, [&session, options] { return list_drafts(session, *options); });

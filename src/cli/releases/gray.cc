@@ -136,13 +136,13 @@ Result<> check_gray_change(Session& session, const GrayOptions& options, const c
   const std::string action = is_new ? tr("start the gray release {} of {}", options.name, options.address)
                                     : tr("change the gray release {} of {}", options.name, options.address);
   TRY(auto before, fetch_published_config(session, address));
-  bool hidden = before && could_expose_secret(*before, content);
+  bool hidden = before && diff_could_expose_secret(*before, content);
   if (before && !content.empty()) {
-    const Format format = change.format.value_or(before->format);
+    const ConfigFormat format = change.format.value_or(before->format);
     if (!is_new) {
       TRY(http::ClientResponse gray, read_gray_content(session, address, options.name));
       TRY(before, parse_published_config(std::move(gray)));
-      hidden = hidden || could_expose_secret(*before, content);
+      hidden = hidden || diff_could_expose_secret(*before, content);
     }
     TRYV(validate_content_on_server(session, address, format, content, hidden));
   }
@@ -192,11 +192,11 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   TRY(auto found, session.call(contract::kListGrayReleases, filter));
   if (!found.items.empty()) {
     const std::vector<NodeId>& missing = found.items.front().missing_nodes;  // the same for all
-    warn_about_missing_nodes(session, {missing.begin(), missing.end()});
+    warn_about_unreachable_nodes(session, {missing.begin(), missing.end()});
   }
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return tr("no gray releases\n");
-    TextTable table(translate_headers(
+    TextTable table(translate_table_headers(
         {"CONFIG", "NAME", "FOR", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
     for (const GrayReleaseResponse& gray : found.items) {
       table.add_row(make_row(gray.address, gray.name, format_gray_reach(gray), format_state_counts(gray.states),
@@ -208,8 +208,8 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
 
 Result<> propose_promotion(Session& session, const GrayOptions& options, const ConfigAddress& address) {
   TRY(const http::ClientResponse gray, read_gray_content(session, address, options.name));
-  if (is_masked(gray)) return fail(reveal_required_error(options.address));
-  TRY(const Format format, parse_format(gray.header("X-Config-Format")));
+  if (is_secret_masked(gray)) return fail(reveal_required_error(options.address));
+  TRY(const ConfigFormat format, parse_format(gray.header("X-Config-Format")));
   TRYV(propose_changes(session, options.change_request, options.message,
                        {{.address = address, .content = gray.body, .format = format, .allow_empty = true}}));
   session.add_notice(

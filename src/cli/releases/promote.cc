@@ -106,7 +106,7 @@ std::string target_application(const PromoteOptions& options) {
 }
 
 std::string format_promoted_key(const contract::PromotedKey& row) {
-  return format_compared_key({.key = row.key, .left = {}, .right = {}, .item_name = row.item_name, .moved = row.moved});
+  return format_diff_key({.key = row.key, .left = {}, .right = {}, .item_name = row.item_name, .moved = row.moved});
 }
 
 struct PromotionCounts {
@@ -132,7 +132,7 @@ PromotionCounts add_promotion_rows(TextTable& table, const std::vector<PromotedC
     } else {
       ++counts.changed;
       for (const contract::PromotedKey& key : config.keys) {
-        const auto [before, after] = format_compared_values(key.before, key.after);
+        const auto [before, after] = format_diff_values(key.before, key.after);
         table.add_row({name, format_promoted_key(key), before, after});
       }
       if (result != PromotionOutcome::keys_changed) {
@@ -148,7 +148,7 @@ std::string format_retained_values(const PromoteOptions& options, const std::vec
   std::string out;
   for (const PromotedConfig& config : configs) {
     for (const contract::PromotedKey& retained : config.retained_values) {
-      const auto [in_target, in_source] = format_compared_values(retained.before, retained.after);
+      const auto [in_target, in_source] = format_diff_values(retained.before, retained.after);
       out += tr("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, relative_config_name(options, config),
                 escape_for_terminal(format_promoted_key(retained)), escape_for_terminal(in_target),
                 config.source_address.environment, escape_for_terminal(in_source));
@@ -158,7 +158,7 @@ std::string format_retained_values(const PromoteOptions& options, const std::vec
 }
 
 void warn_about_later_changes(Session& session, const PromotedConfig& config) {
-  const auto warn = [&](const std::string& key, const std::optional<contract::TargetChange>& change) {
+  const auto warn = [&](const std::string& key, const std::optional<contract::PromotionTargetChange>& change) {
     if (!change) return;
     session.add_notice(tr("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
                           change->author, shell_quote_key(key), change->release_number, config.address.to_string()));
@@ -286,7 +286,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
     for (const PromotedConfig& config : configs)
       out += render_diff_for_terminal(config.diff);
     out += format_retained_values(options, configs);
-    for (const contract::MissingValue& missing : promotion.missing) {
+    for (const contract::MissingPromotionValue& missing : promotion.missing) {
       const std::string key = shell_quote_key(missing.key);
       out += tr("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, missing.config,
                 escape_for_terminal(missing.key), key, key);
@@ -323,10 +323,10 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
     return submit_change_request(session, request, up_to_date);
   }
 
-  contract::PromotionChangeRequest change{.number = request.number, .edit = request.to_edit()};
+  contract::PromotionChangeRequestOptions change{.number = request.number, .edit = request.to_edit()};
   if (request.number != 0) change.if_match = request.revision;
   body.change_request = std::move(change);
-  TRY(const auto result, session.call(contract::kPromote, body));
+  TRY(const auto result, session.call(contract::kPromoteConfigs, body));
   if (session.dry_run) return {};
   if (session.output_format == OutputFormat::table) TRYV(print_promotion(session, options, result));
   if (!result.change_request) return submit_change_request(session, request, up_to_date);
@@ -341,7 +341,7 @@ Result<> run_promote(Session& session, PromoteOptions options) {
   api_client::ParsedResponse<PromotionResponse> planned{};
   if (session.dry_run || proposes || interactive) {
     body.dry_run = true;
-    TRY(planned, session.call(contract::kPromote, body));
+    TRY(planned, session.call(contract::kPromoteConfigs, body));
     if (session.dry_run) {
       TRYV(print_promotion(session, options, planned));
       if (planned.rejection) return fail(*planned.rejection);
@@ -352,7 +352,7 @@ Result<> run_promote(Session& session, PromoteOptions options) {
   }
   if (proposes) return promote_for_review(session, options, std::move(body), planned);
   if (session.dry_run) return {};
-  TRY(const auto result, session.call(contract::kPromote, body));
+  TRY(const auto result, session.call(contract::kPromoteConfigs, body));
   return print_promotion(session, options, result);
 }
 

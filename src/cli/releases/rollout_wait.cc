@@ -53,12 +53,12 @@ std::string describe_rollout_progress(Session& session, const RolloutStatus& rol
   if (sample == nullptr) return "";
   const std::set<NodeId> missing(sample->missing_nodes.begin(), sample->missing_nodes.end());
   if (sample->rule.slot_count() == 0 && sample->rule.members.empty())
-    return missing.empty() ? "" : format_missing_nodes(missing);
+    return missing.empty() ? "" : format_unreachable_nodes(missing);
   const std::string step = sample->rule.slot_count() == 0
                                ? tr("first on {}", escape_for_terminal(format_list(sample->rule.members)))
                                : format_slot_percent(sample->rule.slot_count()) + "%";
   const std::string text = states.total() == 0 ? step : fmt::format("{}: {}", step, format_state_counts(states));
-  if (!missing.empty()) return fmt::format("{}; {}", text, format_missing_nodes(missing));
+  if (!missing.empty()) return fmt::format("{}; {}", text, format_unreachable_nodes(missing));
   return is_watched ? text : tr("{} (not watched)", text);
 }
 
@@ -66,7 +66,7 @@ std::string describe_rollout_progress(Session& session, const RolloutStatus& rol
 std::string describe_instance_refusals(Session& session, const RolloutStatus& rollout) {
   std::string lines;
   std::size_t count = 0;
-  contract::InstanceFilter filter{.prefix = common_address_prefix(rollout), .page = {.limit = PageRequest::kMaxLimit}};
+  contract::ListInstancesRequest filter{.prefix = common_address_prefix(rollout), .page = {.limit = PageRequest::kMaxLimit}};
   do {
     const auto page = session.call(contract::kListInstances, filter);
     if (!page) break;

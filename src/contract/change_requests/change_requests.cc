@@ -18,7 +18,7 @@ constexpr std::string_view kTitleLimits = R"({"maxLength": 200})", kItemLimits =
 Result<ProposedConfig> to_proposed_config(ProposedConfigSummary summary) {
   return ProposedConfig{.address = std::move(summary.address),
                         .remove = summary.remove,
-                        .format = summary.format.value_or(Format::text),
+                        .format = summary.format.value_or(ConfigFormat::text),
                         .secret = summary.secret,
                         .author = std::move(summary.author),
                         .base_release = summary.base_release,
@@ -34,13 +34,13 @@ Result<ProposedConfig> to_proposed_config(ProposedConfigSummary summary) {
 
 RecordDescriptor describe_change_request(const FieldBuilder<ChangeRequest>& configs) {
   using T = ChangeRequest;
-  return make_record(
-      TypeTag<T>(), {}, member<&T::number>("number").schema(kPositiveIntegerSchema),
+  return make_descriptor(
+      TypeTag<T>(), {}, member<&T::number>("number").with_schema(kPositiveIntegerSchema),
       member<&T::environment>("environment"), member<&T::title>("title"), member<&T::description>("description"),
-      member<&T::status>("status").schema(R"({"enum": ["open", "sent_back", "published", "withdrawn"]})"),
+      member<&T::status>("status").with_schema(R"({"enum": ["open", "sent_back", "published", "withdrawn"]})"),
       member<&T::author>("author", "The user who opened it"), member<&T::created_at>("created"),
       member<&T::updated_at>("updated"),
-      member<&T::revision>("revision", "The revision of its contents, for If-Match").schema(kPositiveIntegerSchema),
+      member<&T::revision>("revision", "The revision of its contents, for If-Match").with_schema(kPositiveIntegerSchema),
       member<&T::authors>(
           "authors",
           "The users who cannot approve it: they opened it, changed its contents, or created the access key that did"),
@@ -63,7 +63,7 @@ RecordDescriptor describe_change_request(const FieldBuilder<ChangeRequest>& conf
       member<&T::reviewers>("reviewers", "The users who are asked for a review").omit_empty(),
       member<&T::published_revision>("published_revision", "The revision in which its configs were published")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       configs, ignored_member<&T::events>());
 }
 
@@ -77,7 +77,7 @@ std::string change_request_example(std::string_view extra_members) {
 
 template <auto pointer>
 auto change_request_path_param() {
-  return path_param<pointer>("number", "The number of the change request", "12").schema(kPositiveIntegerSchema);
+  return path_param<pointer>("number", "The number of the change request", "12").with_schema(kPositiveIntegerSchema);
 }
 
 Result<> validate_change_request_item(const ChangeRequestItem& item) {
@@ -118,11 +118,11 @@ Result<> validate_publish_change_request(const PublishChangeRequest& request) {
 
 RecordDescriptor describe(TypeTag<ProposedConfigSummary> tag) {
   using T = ProposedConfigSummary;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "ProposedConfig", .description = "The proposed change of a config"},
       member<&T::address>("address", "environment/application/cluster/name"),
       member<&T::base_release>("base_release", "The published release when the content was written; 0: none"),
-      member<&T::author>("author", "The author of the content"), source_member<&T::source>(),
+      member<&T::author>("author", "The author of the content"), release_source_field<&T::source>(),
       member<&T::remove>("delete", "true: the config is deleted").omit_empty(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
       member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it")
@@ -139,12 +139,12 @@ RecordDescriptor describe(TypeTag<ProposedConfigSummary> tag) {
           .omit_empty(),
       member<&T::release_number>("release", "The release with which it was published")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::draft_revision>(
           "draft_revision",
           "The revision of the draft with this content. It follows corrections, and is removed by the publish")
           .omit_empty()
-          .schema(kPositiveIntegerSchema));
+          .with_schema(kPositiveIntegerSchema));
 }
 
 ProposedConfigSummary to_proposed_config_summary(const ProposedConfig& config) {
@@ -175,7 +175,7 @@ RecordDescriptor describe(TypeTag<ChangeRequest>) {
 RecordDescriptor describe(TypeTag<ChangeRequestResponse> tag) {
   static const std::string kExample = change_request_example(R"("configs": [
     {"address": "prod/order-service/default/application.yaml", "base_release": 3, "author": "li", "format": "yaml"}])");
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "ChangeRequest",
                       .description = "Configs that are reviewed and published together, without contents",
                       .example = kExample},
@@ -190,7 +190,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestResponse> tag) {
 
 RecordDescriptor describe(TypeTag<ProposedConfigDetails> tag) {
   using T = ProposedConfigDetails;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ProposedConfigWithContent",
        .description = "The proposed change with its content, as far as the caller may see it; only until the change "
@@ -208,23 +208,23 @@ RecordDescriptor describe(TypeTag<ProposedConfigDetails> tag) {
 
 RecordDescriptor describe(TypeTag<ReviewEvent> tag) {
   using T = ReviewEvent;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "ReviewEvent"}, member<&T::time>("time"), member<&T::user>("user"),
       member<&T::action>("what", "fail: it could not be published at the scheduled time; text contains the reason")
-          .schema(
+          .with_schema(
               R"({"enum": ["open", "update", "reviewers", "comment", "approve", "send_back", "schedule", "unschedule",
                                          "gray", "gray_hold", "gray_abandon", "fail", "publish", "withdraw"]})"),
       member<&T::revision>("revision", "The revision of the contents at that time"),
       member<&T::text>("text").omit_empty(),
       member<&T::address>("address", "The config to which a comment refers").omit_empty(),
-      member<&T::line>("line", "The line of its new content at that time").omit_empty().schema(kPositiveIntegerSchema),
-      member<&T::id>("id", "Unique in the change request").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::line>("line", "The line of its new content at that time").omit_empty().with_schema(kPositiveIntegerSchema),
+      member<&T::id>("id", "Unique in the change request").omit_empty().with_schema(kPositiveIntegerSchema),
       member<&T::thread>("thread", "For a reply: the id of the first comment")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::current_line>("current_line", "Where the line is in the current content")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::outdated>("outdated", "true: the line was changed since, or the config was removed from the request")
           .omit_empty(),
       member<&T::quote>("quote", "The text of the line at that time").omit_empty(),
@@ -243,7 +243,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestWithContent> tag) {
      "published_format": "yaml", "published_secret": false, "diff": "@@ -1 +1 @@\n-pool: 5\n+pool: 20\n"}],
     "events": [{"time": "2026-01-02T03:04:05.678Z", "user": "li", "what": "open", "revision": 57},
                {"time": "2026-01-02T03:04:05.678Z", "user": "zhang", "what": "approve", "revision": 57}])");
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ChangeRequestWithContent",
        .description = "A change request with contents, comments and reviews",
@@ -259,7 +259,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestWithContent> tag) {
 
 RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
   using T = ChangeRequestItem;
-  return with_validator<T, validate_change_request_item>(make_record(
+  return with_validator<T, validate_change_request_item>(make_descriptor(
       tag,
       {.name = "ChangeRequestItem",
        .description = "A config of a change request: one of `content`, `draft_revision`, `delete` and `keep`"},
@@ -269,7 +269,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
           "draft_revision",
           "Use the content of the draft, if it still has this revision. The draft is kept until the "
           "change request is published.")
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::format>("format").with_codec(optional_format_codec()),
       member<&T::remove>("delete", "Delete the config instead").omit_empty(),
       member<&T::expected_revision>("if_match", "The expected revision of the config; 0: it must not exist"),
@@ -281,33 +281,33 @@ RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
 
 RecordDescriptor describe(TypeTag<NewChangeRequest> tag) {
   using T = NewChangeRequest;
-  return make_record(tag, {.name = "NewChangeRequest", .example = R"({"title": "Raise pool size", "configs": [
+  return make_descriptor(tag, {.name = "NewChangeRequest", .example = R"({"title": "Raise pool size", "configs": [
                    {"address": "prod/order-service/default/application.yaml", "draft_revision": 44},
                    {"address": "prod/order-service/default/old.yaml", "delete": true}]})"},
-                     member<&T::title>("title").schema(kTitleLimits),
-                     member<&T::description>("description").defaulted(),
-                     member<&T::configs>("configs", "All configs of the same environment").schema(kItemLimits),
+                     member<&T::title>("title").with_schema(kTitleLimits),
+                     member<&T::description>("description").default_if_absent(),
+                     member<&T::configs>("configs", "All configs of the same environment").with_schema(kItemLimits),
                      member<&T::reviewers>("reviewers", "The users to ask for a review. They must be able to approve")
                          .omit_empty()
-                         .schema(kReviewerLimits));
+                         .with_schema(kReviewerLimits));
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestEdit> tag) {
   using T = ChangeRequestEdit;
-  return with_validator<T, validate_change_request_edit>(make_record(
-      tag, {}, member<&T::title>("title").schema(kTitleLimits), member<&T::description>("description"),
+  return with_validator<T, validate_change_request_edit>(make_descriptor(
+      tag, {}, member<&T::title>("title").with_schema(kTitleLimits), member<&T::description>("description"),
       member<&T::configs>(
           "configs", "All configs that the change request has afterwards. Use `keep` for those that stay as they are")
-          .schema(kItemLimits),
-      member<&T::reviewers>("reviewers", "All users who are asked for a review afterwards").schema(kReviewerLimits)));
+          .with_schema(kItemLimits),
+      member<&T::reviewers>("reviewers", "All users who are asked for a review afterwards").with_schema(kReviewerLimits)));
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestNumber> tag) {
-  return make_record(tag, {}, change_request_path_param<&ChangeRequestNumber::number>());
+  return make_descriptor(tag, {}, change_request_path_param<&ChangeRequestNumber::number>());
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestRef> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {}, change_request_path_param<&ChangeRequestRef::number>(),
       header_param<&ChangeRequestRef::if_match>(
           "If-Match", "The revision of the reviewed contents, in quotation marks; 412 if they have changed since",
@@ -319,7 +319,7 @@ ChangeRequestRef make_change_request_ref(std::uint64_t number, std::optional<Rev
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestUpdate> tag) {
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ChangeRequestChange",
        .description = "Absent members stay unchanged. New contents remove the approvals.",
@@ -329,14 +329,14 @@ RecordDescriptor describe(TypeTag<ChangeRequestUpdate> tag) {
 
 RecordDescriptor describe(TypeTag<ChangeRequestFilter> tag) {
   using T = ChangeRequestFilter;
-  return with_validator<T, validate_change_request_filter>(make_record(
+  return with_validator<T, validate_change_request_filter>(make_descriptor(
       tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
       query_param<&T::status>(
           "status",
           "Only requests with this status; closed: published or withdrawn; all: any. Default: open requests "
           "and those that were sent back",
           R"("open")")
-          .schema(R"({"enum": ["open", "sent_back", "published", "withdrawn", "closed", "all"]})"),
+          .with_schema(R"({"enum": ["open", "sent_back", "published", "withdrawn", "closed", "all"]})"),
       query_param<&T::author>("author", "Only requests of this user", R"("li")"),
       query_param<&T::awaiting_caller>(
           "waiting",
@@ -346,13 +346,13 @@ RecordDescriptor describe(TypeTag<ChangeRequestFilter> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestQuery> tag) {
-  return make_record(tag, {}, flattened_member<&ChangeRequestQuery::filter>(),
+  return make_descriptor(tag, {}, flattened_member<&ChangeRequestQuery::filter>(),
                      flattened_member<&ChangeRequestQuery::page>());
 }
 
 RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
   using T = ReviewRequest;
-  return with_validator<T, validate_review>(make_record(
+  return with_validator<T, validate_review>(make_descriptor(
       tag, {.name = "Review", .example = R"({"verdict": "comment", "text": "why 20?",
              "address": "prod/order-service/default/application.yaml", "line": 1})"},
       flattened_member<&T::request>(),
@@ -360,13 +360,13 @@ RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
                           "approve requires If-Match. send_back: requests changes from the author, and removes the "
                           "approvals. withdraw: possible for its author, and for users who may publish all configs. "
                           "resolve and unresolve require `thread`.")
-          .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
+          .with_schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
       member<&T::text>("text", "Required for comment and send_back").omit_empty(),
       member<&T::address>("address", "The config to which the comment refers").formerly("key").omit_empty(),
-      member<&T::line>("line", "The line of its new content").schema(kPositiveIntegerSchema),
+      member<&T::line>("line", "The line of its new content").with_schema(kPositiveIntegerSchema),
       member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::configs>("configs",
                           "For approve: the configs that the user has seen. The approval counts only for these, even "
                           "if the user has since been granted a role. Absent: all that the user may read now")
@@ -374,13 +374,13 @@ RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<NamedTargeting> tag) {
-  return make_record(tag, {}, member<&NamedTargeting::name>("name").schema(R"({"maxLength": 64})"),
+  return make_descriptor(tag, {}, member<&NamedTargeting::name>("name").with_schema(R"({"maxLength": 64})"),
                      flattened_member<&NamedTargeting::targeting>());
 }
 
 RecordDescriptor describe(TypeTag<PublishChangeRequest> tag) {
   using T = PublishChangeRequest;
-  return with_validator<T, validate_publish_change_request>(make_record(
+  return with_validator<T, validate_publish_change_request>(make_descriptor(
       tag, {.name = "PublishChangeRequest", .example = "{}"}, flattened_member<&T::request>(),
       comment_query_param<&T::comment>(),
       member<&T::publish_at>("at", "Publish at this time, with the permissions of the caller; absent: now"),

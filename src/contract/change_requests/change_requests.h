@@ -22,7 +22,7 @@ struct ProposedConfigSummary {
   ReleaseNumber base_release = 0;
   std::string author;
   bool remove = false;
-  std::optional<Format> format;  // absent for a deletion
+  std::optional<ConfigFormat> format;  // absent for a deletion
   std::optional<bool> secret;
   bool masked = false;
   ReleaseNumber release_number = 0;
@@ -50,7 +50,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestResponse>);
 struct ProposedConfigDetails : ProposedConfigSummary {
   ReleaseNumber published_release = 0;  // the current release; 0: not published
   std::optional<bool> outdated{};            // it was published since the request was made, which must be updated
-  std::optional<Format> published_format{};  // absent also if it is not published
+  std::optional<ConfigFormat> published_format{};  // absent also if it is not published
   std::optional<bool> published_secret{};    // also of a deleted config, which stays secret when it is published again
   std::optional<std::string> content{}, published_content{}, diff{};
 };
@@ -74,7 +74,7 @@ struct ChangeRequestItem {
   bool remove = false;
   bool keep = false;  // as it is in the change request, also if it is outdated
   std::optional<std::string> content{};
-  std::optional<Format> format{};                       // absent: the format of the config, otherwise by its name
+  std::optional<ConfigFormat> format{};                       // absent: the format of the config, otherwise by its name
   std::optional<bool> secret{};                         // absent: unchanged
   std::optional<Revision> draft_revision{};             // the revision of the draft with the content
   std::optional<Revision> expected_revision{};          // of the config; 0: it must not exist
@@ -156,7 +156,7 @@ inline constexpr Operation<ChangeRequestQuery, Page<ChangeRequestResponse>> kLis
      .id = "listChangeRequests",
      .tag = "Change requests",
      .summary = "List change requests, latest first",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The requests, each with the configs whose drafts the caller may read"}}}}};
 
 inline constexpr Operation<NewChangeRequest, ChangeRequestResponse> kOpenChangeRequest{
@@ -166,7 +166,7 @@ inline constexpr Operation<NewChangeRequest, ChangeRequestResponse> kOpenChangeR
      .tag = "Change requests",
      .summary = "Open a change request",
      .description = "The contents are validated as for publishing. Requires permission to edit drafts there.",
-     .features = kMutation | kPipeline,
+     .features = kMutation | kAcceptsPipelineHeader,
      .responses = {{{201, "The change request is open; nothing is published"},
                     {200,
                      "A request with these contents was sent back and is not reopened; or a pipeline has one open"}}},
@@ -177,7 +177,7 @@ inline constexpr Operation<ChangeRequestNumber, ChangeRequestWithContent> kReadC
      .id = "readChangeRequest",
      .tag = "Change requests",
      .summary = "Read a change request with its differences, comments and reviews",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The change request"}}},
      .extra_statuses = {404}}};
 
@@ -188,7 +188,7 @@ inline constexpr Operation<ChangeRequestUpdate, ChangeRequestResponse> kUpdateCh
      .tag = "Change requests",
      .summary = "Update a change request, or request another review",
      .description = "{} changes nothing and requests another review.",
-     .features = kMutation | kPipeline,
+     .features = kMutation | kAcceptsPipelineHeader,
      .responses = {{{200, "The change request; if it was sent back, it is open again"}}},
      .extra_statuses = {404, 412}}};
 
@@ -201,7 +201,7 @@ inline constexpr Operation<ReviewRequest, ChangeRequestResponse> kReviewChangeRe
      .description =
          "An approval counts for the configs that the user may publish, unless the user has opened or changed "
          "the request. Access keys cannot approve.",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The change request"}}},
      .extra_statuses = {404, 412}}};
 
@@ -212,7 +212,7 @@ inline constexpr Operation<PublishChangeRequest, RawResponse> kPublishChangeRequ
      .id = "publishChangeRequest",
      .tag = "Change requests",
      .summary = "Publish a change request in one commit, now or at a scheduled time",
-     .features = kIdempotencyKey | kEmergency,
+     .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader,
      .responses = {{{.status = 200,
                      .description = "All configs were published",
                      .response_codec = default_codec<CommitResponse>},
@@ -232,7 +232,7 @@ inline constexpr Operation<ChangeRequestNumber, ChangeRequestResponse> kUnschedu
      .id = "unscheduleChangeRequest",
      .tag = "Change requests",
      .summary = "Cancel the schedule of a change request",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The change request"}}},
      .extra_statuses = {404, 412}}};
 

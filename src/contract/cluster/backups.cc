@@ -4,11 +4,11 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<BackupInfo> tag) {
   using T = BackupInfo;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Backup"}, member<&T::name>("name"), member<&T::size_bytes>("size", "The size in bytes"),
       member<&T::created_at>("time"), member<&T::revision>("revision"),
       member<&T::timeline>("timeline", "Each restore begins a new timeline").omit_empty(),
-      member<&T::outcome>("outcome").schema(R"({"enum": ["verified", "not_verified", "unreadable"]})"),
+      member<&T::outcome>("outcome").with_schema(R"({"enum": ["verified", "not_verified", "unreadable"]})"),
       member<&T::verified_at>("verified", "When all its rows were read for verification"),
       member<&T::restore_tested_at>("restored", "When a node was restored from it and responded, as a test"),
       member<&T::error>("error", "Why it cannot be read").omit_empty());
@@ -16,7 +16,7 @@ RecordDescriptor describe(TypeTag<BackupInfo> tag) {
 
 RecordDescriptor describe(TypeTag<ListBackupsResponse> tag) {
   using T = ListBackupsResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Backups", .example = R"({"schedule": "0 3 * * *", "next": "2026-01-03T03:00:00.000Z",
           "location": "/var/lib/config-center/backups/", "last_attempt": "2026-01-02T03:00:00.000Z",
           "successes": 1, "failures": 0, "items": [{"name": "20260102T030000Z-r42.ccbackup",

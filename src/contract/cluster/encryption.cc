@@ -4,12 +4,12 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<EncryptionKeyUsage> tag) {
   using T = EncryptionKeyUsage;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "EncryptionKeyUse"}, member<&T::id>("id"),
       member<&T::state>("state",
                         "current: it encrypts; old: it is deleted when nothing needs it; missing: it was lost "
                         "in a restore, so what it has encrypted cannot be read")
-          .schema(R"({"enum": ["current", "old", "missing"]})"),
+          .with_schema(R"({"enum": ["current", "old", "missing"]})"),
       member<&T::content_count>("contents",
                                 "Secret releases and gray contents, drafts, and contents and comments of change "
                                 "requests"),
@@ -20,7 +20,7 @@ RecordDescriptor describe(TypeTag<EncryptionKeyUsage> tag) {
 
 RecordDescriptor describe(TypeTag<ObserverKeyStatus> tag) {
   using T = ObserverKeyStatus;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "ObserverKeys"}, member<&T::node>("node"),
       member<&T::environments>("environments", "The environments whose data keys it receives; * means all"),
       member<&T::has_voter_key>("has_voter_key",
@@ -30,7 +30,7 @@ RecordDescriptor describe(TypeTag<ObserverKeyStatus> tag) {
 
 RecordDescriptor describe(TypeTag<EncryptionStatus> tag) {
   using T = EncryptionStatus;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Encryption",
        .example = R"({"keys": 1, "current": true, "retired": true, "uses": [{"id": "5f1c09aa", "state": "current",

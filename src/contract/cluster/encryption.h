@@ -34,17 +34,17 @@ struct EncryptionStatus {
 };
 RecordDescriptor describe(TypeTag<EncryptionStatus>);
 
-inline constexpr Operation<Empty, EncryptionStatus> kReadEncryption{
+inline constexpr Operation<Empty, EncryptionStatus> kReadEncryptionStatus{
     {.path = "/v1/encryption",
      .id = "readEncryption",
      .tag = "Node",
      .summary = "Show the encryption of secret configs",
      .description = "Counts what each key encrypts, in the state and in the archive. Available only on voters. "
                     "Requires `operate`.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The encryption of secret configs"}}}}};
 
-inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryption{
+inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryptionKey{
     {.method = Method::post,
      .path = "/v1/encryption/rotate",
      .id = "rotateEncryption",
@@ -54,7 +54,7 @@ inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryption{
                     "decrypt the keyring. Before this, set it on all voters, and the previous one as "
                     "security.previous_encryption_key. The leader then encrypts everything again, and deletes the old "
                     "keys. Copies of SEALED(…) values outside config-center become invalid. Requires `operate`.",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The encryption of secret configs"}}},
      .extra_statuses = {408, 413}}};
 

@@ -14,23 +14,23 @@ Result<> validate_readiness_request(const ReadinessRequest& request) {
 
 RecordDescriptor describe(TypeTag<ReadinessRequest> tag) {
   using T = ReadinessRequest;
-  return with_validator<T, validate_readiness_request>(make_record(
+  return with_validator<T, validate_readiness_request>(make_descriptor(
       tag, {},
       query_param<&T::purpose>(
           "for", "reads (default); writes: the node must also have a leader, and neither may be stalled", R"("writes")")
-          .schema(R"({"enum": ["reads", "writes"]})")));
+          .with_schema(R"({"enum": ["reads", "writes"]})")));
 }
 
 RecordDescriptor describe(TypeTag<HealthCheck> tag) {
   using T = HealthCheck;
-  return make_record(tag, {}, member<&T::name>("name"),
-                     member<&T::status>("status").schema(R"({"enum": ["ok", "failing"]})"),
+  return make_descriptor(tag, {}, member<&T::name>("name"),
+                     member<&T::status>("status").with_schema(R"({"enum": ["ok", "failing"]})"),
                      member<&T::message>("message", "The meaning of the check, and the reason if it fails"));
 }
 
 RecordDescriptor describe(TypeTag<HealthReport> tag) {
   using T = HealthReport;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Health", .example = R"({"status": "ok", "revision": 42, "checks": [{"name": "reads", "status": "ok",
           "message": "published configs are served from memory"}, {"name": "writes", "status": "ok",
@@ -38,7 +38,7 @@ RecordDescriptor describe(TypeTag<HealthReport> tag) {
           "status": "ok", "message": "this node has the latest changes"}]})"},
       member<&T::status>("status",
                          "ok; degraded: reads are possible, but there is a problem; failing: reads are impossible")
-          .schema(R"({"enum": ["ok", "degraded", "failing"]})"),
+          .with_schema(R"({"enum": ["ok", "degraded", "failing"]})"),
       member<&T::revision>("revision"), member<&T::checks>("checks"));
 }
 

@@ -27,7 +27,7 @@ struct HealthReport {
 };
 RecordDescriptor describe(TypeTag<HealthReport>);
 
-inline constexpr Operation<Empty, RawResponse> kIsAlive{
+inline constexpr Operation<Empty, RawResponse> kLivenessProbe{
     {.path = "/livez",
      .id = "isAlive",
      .tag = "Node",
@@ -40,7 +40,7 @@ inline constexpr Operation<Empty, RawResponse> kIsAlive{
                      R"({"text/plain": {"schema": {"type": "string"}, "example": "ok\n"}})"}}},
      .excluded_statuses = {504}}};
 
-inline constexpr Operation<ReadinessRequest, RawResponse> kIsReady{
+inline constexpr Operation<ReadinessRequest, RawResponse> kReadinessProbe{
     {.path = "/readyz",
      .id = "isReady",
      .tag = "Node",

@@ -6,7 +6,7 @@
 namespace cc::contract {
 namespace {
 
-Result<> validate_instance_filter(const InstanceFilter& filter) {
+Result<> validate_instance_filter(const ListInstancesRequest& filter) {
   if (filter.address && filter.prefix) return fail(errors::KeyWithPrefix{});
   return {};
 }
@@ -41,12 +41,12 @@ const Codec& get_codec(TypeTag<ReportedApplyState>) {
 }
 
 const Codec& get_codec(TypeTag<InstanceState>) {
-  return response_enum_codec<InstanceState::unknown, InstanceState::unknown>();
+  return lenient_enum_codec<InstanceState::unknown, InstanceState::unknown>();
 }
 
 RecordDescriptor describe(TypeTag<InstanceStateCounts> tag) {
   using T = InstanceStateCounts;
-  return make_record(tag, {.name = "StateCounts", .description = "The number of instances in each state"},
+  return make_descriptor(tag, {.name = "StateCounts", .description = "The number of instances in each state"},
                      member<&T::applied>("applied", "As reported by the instances themselves"),
                      member<&T::refused>("refused", "As reported by the instances themselves"),
                      member<&T::running>("running", "They have kept waiting since they got the content"),
@@ -54,9 +54,9 @@ RecordDescriptor describe(TypeTag<InstanceStateCounts> tag) {
                      member<&T::unknown>("unknown", "They only read, or a node has not answered"));
 }
 
-RecordDescriptor describe(TypeTag<InstanceRefusal> tag) {
-  using T = InstanceRefusal;
-  return make_record(
+RecordDescriptor describe(TypeTag<InstanceConfigRefusal> tag) {
+  using T = InstanceConfigRefusal;
+  return make_descriptor(
       tag, {.name = "InstanceRefusal"}, member<&T::release_number>("release", "The refused release; 0: not known"),
       member<&T::gray_name>("gray", "The refused gray release; empty: the published content"),
       member<&T::reason>("reason", "Untrusted text; absent unless the caller may see that content").omit_empty(),
@@ -65,7 +65,7 @@ RecordDescriptor describe(TypeTag<InstanceRefusal> tag) {
 
 RecordDescriptor describe(TypeTag<Instance> tag) {
   using T = Instance;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Instance", .example = R"({"address": "prod/order-service/default/application.yaml", "ip": "10.0.0.7",
           "client": "order-service/2.1", "protocol": "config-center", "release": 3, "revision": 42,
@@ -89,7 +89,7 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
       member<&T::revision>("revision"),
       member<&T::gray_name>("gray",
                             "The gray release that the instance runs; empty: the content published for all instances"),
-      member<&T::is_outdated>("behind", "Whether there is a newer release"),
+      member<&T::has_outdated_release>("behind", "Whether there is a newer release"),
       member<&T::state>("state", "What is known about the instance and the content that it last received"),
       member<&T::refusal>("refusal", "The last content that it refused, even if it has received other content since"),
       member<&T::received_at>("received", "When it got its last content").omit_empty(),
@@ -106,22 +106,22 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
 
 RecordDescriptor describe(TypeTag<InstancePage> tag) {
   using T = InstancePage;
-  return make_record(tag, make_page_metadata(get_descriptor<Instance>()), member<&T::items>("items"),
+  return make_descriptor(tag, make_page_metadata(get_descriptor<Instance>()), member<&T::items>("items"),
                      member<&T::next>("next", "The cursor for the next page").omit_empty(),
                      member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-                     member<&T::warming_up>("filling", kWarmingUpDescription).omit_empty());
+                     member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<InstanceCountsRequest> tag) {
   using T = InstanceCountsRequest;
-  return make_record(
+  return make_descriptor(
       tag, {},
       query_param<&T::address>("address", "The config", R"("prod/order-service/default/application.yaml")").required());
 }
 
 RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
   using T = ReleaseInstanceCount;
-  return make_record(tag, {.name = "InstanceCount"}, member<&T::release_number>("release"),
+  return make_descriptor(tag, {.name = "InstanceCount"}, member<&T::release_number>("release"),
                      member<&T::gray_name>("gray", "The gray release; empty: the content published for all instances"),
                      member<&T::instances>("instances", "The number of instances that last received this content"),
                      member<&T::states>("states"));
@@ -129,24 +129,24 @@ RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
 
 RecordDescriptor describe(TypeTag<ApplicationInstanceCount> tag) {
   using T = ApplicationInstanceCount;
-  return make_record(tag, {.name = "ApplicationInstances"}, member<&T::application>("application", "Empty: not known"),
+  return make_descriptor(tag, {.name = "ApplicationInstances"}, member<&T::application>("application", "Empty: not known"),
                      member<&T::instances>("instances"), member<&T::states>("states"));
 }
 
 RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
   using T = InstanceCountsResponse;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "gray": "", "instances": 18,
           "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
                      member<&T::items>("items"),
                      member<&T::applications>("applications", "The same instances by their application").omit_empty(),
                      member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-                     member<&T::warming_up>("filling", kWarmingUpDescription).omit_empty());
+                     member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
   using T = ReportedConfig;
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::address>("address").formerly("key"),
       member<&T::revision>("revision",
                            "X-Config-Revision of the content; absent: the content that the instance last received")
@@ -155,18 +155,18 @@ RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
 
 RecordDescriptor describe(TypeTag<InstanceReport> tag) {
   using T = InstanceReport;
-  return with_validator<T, validate_instance_report>(make_record(
+  return with_validator<T, validate_instance_report>(make_descriptor(
       tag, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
           "configs": [{"address": "prod/order-service/default/application.yaml", "revision": 42}]})"},
       member<&T::state>("state", "applying: the instance is still applying the content, which can take minutes"),
       member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").omit_empty(),
-      member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})")));
+      member<&T::configs>("configs").with_schema(R"({"minItems": 1, "maxItems": 1000})")));
 }
 
-RecordDescriptor describe(TypeTag<InstanceFilter> tag) {
-  using T = InstanceFilter;
+RecordDescriptor describe(TypeTag<ListInstancesRequest> tag) {
+  using T = ListInstancesRequest;
   return with_validator<T, validate_instance_filter>(
-      make_record(tag, {}, query_param<&T::address>("address", "Only instances that read this config"),
+      make_descriptor(tag, {}, query_param<&T::address>("address", "Only instances that read this config"),
                   query_param<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
                   flattened_member<&T::page>()));
 }

@@ -18,17 +18,17 @@ const Codec& get_codec(TypeTag<InstanceState>);
 const Codec& get_codec(TypeTag<ReportedApplyState>);
 RecordDescriptor describe(TypeTag<InstanceStateCounts>);
 // The description of a member "filling".
-inline constexpr std::string_view kWarmingUpDescription =
+inline constexpr std::string_view kWarmingUpFieldDescription =
     "A node has started within the last minute: instances that have not asked again since may be missing";
 
 // The last content that an instance has refused.
-struct InstanceRefusal {
+struct InstanceConfigRefusal {
   ReleaseNumber release_number = 0;  // 0: not known
   std::string gray_name{};
   std::string reason{};  // untrusted; empty for a caller who may not see that content
   Timestamp time{};
 };
-RecordDescriptor describe(TypeTag<InstanceRefusal>);
+RecordDescriptor describe(TypeTag<InstanceConfigRefusal>);
 
 struct Instance {
   std::string address, ip, user_agent, name, protocol;
@@ -38,9 +38,9 @@ struct Instance {
   ReleaseNumber release_number = 0;
   Revision revision = 0;
   std::string gray_name;
-  bool is_outdated = false;
+  bool has_outdated_release = false;
   InstanceState state = InstanceState::unknown;
-  std::optional<InstanceRefusal> refusal{};  // kept even after the instance receives other content
+  std::optional<InstanceConfigRefusal> refusal{};  // kept even after the instance receives other content
   Timestamp received_at{}, last_seen_at{};
   NodeId node{};
   std::string site{};
@@ -102,18 +102,18 @@ struct InstanceReport {
 RecordDescriptor describe(TypeTag<InstanceReport>);
 
 // At most one of `address` and `prefix` may be set.
-struct InstanceFilter {
+struct ListInstancesRequest {
   std::optional<std::string> address{}, prefix{};
   PageRequest page{};
 };
-RecordDescriptor describe(TypeTag<InstanceFilter>);
+RecordDescriptor describe(TypeTag<ListInstancesRequest>);
 
-inline constexpr Operation<InstanceFilter, InstancePage> kListInstances{
+inline constexpr Operation<ListInstancesRequest, InstancePage> kListInstances{
     {.path = "/v1/instances",
      .id = "listInstances",
      .tag = "Configs",
      .summary = "List the instances of configs, with their releases and states",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "The programs that wait at any node, or have read within 15 minutes, for configs that the "
@@ -124,11 +124,11 @@ inline constexpr Operation<InstanceCountsRequest, InstanceCountsResponse> kCount
      .id = "countInstances",
      .tag = "Configs",
      .summary = "Count the instances of a config, by release, application and state",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};
 
-inline constexpr Operation<InstanceReport, Empty> kReportInstance{
+inline constexpr Operation<InstanceReport, Empty> kReportInstanceState{
     {.method = Method::post,
      .path = "/v1/instances/reports",
      .id = "reportInstance",

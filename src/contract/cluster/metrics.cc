@@ -37,15 +37,15 @@ const Codec& metric_series_codec() {
 RecordDescriptor describe(TypeTag<MetricsRequest> tag) {
   using T = MetricsRequest;
   return with_validator<T, validate_metrics_request>(
-      make_record(tag, {},
+      make_descriptor(tag, {},
                   query_param<&T::minutes>("minutes", "The period up to now", "60")
-                      .schema(R"({"minimum": 1, "maximum": 60, "default": 60})"),
+                      .with_schema(R"({"minimum": 1, "maximum": 60, "default": 60})"),
                   query_param<&T::node>("node", "Only this node; default: all", "1")));
 }
 
 RecordDescriptor describe(TypeTag<MetricSamples> tag) {
   using T = MetricSamples;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "RecentMetrics",
        .example = R"({"node_id": 1, "nodes": [1, 2, 3], "step_seconds": 10, "start": "2026-01-02T03:04:05.678Z",

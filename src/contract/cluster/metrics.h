@@ -44,14 +44,14 @@ struct MetricSamples {
 };
 RecordDescriptor describe(TypeTag<MetricSamples>);
 
-inline constexpr Operation<MetricsRequest, MetricSamples> kRecentMetrics{
+inline constexpr Operation<MetricsRequest, MetricSamples> kReadRecentMetrics{
     {.path = "/v1/metrics/recent",
      .id = "recentMetrics",
      .tag = "Node",
      .summary = "Read metrics of the nodes for charts of the last hour",
      .description = "For several nodes, requests, errors and watchers are sums. disk_free_bytes is the lowest value of "
                     "a node, and the other series have the highest.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "For each series one sample every step_seconds, oldest first; null if nothing was measured"}}},
      .extra_statuses = {404}}};

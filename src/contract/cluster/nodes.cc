@@ -61,24 +61,24 @@ const Codec& get_codec(TypeTag<NodeId>) {
 
 RecordDescriptor describe(TypeTag<PendingWork> tag) {
   using T = PendingWork;
-  return make_record(
+  return make_descriptor(
       tag, {},
       member<&T::kind>("kind",
                        "write: to the log on its disk; apply: of committed changes to its state; commit: an "
                        "entry waits for a majority")
-          .schema(R"({"enum": ["write", "apply", "commit"]})"),
+          .with_schema(R"({"enum": ["write", "apply", "commit"]})"),
       member<&T::age>("age_ms"));
 }
 
 RecordDescriptor describe(TypeTag<MemberInfo> tag) {
   using T = MemberInfo;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Member"}, member<&T::node>("node"),
       member<&T::address>("address", "The address for the other nodes"),
       member<&T::membership>("membership",
                              "voter; observer: replicates and serves reads, but does not vote; joining: "
                              "becomes a voter when it has caught up")
-          .schema(R"({"enum": ["voter", "observer", "joining"]})"),
+          .with_schema(R"({"enum": ["voter", "observer", "joining"]})"),
       member<&T::site>("site", "Its raft.site; absent: the default site").omit_empty(),
       member<&T::is_leader>("is_leader").formerly("leads"),
       member<&T::reachable>("reachable",
@@ -104,7 +104,7 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
 
 RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
   using T = ClusterStatus;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "ClusterStatus",
                       .description = "The members after a change, as known by this node",
                       .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
@@ -116,7 +116,7 @@ RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
           "address": "10.0.0.4:7848", "membership": "joining", "is_leader": false, "reachable": false,
           "match": 0, "behind": 57}]})"},
                      member<&T::node_id>("node_id"),
-                     member<&T::role>("role").schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
+                     member<&T::role>("role").with_schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
                      member<&T::leader_id>("leader_id", "0: there is no leader").with_codec(leader_id_codec()),
                      member<&T::term>("term"),
                      member<&T::stale>("stale",
@@ -128,7 +128,7 @@ RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
 
 RecordDescriptor describe(TypeTag<ObjectCounts> tag) {
   using T = ObjectCounts;
-  return make_record(tag, {}, member<&T::environments>("environments"), member<&T::applications>("applications"),
+  return make_descriptor(tag, {}, member<&T::environments>("environments"), member<&T::applications>("applications"),
                      member<&T::configs>("configs"), member<&T::releases>("releases"), member<&T::drafts>("drafts"),
                      member<&T::users>("users"), member<&T::access_keys>("keys"),
                      member<&T::audit_records>("audit_records"));
@@ -136,14 +136,14 @@ RecordDescriptor describe(TypeTag<ObjectCounts> tag) {
 
 RecordDescriptor describe(TypeTag<StateChecksum> tag) {
   using T = StateChecksum;
-  return make_record(tag, {}, member<&T::revision>("revision"),
+  return make_descriptor(tag, {}, member<&T::revision>("revision"),
                      member<&T::applied_index>("applied", "The index of the latest applied entry"),
                      member<&T::sha256>("sha256"));
 }
 
 RecordDescriptor describe(TypeTag<NodeStatus> tag) {
   using T = NodeStatus;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Node",
        .description = "The state of this node, and what it knows about its cluster",
@@ -178,39 +178,39 @@ RecordDescriptor describe(TypeTag<NodeStatus> tag) {
 
 RecordDescriptor describe(TypeTag<NodeStatusRequest> tag) {
   using T = NodeStatusRequest;
-  return make_record(
+  return make_descriptor(
       tag, {},
       query_param<&T::include_checksum>(
           "checksum", "true: also return a checksum of the whole state. Requires `operate`.", R"("true")")
-          .schema(R"({"type": "string", "enum": ["true", "false"]})"));
+          .with_schema(R"({"type": "string", "enum": ["true", "false"]})"));
 }
 
 RecordDescriptor describe(TypeTag<AddMemberRequest> tag) {
   using T = AddMemberRequest;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "AddMemberRequest", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
       member<&T::node>("node"), member<&T::address>("address", "host:port, its raft.address"),
-      member<&T::observer>("observer", "The node will never vote").defaulted());
+      member<&T::observer>("observer", "The node will never vote").default_if_absent());
 }
 
 RecordDescriptor describe(TypeTag<RemoveMemberRequest> tag) {
   using T = RemoveMemberRequest;
-  return make_record(tag, {},
+  return make_descriptor(tag, {},
                      path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4")
                          .with_codec(node_path_codec()));
 }
 
 RecordDescriptor describe(TypeTag<ChangeMembershipRequest> tag) {
   using T = ChangeMembershipRequest;
-  return with_validator<T, validate_membership>(make_record(
+  return with_validator<T, validate_membership>(make_descriptor(
       tag, {.name = "MembershipChange", .example = R"({"membership": "observer"})"},
       path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").with_codec(node_path_codec()),
-      member<&T::membership>("membership").schema(R"({"enum": ["voter", "observer"]})")));
+      member<&T::membership>("membership").with_schema(R"({"enum": ["voter", "observer"]})")));
 }
 
 RecordDescriptor describe(TypeTag<TransferLeadershipRequest> tag) {
   using T = TransferLeadershipRequest;
-  return make_record(tag, {.name = "LeadershipTransfer", .example = R"({"to": 2})"},
+  return make_descriptor(tag, {.name = "LeadershipTransfer", .example = R"({"to": 2})"},
                      member<&T::target>("to", "The new leader; default: the most up-to-date node"));
 }
 

@@ -103,15 +103,15 @@ struct TransferLeadershipRequest {
 };
 RecordDescriptor describe(TypeTag<TransferLeadershipRequest>);
 
-inline constexpr Operation<NodeStatusRequest, NodeStatus> kReadCluster{
+inline constexpr Operation<NodeStatusRequest, NodeStatus> kReadNodeStatus{
     {.path = "/v1/cluster",
      .id = "readCluster",
      .tag = "Node",
      .summary = "Show the state of this node and its cluster",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The node"}}}}};
 
-inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddNode{
+inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddMember{
     {.method = Method::post,
      .path = "/v1/cluster/members",
      .id = "addNode",
@@ -122,7 +122,7 @@ inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddNode{
 
 // This operation and the leadership transfer can repair a cluster whose nodes cannot catch up, so stale nodes accept
 // them. That is safe because the leader checks both.
-inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
+inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeMembership{
     {.method = Method::put,
      .path = "/v1/cluster/members/{node}",
      .id = "changeNode",
@@ -140,7 +140,7 @@ inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
           "is_leader": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveNode{
+inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveMember{
     {.method = Method::delete_,
      .path = "/v1/cluster/members/{node}",
      .id = "removeNode",

@@ -18,20 +18,20 @@ const Codec& lag_seconds_codec() {
 
 RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint> tag) {
   using T = ProjectionStatus::Endpoint;
-  return make_record(tag, {}, member<&T::address>("address"),
+  return make_descriptor(tag, {}, member<&T::address>("address"),
                      member<&T::role>("role", "Empty if the server does not respond")
-                         .schema(R"({"enum": ["primary", "replica", ""]})"),
+                         .with_schema(R"({"enum": ["primary", "replica", ""]})"),
                      member<&T::revision>("revision"), member<&T::error>("error").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ProjectionStatus::ConnectionCounts> tag) {
   using T = ProjectionStatus::ConnectionCounts;
-  return make_record(tag, {}, member<&T::open>("open"), member<&T::in_use>("in_use"));
+  return make_descriptor(tag, {}, member<&T::open>("open"), member<&T::in_use>("in_use"));
 }
 
 RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
   using T = ProjectionStatus;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Projection",
        .description = "The state of a copy outside the nodes",
@@ -45,7 +45,7 @@ RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
       member<&T::lag_revisions>("lag_revisions", "The number of this node's revisions that the copy lacks"),
       member<&T::lag>("lag_seconds", "The age of the oldest change that the copy lacks")
           .with_codec(lag_seconds_codec())
-          .schema(R"({"minimum": 0})"),
+          .with_schema(R"({"minimum": 0})"),
       member<&T::is_writer>("writing", "Whether this node writes the copy, as the leader does"),
       member<&T::endpoints>("endpoints", "The servers, as seen by this node"),
       member<&T::batch_count>(
@@ -58,26 +58,26 @@ RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
 
 RecordDescriptor describe(TypeTag<ArchivePosition> tag) {
   using T = ArchivePosition;
-  return make_record(tag, {.name = "FeedPosition"}, member<&T::release_id>("release"), member<&T::audit_id>("audit"));
+  return make_descriptor(tag, {.name = "FeedPosition"}, member<&T::release_id>("release"), member<&T::audit_id>("audit"));
 }
 
 RecordDescriptor describe(TypeTag<VerifyArchiveRequest> tag) {
   using T = ArchivePosition;
-  static const RecordDescriptor kQueryParams = make_record(
+  static const RecordDescriptor kQueryParams = make_descriptor(
       TypeTag<T>(), {},
-      query_param<&T::release_id>("release", "Continue after this release", "0").schema(R"({"default": 0})"),
-      query_param<&T::audit_id>("audit", "Continue after this audit record", "0").schema(R"({"default": 0})"));
-  return make_record(tag, {}, flattened_member<&VerifyArchiveRequest::after>(kQueryParams));
+      query_param<&T::release_id>("release", "Continue after this release", "0").with_schema(R"({"default": 0})"),
+      query_param<&T::audit_id>("audit", "Continue after this audit record", "0").with_schema(R"({"default": 0})"));
+  return make_descriptor(tag, {}, flattened_member<&VerifyArchiveRequest::after>(kQueryParams));
 }
 
 RecordDescriptor describe(TypeTag<ArchiveRowCounts> tag) {
   using T = ArchiveRowCounts;
-  return make_record(tag, {}, member<&T::releases>("releases"), member<&T::audit_records>("audit_records"));
+  return make_descriptor(tag, {}, member<&T::releases>("releases"), member<&T::audit_records>("audit_records"));
 }
 
 RecordDescriptor describe(TypeTag<VerifyArchiveResponse> tag) {
   using T = VerifyArchiveResponse;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "ArchiveVerification",
                       .example = R"({"until": {"release": 120, "audit": 917}, "archive": {"release": 120, "audit": 917},
           "compared": {"releases": 120, "audit_records": 917}, "differences": [], "all": true})"},

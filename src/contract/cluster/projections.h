@@ -38,7 +38,7 @@ struct VerifyArchiveResponse {
 };
 RecordDescriptor describe(TypeTag<VerifyArchiveResponse>);
 
-inline constexpr Operation<Empty, ProjectionStatus> kReadArchive{
+inline constexpr Operation<Empty, ProjectionStatus> kReadArchiveStatus{
     {.path = "/v1/archive",
      .id = "readArchive",
      .tag = "Node",
@@ -66,12 +66,12 @@ inline constexpr Operation<Empty, Empty> kRebuildArchive{
      .responses = {{{202, "The leader will write the data"}}},
      .extra_statuses = {404, 408, 413}}};
 
-inline constexpr Operation<Empty, ProjectionStatus> kReadEdge{
+inline constexpr Operation<Empty, ProjectionStatus> kReadEdgeCopyStatus{
     {.path = "/v1/edge",
      .id = "readEdge",
      .tag = "Node",
      .summary = "Show the state of the copy in Redis",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The state of the copy",
                      {},

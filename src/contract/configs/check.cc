@@ -6,10 +6,10 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<CheckConfigRequest> tag) {
   using T = CheckConfigRequest;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "CheckRequest", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "content": "port: 1\nhost: a\nport: 2\n"})"},
-      member<&T::address>("address").formerly("key"), member<&T::content>("content").defaulted(),
+      member<&T::address>("address").formerly("key"), member<&T::content>("content").default_if_absent(),
       member<&T::format>("format", "Default: the config's format, or else the format implied by its name")
           .with_codec(optional_format_codec()));
 }
@@ -23,12 +23,12 @@ std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& 
 }
 
 RecordDescriptor describe(TypeTag<PlaintextSecret> tag) {
-  return make_record(tag, {.name = "PlainSecret"}, member<&PlaintextSecret::key>("key"),
-                     member<&PlaintextSecret::line>("line").schema(kPositiveIntegerSchema));
+  return make_descriptor(tag, {.name = "PlainSecret"}, member<&PlaintextSecret::key>("key"),
+                     member<&PlaintextSecret::line>("line").with_schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<CheckConfigResponse> tag) {
-  return make_record(tag, {.name = "CheckResult", .example = R"json({"format": "yaml", "problems": [
+  return make_descriptor(tag, {.name = "CheckResult", .example = R"json({"format": "yaml", "problems": [
                    {"severity": "error", "line": 3, "column": 5,
                     "message": "application.yaml: line 3, column 5: duplicate key \"port\" (first on line 1)",
                     "reason": "duplicate key \"port\" (first on line 1)", "code": "syntax", "text": "port: 2",

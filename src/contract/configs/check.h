@@ -13,7 +13,7 @@ namespace cc::contract {
 struct CheckConfigRequest {
   ConfigAddress address;
   std::string content;
-  std::optional<Format> format;
+  std::optional<ConfigFormat> format;
 };
 RecordDescriptor describe(TypeTag<CheckConfigRequest>);
 
@@ -25,8 +25,8 @@ RecordDescriptor describe(TypeTag<PlaintextSecret>);
 std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& matches);
 
 struct CheckConfigResponse {
-  Format format = Format::text;  // the format that a publish would use
-  std::vector<Problem> problems;
+  ConfigFormat format = ConfigFormat::text;  // the format that a publish would use
+  std::vector<ValidationProblem> problems;
   std::vector<PlaintextSecret> plaintext_secrets{};
 };
 RecordDescriptor describe(TypeTag<CheckConfigResponse>);

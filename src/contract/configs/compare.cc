@@ -32,59 +32,59 @@ const Codec& get_codec(TypeTag<PointInTime>) {
 RecordDescriptor describe(TypeTag<CompareRequest> tag) {
   using T = CompareSide;
   static const RecordDescriptor kLeft =
-      make_record(TypeTag<T>(), {},
+      make_descriptor(TypeTag<T>(), {},
                   query_param<&T::scope>("left", "environment[/application[/cluster[/name]]]", R"("dev")").required(),
                   query_param<&T::as_of>("left_at", "Read the left side as of this revision or time", R"("1")"));
-  static const RecordDescriptor kRight = make_record(
+  static const RecordDescriptor kRight = make_descriptor(
       TypeTag<T>(), {},
       query_param<&T::scope>("right", "The right side, of the same kind as the left", R"("dev")").required(),
       query_param<&T::as_of>("right_at", "Read the right side as of this revision or time",
                              R"("2026-12-24T08:00:00Z")"));
-  return make_record(
+  return make_descriptor(
       tag, {}, flattened_member<&CompareRequest::left>(kLeft), flattened_member<&CompareRequest::right>(kRight),
       query_param<&CompareRequest::ignore_environment_keys>(
           "ignore_environment_keys",
           "Lists the values that a promotion from left to right would keep in environment_specific, not in configs",
           "true")
-          .schema(R"({"default": false})"),
+          .with_schema(R"({"default": false})"),
       query_param<&CompareRequest::skip_secrets>(
           "skip_secrets", "Compares as if the caller lacked the permission reveal, so that no access is audited",
           "true")
-          .schema(R"({"default": false})"),
+          .with_schema(R"({"default": false})"),
       query_param<&CompareRequest::limit>(
           "limit",
           "Compares only a part, with at most this many configs that differ. A part can "
           "end earlier. Default: all, in one response",
           "100")
-          .schema(R"({"minimum": 1, "maximum": 1000})"),
+          .with_schema(R"({"minimum": 1, "maximum": 1000})"),
       query_param<&CompareRequest::cursor>("cursor", "The value of next in the previous part"));
 }
 
-std::string_view to_string(DiffKind kind) noexcept {
+std::string_view to_string(ConfigDiffKind kind) noexcept {
   switch (kind) {
-    case DiffKind::left_only:
+    case ConfigDiffKind::left_only:
       return "left_only";
-    case DiffKind::right_only:
+    case ConfigDiffKind::right_only:
       return "right_only";
-    case DiffKind::keys_changed:
+    case ConfigDiffKind::keys_changed:
       return "keys";
-    case DiffKind::text_changed:
+    case ConfigDiffKind::text_changed:
       return "text";
-    case DiffKind::hidden:
+    case ConfigDiffKind::hidden:
       return "hidden";
-    case DiffKind::other:
+    case ConfigDiffKind::other:
       break;
   }
   return "other";
 }
 
-const Codec& get_codec(TypeTag<DiffKind>) {
-  return response_enum_codec<DiffKind::hidden, DiffKind::other>();
+const Codec& get_codec(TypeTag<ConfigDiffKind>) {
+  return lenient_enum_codec<ConfigDiffKind::hidden, ConfigDiffKind::other>();
 }
 
 RecordDescriptor describe(TypeTag<KeyDiff> tag) {
   using T = KeyDiff;
-  return make_record(
+  return make_descriptor(
       tag, {},
       member<&T::key>("key", "List items use their index on the right side; removed items use their index on the left"),
       member<&T::left>("left",
@@ -96,19 +96,19 @@ RecordDescriptor describe(TypeTag<KeyDiff> tag) {
 
 RecordDescriptor describe(TypeTag<ConfigDiff> tag) {
   using T = ConfigDiff;
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::name>("name", "The name within both places; empty if these are configs"),
       member<&T::kind>(
           "difference",
           "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values "
           "in a different text. other: contents that are not compared, such as a secret text. hidden: a secret config "
           "that the caller may not see."),
-      member<&T::left_release>("left_release").schema(kPositiveIntegerSchema),
-      member<&T::right_release>("right_release").schema(kPositiveIntegerSchema), member<&T::keys>("keys"));
+      member<&T::left_release>("left_release").with_schema(kPositiveIntegerSchema),
+      member<&T::right_release>("right_release").with_schema(kPositiveIntegerSchema), member<&T::keys>("keys"));
 }
 
 RecordDescriptor describe(TypeTag<CompareResponse> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Comparison", .example = R"({"equal": 4, "configs": [
                    {"name": "shop/default/application.yaml", "difference": "keys", "left_release": 3,
                     "right_release": 7, "keys": [{"key": "server.port", "left": "8080", "right": "80"}]}]})"},

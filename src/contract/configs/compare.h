@@ -31,7 +31,7 @@ struct CompareRequest {
 };
 RecordDescriptor describe(TypeTag<CompareRequest>);
 
-enum class DiffKind {
+enum class ConfigDiffKind {
   left_only,
   right_only,
   keys_changed,  // at least one key differs
@@ -39,8 +39,8 @@ enum class DiffKind {
   other,         // secret XML or text, or contents that were not compared
   hidden,        // the caller may not see the content, and therefore not whether it differs
 };
-std::string_view to_string(DiffKind kind) noexcept;
-const Codec& get_codec(TypeTag<DiffKind>);
+std::string_view to_string(ConfigDiffKind kind) noexcept;
+const Codec& get_codec(TypeTag<ConfigDiffKind>);
 
 struct KeyDiff {
   std::string key;
@@ -52,7 +52,7 @@ RecordDescriptor describe(TypeTag<KeyDiff>);
 
 struct ConfigDiff {
   std::string name;
-  DiffKind kind = DiffKind::other;
+  ConfigDiffKind kind = ConfigDiffKind::other;
   std::optional<ReleaseNumber> left_release, right_release;
   std::vector<KeyDiff> keys{};
 };
@@ -67,7 +67,7 @@ struct CompareResponse {
 };
 RecordDescriptor describe(TypeTag<CompareResponse>);
 
-inline constexpr Operation<CompareRequest, CompareResponse> kCompare{
+inline constexpr Operation<CompareRequest, CompareResponse> kCompareConfigs{
     {.path = "/v1/compare",
      .id = "compare",
      .tag = "Configs",
@@ -76,7 +76,7 @@ inline constexpr Operation<CompareRequest, CompareResponse> kCompare{
          "Keys are compared with their types; their order, comments and layout are ignored. List items and documents "
          "are paired by their identity. XML and text are compared by lines. Values of "
          "secret configs are masked; without permission to see them, the response does not show whether they differ.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The differences"}}},
      .extra_statuses = {404}}};
 

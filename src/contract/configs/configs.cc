@@ -17,11 +17,11 @@ Result<> validate_content_source(const PublishConfigRequest& config) {
 
 const RecordDescriptor& config_write_descriptor() {
   using T = ConfigWrite;
-  static const RecordDescriptor kDescriptor = make_record(
+  static const RecordDescriptor kDescriptor = make_descriptor(
       TypeTag<T>(), {}, member<&T::address>("address", "environment/application/cluster/name").formerly("key"),
       member<&T::content>("content", "The content to publish"),
       member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::format>("format").with_codec(optional_format_codec()),
       member<&T::remove>("delete", "Delete the config instead").omit_empty(),
       member<&T::if_match>("if_match", "The expected revision of the config; 0: it must not exist"),
@@ -69,14 +69,14 @@ Result<> validate_writes(const WriteConfigsRequest& writes) {
 
 RecordDescriptor describe(TypeTag<AddressFilter> tag) {
   using T = AddressFilter;
-  return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
+  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
                      query_param<&T::cluster>("cluster", "Only this cluster", R"("default")"),
                      query_param<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
 }
 
 RecordDescriptor describe(TypeTag<Page<ConfigInfo>> tag) {
   using T = Page<ConfigInfo>;
-  return make_record(
+  return make_descriptor(
       tag, make_page_metadata(get_descriptor<ConfigInfo>()), member<&T::items>("items"),
       member<&T::next_cursor>("next", "The cursor for the next page").omit_empty(),
       member<&T::unscanned_count>(
@@ -91,7 +91,7 @@ RecordDescriptor describe(TypeTag<Page<ConfigInfo>> tag) {
 
 RecordDescriptor describe(TypeTag<ListConfigsRequest> tag) {
   using T = ListConfigsRequest;
-  return make_record(
+  return make_descriptor(
       tag, {}, flattened_member<&T::filter>(),
       query_param<&T::search_text>("q", "Only configs that contain this text; the parameter in selects where",
                                    R"("pool")"),
@@ -103,14 +103,14 @@ RecordDescriptor describe(TypeTag<ListConfigsRequest> tag) {
           "its value. keys and all ignore case. passwords: ignores q, and finds passwords in clear text, without their "
           "values. If you may see more than 100 secret configs, their contents are only searched with application.",
           R"("content")")
-          .schema(R"({"enum": ["content", "keys", "all", "passwords"]})"),
+          .with_schema(R"({"enum": ["content", "keys", "all", "passwords"]})"),
       flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<TextMatch> tag) {
   using T = TextMatch;
-  return make_record(
-      tag, {.name = "Match"}, member<&T::line>("line").schema(kPositiveIntegerSchema),
+  return make_descriptor(
+      tag, {.name = "Match"}, member<&T::line>("line").with_schema(kPositiveIntegerSchema),
       member<&T::text>("text", "The line, at most 200 characters of it; absent for secret configs and passwords")
           .omit_empty(),
       member<&T::key>("key", "The key in the document, if the line has only one").omit_empty());
@@ -118,7 +118,7 @@ RecordDescriptor describe(TypeTag<TextMatch> tag) {
 
 RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
   using T = ConfigInfo;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "Config",
                       .description = "A published config, without its content",
                       .example = R"({"address": "prod/order-service/default/application.yaml", "environment": "prod",
@@ -130,20 +130,20 @@ RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
                      member<&T::address>("address"), member<&T::environment>("environment"),
                      member<&T::application>("application"), member<&T::cluster>("cluster"), member<&T::name>("name"),
                      member<&T::format>("format"), member<&T::secret>("secret"), member<&T::release_number>("release"),
-                     member<&T::revision>("revision"), member<&T::size>("size"), md5_member<&T::md5>(),
-                     sha256_member<&T::sha256>(), member<&T::author>("author"), member<&T::comment>("comment"),
+                     member<&T::revision>("revision"), member<&T::size>("size"), md5_field<&T::md5>(),
+                     sha256_field<&T::sha256>(), member<&T::author>("author"), member<&T::comment>("comment"),
                      member<&T::time>("time"),
                      member<&T::matches>("matches", "With in: the first lines that contain the text")
                          .omit_empty()
-                         .schema(R"({"maxItems": 3})"));
+                         .with_schema(R"({"maxItems": 3})"));
 }
 
 RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
   using T = ReadConfigRequest;
-  return make_record(
+  return make_descriptor(
       tag, {}, flattened_member<&T::address>(address_path_descriptor()),
       query_param<&T::release_number>("release", "This release instead of the latest", "3")
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       query_param<&T::gray_name>(
           "gray",
           "The content of this gray release, which requires permission to read drafts; main: the content published for "
@@ -157,13 +157,13 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
                                    "encrypted: return encrypted values as ciphertext, even to readers with permission "
                                    "to see them. Use this to change a config and publish it again.",
                                    R"("encrypted")")
-          .schema(R"({"enum": ["encrypted"]})"),
-      header_param<&T::dictionary_hash>(
+          .with_schema(R"({"enum": ["encrypted"]})"),
+      header_param<&T::compression_dictionary_hash>(
           "Available-Dictionary",
           "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "
           "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
           R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
-      header_param<&T::dictionary_id>("Dictionary-ID",
+      header_param<&T::compression_dictionary_id>("Dictionary-ID",
                                       "The release of that content, in quotation marks. Default: the previous release",
                                       R"("\"3\"")"));
 }
@@ -171,7 +171,7 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
 RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
   using T = PublishConfigRequest;
   return with_validator<T, validate_content_source>(
-      make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body<&T::content>(),
+      make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body_field<&T::content>(),
                   comment_query_param<&T::comment>(), format_query_param<&T::format>(),
                   query_param<&T::secret>(
                       "secret",
@@ -179,18 +179,18 @@ RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
                       "permission to see it, and not copied to Redis. Default: the current setting of the config",
                       "true"),
                   query_param<&T::content_source>("from", "draft: publish the draft, with an empty body", R"("draft")")
-                      .schema(R"({"enum": ["draft"]})"),
+                      .with_schema(R"({"enum": ["draft"]})"),
                   query_param<&T::draft_revision>(
                       "draft_revision",
                       "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since", "44")
-                      .schema(kPositiveIntegerSchema),
+                      .with_schema(kPositiveIntegerSchema),
                   allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(),
                   flattened_member<&T::precondition>()));
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigRequest> tag) {
   using T = DeleteConfigRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+  return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
                      comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
 }
 
@@ -201,19 +201,19 @@ const Codec& get_codec(TypeTag<ConfigWrite>) {
 
 RecordDescriptor describe(TypeTag<WriteConfigsRequest> tag) {
   using T = WriteConfigsRequest;
-  return with_validator<T, validate_writes>(make_record(
+  return with_validator<T, validate_writes>(make_descriptor(
       tag,
       {.name = "WriteRequest", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
                 {"address": "prod/order-service/default/application.yaml", "content": "pool: 20\n", "if_match": 42},
                 {"address": "prod/order-service/default/old.yaml", "delete": true},
                 {"address": "prod/order-service/default/logback.xml", "draft_revision": 44, "if_match": 41}]})"},
-      member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})"),
+      member<&T::configs>("configs").with_schema(R"({"minItems": 1, "maxItems": 1000})"),
       comment_query_param<&T::comment>()));
 }
 
 RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
   using T = ReadMergedConfigRequest;
-  return make_record(
+  return make_descriptor(
       tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
       cluster_path_param<&T::cluster>(),
       query_param<&T::profiles>("profiles", "Separated by commas; the last one has priority. Default: default",
@@ -226,16 +226,16 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
       query_param<&T::resolve_placeholders>(
           "resolve", "Replaces placeholders such as ${server.port:8080}; placeholders with an unknown key are kept",
           "true")
-          .schema(R"({"default": false})"),
+          .with_schema(R"({"default": false})"),
       query_param<&T::output_format>(
           "as", "Also returns the merged configs as one document in this format, with the types of their values",
           R"("json")")
-          .schema(R"({"enum": ["json", "yaml"]})"));
+          .with_schema(R"({"enum": ["json", "yaml"]})"));
 }
 
 RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
   using T = ReadMergedConfigResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "MergedConfig", .example = R"({"revision": 42, "secret": false, "sources": [
                    "dev/shop/default/application-dev.yml", "dev/shop/default/application.yml",
                    "dev/application/default/application.yml"], "keys": {"server.port": "8080", "hosts[0]": "a"}})"},
@@ -252,24 +252,24 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
 
 RecordDescriptor describe(TypeTag<EncryptValueRequest> tag) {
   using T = EncryptValueRequest;
-  return make_record(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
-                     raw_body<&T::value>());
+  return make_descriptor(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
+                     raw_body_field<&T::value>());
 }
 
 RecordDescriptor describe(TypeTag<EncryptValueResponse> tag) {
-  return make_record(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
+  return make_descriptor(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
                      member<&EncryptValueResponse::ciphertext>("encrypted", "SEALED(…); different each time"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueRequest> tag) {
   using T = DecryptValueRequest;
-  return make_record(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
+  return make_descriptor(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
                      environment_path_param<&T::environment>(), application_path_param<&T::application>(),
                      member<&T::ciphertext>("encrypted", "The complete text SEALED(…)"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueResponse> tag) {
-  return make_record(tag, {.example = R"({"value": "correct horse"})"}, member<&DecryptValueResponse::value>("value"));
+  return make_descriptor(tag, {.example = R"({"value": "correct horse"})"}, member<&DecryptValueResponse::value>("value"));
 }
 
 }  // namespace cc::contract

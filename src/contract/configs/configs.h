@@ -10,7 +10,7 @@
 
 namespace cc::contract {
 
-inline constexpr std::string_view kConfigPath = "/v1/configs/{env}/{app}/{cluster}/{name...}";
+inline constexpr std::string_view kConfigRoute = "/v1/configs/{env}/{app}/{cluster}/{name...}";
 
 // Parameters that drafts have, too.
 template <auto pointer>
@@ -52,7 +52,7 @@ RecordDescriptor describe(TypeTag<TextMatch>);
 // A published config, without its content.
 struct ConfigInfo {
   std::string address, environment, application, cluster, name;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   bool secret = false;
   ReleaseNumber release_number = 0;
   Revision revision = 0;
@@ -69,7 +69,7 @@ inline constexpr Operation<ListConfigsRequest, Page<ConfigInfo>> kListConfigs{
      .id = "listConfigs",
      .tag = "Configs",
      .summary = "List and search published configs",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The configs that the caller may read, by address"}}}}};
 
@@ -81,17 +81,17 @@ struct ReadConfigRequest {
   std::string wait_timeout{}, if_none_match{};
   Revision last_event_id = 0;
   std::string value_mode{};  // empty, or kValueModeEncrypted
-  std::string dictionary_hash{}, dictionary_id{};
+  std::string compression_dictionary_hash{}, compression_dictionary_id{};
 };
 RecordDescriptor describe(TypeTag<ReadConfigRequest>);
 inline constexpr const char* kValueModeEncrypted = "encrypted";
 
-inline constexpr ResponseSpec kConfigNotModified{
+inline constexpr ResponseSpec kConfigNotModifiedResponse{
     304, "The client has the latest release, or no newer one was published in time",
     "ETag X-Config-Revision X-Config-Release X-Config-Missing X-Config-Deleted"};
 
 inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
-    {.path = kConfigPath,
+    {.path = kConfigRoute,
      .id = "readConfig",
      .tag = "Configs",
      .summary = "Read a config, or wait for its next change",
@@ -99,7 +99,7 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                     "deletion, is newer than the revision after; otherwise when this happens, or with 304 after the "
                     "time. These two parameters cannot be combined with release. An event stream contains a comment "
                     "line every 15 seconds, which keeps the connection alive.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{.status = 200,
                      .description =
@@ -109,33 +109,33 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                          "that were replaced before they could be sent are skipped.",
                      .header_names = "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret "
                                      "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
-                     .content_spec = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
+                     .openapi_content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
                        "text/event-stream": {"schema": {"type": "string"},
                          "example": "id: 42\nevent: published\ndata: {\"address\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},
-                    kConfigNotModified}},
+                    kConfigNotModifiedResponse}},
      .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};
 
-inline constexpr Operation<ReadConfigRequest, Empty> kReadConfigHead{
+inline constexpr Operation<ReadConfigRequest, Empty> kHeadConfig{
     {.method = Method::head,
-     .path = kConfigPath,
+     .path = kConfigRoute,
      .id = "readConfigHead",
      .tag = "Configs",
      .summary = "Same as GET, without the content",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The config is published",
                      "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret X-Config-Masked "
                      "X-Config-Md5 X-Config-Gray"},
-                    kConfigNotModified}},
+                    kConfigNotModifiedResponse}},
      .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};
 
 struct PublishConfigRequest {
   ConfigAddress address;
   std::string content{}, comment{};
-  std::optional<Format> format{};
+  std::optional<ConfigFormat> format{};
   std::optional<bool> secret{};
   std::optional<std::string> content_source{};  // kContentSourceDraft
   std::optional<Revision> draft_revision{};
@@ -147,14 +147,14 @@ inline constexpr const char* kContentSourceDraft = "draft";
 
 inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig{
     {.method = Method::put,
-     .path = kConfigPath,
+     .path = kConfigRoute,
      .id = "publishConfig",
      .tag = "Configs",
      .summary = "Publish a config",
      .description = "Creates the application and the cluster if they do not exist; the environment must exist. The "
                     "response is sent when every thread of the node serves the new content.",
-     .features = kMutation | kPipeline | kEmergency,
-     .raw_body_spec = R"({"description":
+     .features = kMutation | kAcceptsPipelineHeader | kAcceptsEmergencyHeader,
+     .openapi_request_body = R"({"description":
          "The content; it is stored unchanged. Empty with from=draft. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
@@ -171,11 +171,11 @@ RecordDescriptor describe(TypeTag<DeleteConfigRequest>);
 
 inline constexpr Operation<DeleteConfigRequest, DeleteConfigResponse> kDeleteConfig{
     {.method = Method::delete_,
-     .path = kConfigPath,
+     .path = kConfigRoute,
      .id = "deleteConfig",
      .tag = "Configs",
      .summary = "Delete a config",
-     .features = kMutation | kEmergency,
+     .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "The config was deleted; watchers are notified"}}},
      .extra_statuses = {404, 412}}};
 
@@ -184,7 +184,7 @@ struct ConfigWrite {
   ConfigAddress address;
   std::optional<std::string> content{};
   std::optional<Revision> draft_revision{};
-  std::optional<Format> format{};
+  std::optional<ConfigFormat> format{};
   bool remove = false;
   std::optional<Revision> if_match{};
   std::optional<bool> allow_empty{};
@@ -205,7 +205,7 @@ inline constexpr Operation<WriteConfigsRequest, CommitResponse> kWriteConfigs{
      .id = "writeConfigs",
      .tag = "Configs",
      .summary = "Publish and delete several configs in one commit, or none",
-     .features = kMutation | kPipeline | kEmergency,
+     .features = kMutation | kAcceptsPipelineHeader | kAcceptsEmergencyHeader,
      .responses = {{{200, "All changes were made in one commit; unchanged configs were skipped"},
                     kRolloutStartedResponse}},
      .extra_statuses = {404, 412}}};
@@ -227,7 +227,7 @@ struct ReadMergedConfigResponse {
 };
 RecordDescriptor describe(TypeTag<ReadMergedConfigResponse>);
 
-inline constexpr Operation<ReadMergedConfigRequest, ReadMergedConfigResponse> kReadMerged{
+inline constexpr Operation<ReadMergedConfigRequest, ReadMergedConfigResponse> kReadMergedConfig{
     {.path = "/v1/merged/{env}/{app}/{cluster}",
      .id = "readMerged",
      .tag = "Configs",
@@ -236,7 +236,7 @@ inline constexpr Operation<ReadMergedConfigRequest, ReadMergedConfigResponse> kR
                     "of the application over those of the shared application (security.shared_application). A config "
                     "that is missing in the cluster is taken from the cluster default. Lists are not merged: the first "
                     "source that has one provides all of it.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The keys and values"}}}}};
 
 struct EncryptValueRequest {
@@ -259,7 +259,7 @@ inline constexpr Operation<EncryptValueRequest, EncryptValueResponse> kEncryptVa
                     "Readers with permission to see secret configs there get the config with the value; all others get "
                     "this text. Requires permission to save drafts there.",
      .stale_policy = StaleNodePolicy::serve_stale,
-     .raw_body_spec =
+     .openapi_request_body =
          R"({"description": "The value, UTF-8 text of at most 16 KiB. Other content types are accepted, too.",
        "required": true, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "correct horse"}}})",

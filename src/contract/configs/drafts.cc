@@ -4,7 +4,7 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<Draft> tag) {
   using T = Draft;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Draft",
        .description = "A draft, without its content",
@@ -14,25 +14,25 @@ RecordDescriptor describe(TypeTag<Draft> tag) {
       member<&T::address>("address"), member<&T::format>("format"), ignored_member<&T::content>(),
       member<&T::base_release>("base_release", "The release on which the draft is based; 0: none"),
       member<&T::revision>("revision", "The revision of the commit that saved the draft"),
-      member<&T::size_bytes>("size"), md5_member<&T::md5>(), member<&T::author>("author", "The user who saved it last"),
+      member<&T::size_bytes>("size"), md5_field<&T::md5>(), member<&T::author>("author", "The user who saved it last"),
       member<&T::saved_at>("time"),
       member<&T::secret>("secret", "Present if publishing the draft makes the config secret").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ListDraftsRequest> tag) {
-  return make_record(tag, {}, flattened_member<&ListDraftsRequest::filter>(),
+  return make_descriptor(tag, {}, flattened_member<&ListDraftsRequest::filter>(),
                      flattened_member<&ListDraftsRequest::page>());
 }
 
 RecordDescriptor describe(TypeTag<ReadDraftRequest> tag) {
-  return make_record(tag, {}, flattened_member<&ReadDraftRequest::address>(address_path_descriptor()),
+  return make_descriptor(tag, {}, flattened_member<&ReadDraftRequest::address>(address_path_descriptor()),
                      if_none_match_header<&ReadDraftRequest::if_none_match>());
 }
 
 RecordDescriptor describe(TypeTag<SaveDraftRequest> tag) {
   using T = SaveDraftRequest;
-  return make_record(
-      tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body<&T::content>(),
+  return make_descriptor(
+      tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body_field<&T::content>(),
       format_query_param<&T::format>(),
       query_param<&T::base_release>("base_release",
                                     "The release on which the content is based; default: the latest. A draft is "
@@ -43,24 +43,24 @@ RecordDescriptor describe(TypeTag<SaveDraftRequest> tag) {
 
 RecordDescriptor describe(TypeTag<SaveDraftResponse> tag) {
   using T = SaveDraftResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "SavedDraft", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "revision": 44, "base_release": 3, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab", "valid": true})"},
       member<&T::address>("address"), member<&T::revision>("revision", "The revision of the draft, for If-Match"),
       member<&T::base_release>("base_release", "The release on which the draft is based; 0: nothing was published"),
-      md5_member<&T::md5>(),
+      md5_field<&T::md5>(),
       member<&T::valid>("valid", "Whether the draft can be published in its current state; drafts can be invalid"),
-      member<&T::problem>("problem"), warnings_member<&T::warnings>());
+      member<&T::problem>("problem"), warnings_field<&T::warnings>());
 }
 
 RecordDescriptor describe(TypeTag<DiscardDraftRequest> tag) {
   using T = DiscardDraftRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), force_query_param<&T::force>(),
+  return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()), force_query_param<&T::force>(),
                      if_match_header<&T::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<DiscardDraftResponse> tag) {
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "DiscardedDraft",
                       .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 45})"},
                      member<&DiscardDraftResponse::address>("address"),

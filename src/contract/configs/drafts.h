@@ -9,7 +9,7 @@
 
 namespace cc::contract {
 
-inline constexpr std::string_view kDraftPath = "/v1/drafts/{env}/{app}/{cluster}/{name...}";
+inline constexpr std::string_view kDraftRoute = "/v1/drafts/{env}/{app}/{cluster}/{name...}";
 
 RecordDescriptor describe(TypeTag<Draft>);
 
@@ -24,7 +24,7 @@ inline constexpr Operation<ListDraftsRequest, Page<Draft>> kListDrafts{
      .id = "listDrafts",
      .tag = "Drafts",
      .summary = "List drafts",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The drafts that the caller may read, by address"}}}}};
 
 struct ReadDraftRequest {
@@ -33,39 +33,39 @@ struct ReadDraftRequest {
 };
 RecordDescriptor describe(TypeTag<ReadDraftRequest>);
 
-inline constexpr std::string_view kDraftHeaders =
+inline constexpr std::string_view kDraftResponseHeaders =
     "ETag X-Config-Revision X-Config-Base-Release X-Config-Format X-Config-Secret X-Config-Masked X-Config-Md5";
-inline constexpr ResponseSpec kDraftNotModified{304, "The client has the current draft",
+inline constexpr ResponseSpec kDraftNotModifiedResponse{304, "The client has the current draft",
                                                 "ETag X-Config-Revision X-Config-Base-Release"};
 
 inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
-    {.path = kDraftPath,
+    {.path = kDraftRoute,
      .id = "readDraft",
      .tag = "Drafts",
      .summary = "Read the draft of a config",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{.status = 200,
                      .description = "The content as it was saved",
-                     .header_names = kDraftHeaders,
-                     .content_spec = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
+                     .header_names = kDraftResponseHeaders,
+                     .openapi_content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"}})"},
-                    kDraftNotModified}},
+                    kDraftNotModifiedResponse}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<ReadDraftRequest, Empty> kReadDraftHead{
+inline constexpr Operation<ReadDraftRequest, Empty> kHeadDraft{
     {.method = Method::head,
-     .path = kDraftPath,
+     .path = kDraftRoute,
      .id = "readDraftHead",
      .tag = "Drafts",
      .summary = "Same as GET, without the content",
-     .features = kConsistency,
-     .responses = {{{200, "The draft exists", kDraftHeaders}, kDraftNotModified}},
+     .features = kAcceptsConsistency,
+     .responses = {{{200, "The draft exists", kDraftResponseHeaders}, kDraftNotModifiedResponse}},
      .extra_statuses = {404}}};
 
 struct SaveDraftRequest {
   ConfigAddress address;
   std::string content{};
-  std::optional<Format> format{};
+  std::optional<ConfigFormat> format{};
   std::optional<ReleaseNumber> base_release{};
   bool allow_empty = false, force = false;
   Precondition precondition{};
@@ -79,18 +79,18 @@ struct SaveDraftResponse {
   std::string md5;
   bool valid = false;
   std::optional<ValidationFailure> problem{};
-  std::vector<Warning> warnings{};
+  std::vector<LintWarning> warnings{};
 };
 RecordDescriptor describe(TypeTag<SaveDraftResponse>);
 
 inline constexpr Operation<SaveDraftRequest, SaveDraftResponse> kSaveDraft{
     {.method = Method::put,
-     .path = kDraftPath,
+     .path = kDraftRoute,
      .id = "saveDraft",
      .tag = "Drafts",
      .summary = "Save the draft of a config",
-     .features = kIdempotencyKey,
-     .raw_body_spec = R"({"description":
+     .features = kAcceptsIdempotencyKey,
+     .openapi_request_body = R"({"description":
          "The content. It can be invalid; the response shows whether it is valid. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
@@ -112,11 +112,11 @@ RecordDescriptor describe(TypeTag<DiscardDraftResponse>);
 
 inline constexpr Operation<DiscardDraftRequest, DiscardDraftResponse> kDiscardDraft{
     {.method = Method::delete_,
-     .path = kDraftPath,
+     .path = kDraftRoute,
      .id = "discardDraft",
      .tag = "Drafts",
      .summary = "Discard the draft of a config",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The draft was discarded; the published config is unchanged"}}},
      .extra_statuses = {404, 412}}};
 

@@ -2,24 +2,24 @@
 
 namespace cc::contract {
 
-RecordDescriptor describe(TypeTag<EnvironmentKeyPatterns> tag) {
-  using T = EnvironmentKeyPatterns;
-  return make_record(tag, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
+RecordDescriptor describe(TypeTag<EnvironmentSpecificKeyPatterns> tag) {
+  using T = EnvironmentSpecificKeyPatterns;
+  return make_descriptor(tag, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
                      ignored_member<&T::revision>());
 }
 
-RecordDescriptor describe(TypeTag<EnvironmentKeysResponse> tag) {
-  using T = EnvironmentKeysResponse;
-  return make_record(tag, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*.region"], "default": false,
+RecordDescriptor describe(TypeTag<EnvironmentKeyPatternsResponse> tag) {
+  using T = EnvironmentKeyPatternsResponse;
+  return make_descriptor(tag, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*.region"], "default": false,
                    "applications": [{"application": "order-service", "patterns": ["order.region", "!docs.url"]}]})"},
                      member<&T::patterns>("patterns", "The patterns for all applications"),
                      member<&T::is_default>("default", "Whether these are the default: none"),
                      member<&T::applications>("applications"));
 }
 
-RecordDescriptor describe(TypeTag<PutEnvironmentKeysRequest> tag) {
-  using T = PutEnvironmentKeysRequest;
-  return make_record(
+RecordDescriptor describe(TypeTag<PutEnvironmentKeyPatternsRequest> tag) {
+  using T = PutEnvironmentKeyPatternsRequest;
+  return make_descriptor(
       tag,
       {.name = "EnvironmentKeysChange",
        .example = R"({"application": "order-service", "patterns": ["order.region", "!docs.url"]})"},

@@ -9,22 +9,22 @@
 
 namespace cc::contract {
 
-RecordDescriptor describe(TypeTag<EnvironmentKeyPatterns>);
+RecordDescriptor describe(TypeTag<EnvironmentSpecificKeyPatterns>);
 
-struct EnvironmentKeysResponse {
+struct EnvironmentKeyPatternsResponse {
   std::vector<std::string> patterns;                   // for all applications
   bool is_default = true;                              // `patterns` are the defaults
-  std::vector<EnvironmentKeyPatterns> applications{};  // applications with their own patterns, by name
+  std::vector<EnvironmentSpecificKeyPatterns> applications{};  // applications with their own patterns, by name
 };
-RecordDescriptor describe(TypeTag<EnvironmentKeysResponse>);
+RecordDescriptor describe(TypeTag<EnvironmentKeyPatternsResponse>);
 
-struct PutEnvironmentKeysRequest {
+struct PutEnvironmentKeyPatternsRequest {
   std::string application;
   std::optional<std::vector<std::string>> patterns;
 };
-RecordDescriptor describe(TypeTag<PutEnvironmentKeysRequest>);
+RecordDescriptor describe(TypeTag<PutEnvironmentKeyPatternsRequest>);
 
-inline constexpr Operation<Empty, EnvironmentKeysResponse> kReadEnvironmentKeys{
+inline constexpr Operation<Empty, EnvironmentKeyPatternsResponse> kReadEnvironmentKeyPatterns{
     {.path = "/v1/environment-keys",
      .id = "readEnvironmentKeys",
      .tag = "Places",
@@ -32,10 +32,10 @@ inline constexpr Operation<Empty, EnvironmentKeysResponse> kReadEnvironmentKeys{
      .description = "Addresses, credentials and secrets are recognised without patterns. In patterns, `*` matches any "
                     "text, and `!` excludes keys. The last matching pattern decides; those of an "
                     "application come after those for all applications. Upper and lower case, `-` and `_` are ignored.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The patterns, of the applications that the caller may read"}}}}};
 
-inline constexpr Operation<PutEnvironmentKeysRequest, EnvironmentKeysResponse> kPutEnvironmentKeys{
+inline constexpr Operation<PutEnvironmentKeyPatternsRequest, EnvironmentKeyPatternsResponse> kPutEnvironmentKeyPatterns{
     {.method = Method::put,
      .path = "/v1/environment-keys",
      .id = "putEnvironmentKeys",

@@ -18,7 +18,7 @@ Result<> validate_explain_request(const ExplainKeyRequest& request) {
 
 RecordDescriptor describe(TypeTag<ChangeAttribution> tag) {
   using T = ChangeAttribution;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "LastChange", .description = "The release that gave a key or a line its present content"},
       member<&T::unknown_reason>(
           "unknown",
@@ -36,13 +36,13 @@ RecordDescriptor describe(TypeTag<ChangeAttribution> tag) {
       member<&T::comment>("comment").omit_empty(), member<&T::change_request>("change_request").omit_empty(),
       member<&T::emergency_reason>("emergency", "The reason, if it was published as an emergency").omit_empty(),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
-      source_member<&T::source>(),
+      release_source_field<&T::source>(),
       member<&T::gray_name>("gray", "The running gray release that made the change").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ExplainKeyRequest> tag) {
   using T = ExplainKeyRequest;
-  return with_validator<T, validate_explain_request>(make_record(
+  return with_validator<T, validate_explain_request>(make_descriptor(
       tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
       cluster_path_param<&T::cluster>(),
       query_param<&T::key>("key", "The full name of the key. Default: all keys", R"("pool.size")"),
@@ -65,11 +65,11 @@ RecordDescriptor describe(TypeTag<ExplainKeyRequest> tag) {
 
 RecordDescriptor describe(TypeTag<KeySource> tag) {
   using T = KeySource;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "KeySource", .description = "A key in one config"},
       member<&T::config>("config", "environment/application/cluster/name"),
       member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor")
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::release_number>("release", "For a gray release: the release on which it is based"),
       member<&T::gray_name>("gray", "The gray release that has this content").omit_empty(),
       member<&T::value>("value", "Absent if it is secret and was not revealed"),
@@ -81,9 +81,9 @@ RecordDescriptor describe(TypeTag<KeySource> tag) {
           .omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<UnreadableSource> tag) {
-  using T = UnreadableSource;
-  return make_record(
+RecordDescriptor describe(TypeTag<UnreadableKeySource> tag) {
+  using T = UnreadableKeySource;
+  return make_descriptor(
       tag, {.name = "UnreadSource"}, member<&T::name>("name", "The config, or environment/application"),
       member<&T::reason>("reason",
                          "secret: the caller may not see this config. shared_application: the caller may "
@@ -93,21 +93,21 @@ RecordDescriptor describe(TypeTag<UnreadableSource> tag) {
 
 RecordDescriptor describe(TypeTag<InstanceSummary> tag) {
   using T = InstanceSummary;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "ExplainedInstance"}, member<&T::name>("name"), member<&T::ip>("ip"),
       member<&T::last_seen_at>("seen", "Its latest request; absent if only the parameters were used").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<KeyInheritance> tag) {
   using T = KeyInheritance;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "ListedKey", .description = "A key. The instance gets the value that has no overridden_by"},
       member<&T::key>("key"), member<&T::local>("own"), member<&T::inherited>("inherited"));
 }
 
 RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
   using T = ExplainKeyResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Explanation", .example = R"({"key": "pool.size",
         "source": {"config": "prod/shop/default/application-eu.yaml", "line": 2, "release": 4, "value": "3"},
         "changed": {"release": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang",
@@ -125,7 +125,7 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
       member<&T::overridden>("overridden", "The values of the key that the instance does not get"),
       member<&T::configs>("configs", "The configs that were merged, in order of priority"),
       member<&T::omitted_configs>("skipped", "As for /v1/merged").omit_empty(),
-      member<&T::unreadable>("unread",
+      member<&T::unreadable_sources>("unread",
                              "What could not be read. Unless it is empty, the instance may get another value"),
       member<&T::similar_keys>(
           "similar",
@@ -142,22 +142,22 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
 
 RecordDescriptor describe(TypeTag<BlameRequest> tag) {
   using T = BlameRequest;
-  return make_record(
+  return make_descriptor(
       tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-      query_param<&T::release_number>("release", "Default: the published release").schema(kPositiveIntegerSchema));
+      query_param<&T::release_number>("release", "Default: the published release").with_schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<BlameHunk> tag) {
   using T = BlameHunk;
-  return make_record(tag, {.name = "BlamedLines"},
-                     member<&T::first_line>("line", "The first line").schema(kPositiveIntegerSchema),
-                     member<&T::line_count>("count", "The number of lines").schema(kPositiveIntegerSchema),
+  return make_descriptor(tag, {.name = "BlamedLines"},
+                     member<&T::first_line>("line", "The first line").with_schema(kPositiveIntegerSchema),
+                     member<&T::line_count>("count", "The number of lines").with_schema(kPositiveIntegerSchema),
                      member<&T::change_index>("change", "The index in changes"));
 }
 
 RecordDescriptor describe(TypeTag<BlameResponse> tag) {
   using T = BlameResponse;
-  return make_record(tag, {.name = "Blame", .example = R"({"release": 3,
+  return make_descriptor(tag, {.name = "Blame", .example = R"({"release": 3,
                   "changes": [{"release": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang"},
                     {"release": 1, "revision": 7, "time": "2026-01-01T03:04:05.678Z", "author": "li"}],
                   "lines": [{"line": 1, "count": 1, "change": 1}, {"line": 2, "count": 1, "change": 0}]})"},

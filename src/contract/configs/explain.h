@@ -29,10 +29,10 @@ struct ChangeAttribution {
 RecordDescriptor describe(TypeTag<ChangeAttribution>);
 
 // The values of ChangeAttribution::unknown_reason.
-inline constexpr const char* kHistoryDeleted = "history_deleted";
-inline constexpr const char* kHistoryUnavailable = "history_unavailable";
-inline constexpr const char* kHistoryTooLong = "history_too_long";
-inline constexpr const char* kHistorySecret = "history_secret";
+inline constexpr const char* kUnknownReasonHistoryDeleted = "history_deleted";
+inline constexpr const char* kUnknownReasonHistoryUnavailable = "history_unavailable";
+inline constexpr const char* kUnknownReasonHistoryTooLong = "history_too_long";
+inline constexpr const char* kUnknownReasonHistorySecret = "history_secret";
 
 struct ExplainKeyRequest {
   std::string environment, application, cluster, key;
@@ -57,19 +57,19 @@ RecordDescriptor describe(TypeTag<KeySource>);
 
 // The values of KeySource::overridden_by.
 inline constexpr const char* kOverriddenByPriority = "priority";
-inline constexpr const char* kOverriddenByList = "list";
+inline constexpr const char* kOverriddenByListReplacement = "list";
 inline constexpr const char* kOverriddenByGrayRelease = "gray";
 inline constexpr const char* kOverriddenByCluster = "cluster";
 
-struct UnreadableSource {
+struct UnreadableKeySource {
   std::string name, reason;
 };
-RecordDescriptor describe(TypeTag<UnreadableSource>);
+RecordDescriptor describe(TypeTag<UnreadableKeySource>);
 
-// The values of UnreadableSource::reason.
-inline constexpr const char* kUnreadableSecret = "secret";
-inline constexpr const char* kUnreadableSharedApplication = "shared_application";
-inline constexpr const char* kUnreadableDirective = "encrypted_directive";
+// The values of UnreadableKeySource::reason.
+inline constexpr const char* kUnreadableReasonSecret = "secret";
+inline constexpr const char* kUnreadableReasonSharedApplication = "shared_application";
+inline constexpr const char* kUnreadableReasonEncryptedDirective = "encrypted_directive";
 
 struct InstanceSummary {
   std::string name, ip;
@@ -93,7 +93,7 @@ struct ExplainKeyResponse {
   std::optional<std::string> previous_value{};
   std::vector<KeySource> overridden{};
   std::vector<std::string> configs{}, omitted_configs{};
-  std::vector<UnreadableSource> unreadable{};
+  std::vector<UnreadableKeySource> unreadable_sources{};
   std::vector<std::string> similar_keys{};
   std::optional<InstanceSummary> instance{};
   std::vector<KeyInheritance> keys{};
@@ -110,7 +110,7 @@ inline constexpr Operation<ExplainKeyRequest, ExplainKeyResponse> kExplainKey{
                     "namespace as for a client of Apollo. Placeholders are not replaced. The request does not count as "
                     "a read of an instance. Without key, it lists all keys, with the inherited values beside the "
                     "application's own.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The explanation, even if the key has no value"}}}}};
 
 struct BlameRequest {
@@ -139,7 +139,7 @@ inline constexpr Operation<BlameRequest, BlameResponse> kBlameConfig{
      .description = "A line with one value belongs to the release that changed this value: moving the line or editing "
                     "its comment does not count. Other lines are compared as text. A secret config requires the "
                     "permission reveal.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The releases, and their lines"}}},
      .extra_statuses = {404}}};
 

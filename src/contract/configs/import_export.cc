@@ -4,8 +4,8 @@ namespace cc::contract {
 namespace {
 
 RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& application) {
-  return make_record(TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application,
-                     raw_body<&ImportParams::zip>(), comment_query_param<&ImportParams::comment>(),
+  return make_descriptor(TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application,
+                     raw_body_field<&ImportParams::zip>(), comment_query_param<&ImportParams::comment>(),
                      force_query_param<&ImportParams::force>(),
                      query_param<&ImportParams::migration>(
                          "migration",
@@ -24,48 +24,48 @@ RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& applic
 }  // namespace
 
 RecordDescriptor describe(TypeTag<ExportApplicationRequest> tag) {
-  return make_record(tag, {}, environment_path_param<&ExportApplicationRequest::environment>(),
+  return make_descriptor(tag, {}, environment_path_param<&ExportApplicationRequest::environment>(),
                      application_path_param<&ExportApplicationRequest::application>());
 }
 
 RecordDescriptor describe(TypeTag<ImportEnvironmentRequest> tag) {
   static const RecordDescriptor kDescriptor = describe_import_params(ignored_member<&ImportParams::application>());
-  return make_record(tag, {}, flattened_member<&ImportEnvironmentRequest::params>(kDescriptor),
+  return make_descriptor(tag, {}, flattened_member<&ImportEnvironmentRequest::params>(kDescriptor),
                      dry_run_query_param<&ImportEnvironmentRequest::dry_run>());
 }
 
 RecordDescriptor describe(TypeTag<ImportApplicationRequest> tag) {
   static const RecordDescriptor kDescriptor =
       describe_import_params(application_path_param<&ImportParams::application>());
-  return make_record(tag, {}, flattened_member<&ImportApplicationRequest::params>(kDescriptor),
+  return make_descriptor(tag, {}, flattened_member<&ImportApplicationRequest::params>(kDescriptor),
                      dry_run_query_param<&ImportApplicationRequest::dry_run>());
 }
 
 RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
   using T = ImportedConfig;
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::address>("address"),
       member<&T::release_number>("release", "Absent while it is rolling out").omit_empty(),
-      member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
-      warnings_member<&T::warnings>(),
+      member<&T::revision>("revision"), md5_field<&T::md5>(), sha256_field<&T::sha256>(),
+      warnings_field<&T::warnings>(),
       member<&T::gray_releases>("gray_releases",
                                 "The names of the gray releases of the config: their instances do not get "
                                 "this release. Absent if there are none")
           .omit_empty(),
       member<&T::unchanged>("unchanged", "Whether the config was skipped because it is unchanged"),
-      member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"),
+      member<&T::format>("format").with_schema(R"({"$ref": "#/components/schemas/Format"})"),
       rollout_skip_reason_member<&T::rollout_skip_reason>(),
       member<&T::plaintext_secrets>("plain_secrets", "The first passwords in clear text; absent if none was found")
           .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ImportConflict> tag) {
-  return make_record(tag, {}, member<&ImportConflict::address>("address"), member<&ImportConflict::error>("reason"));
+  return make_descriptor(tag, {}, member<&ImportConflict::address>("address"), member<&ImportConflict::error>("reason"));
 }
 
 RecordDescriptor describe(TypeTag<ImportResponse> tag) {
   using T = ImportResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ImportResult",
        .description = "What an import did, or would do",
@@ -79,17 +79,17 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
       member<&T::skipped_files>("skipped", "Skipped files of operating systems, such as .DS_Store"),
       member<&T::imported_as_text>("as_text",
                                    "The configs that contain JSON with comments, and were published as text"),
-      member<&T::revisions_compared>(
+      member<&T::was_conflict_checked>(
           "compared",
           "Whether the revisions in the zip were compared: it was exported from the same place in the "
           "same cluster of nodes"),
-      member<&T::retained>("kept",
+      member<&T::retained_configs>("kept",
                            "With migration: the configs that were skipped, because they have changed only here"),
       member<&T::rejection>(
           "refused",
           "Only in a dry run: why the import would be refused, such as a missing permission, approvals "
           "or a freeze time. A change request may be possible"),
-      emergency_member<&T::emergency>(), rollout_member<&T::rollout>(),
+      emergency_field<&T::emergency>(), rollout_member<&T::rollout>(),
       member<&T::conflicts>("conflicts", "With skip_conflicts: the configs that were skipped").omit_empty(),
       member<&T::other_sources>("other_sources", "The other parts of the product from which configs came to this place")
           .omit_empty(),

@@ -43,7 +43,7 @@ struct ImportedConfig {
   ReleaseNumber release_number = 0;
   Revision revision = 0;
   std::string md5, sha256;
-  std::vector<Warning> warnings;
+  std::vector<LintWarning> warnings;
   std::vector<std::string> gray_releases;
   bool unchanged = false;
   std::string format;
@@ -62,8 +62,8 @@ struct ImportResponse {
   Revision revision = 0;
   std::vector<ImportedConfig> published;
   std::vector<std::string> deleted, skipped_files, imported_as_text;
-  bool revisions_compared = false;
-  std::optional<std::vector<std::string>> retained;
+  bool was_conflict_checked = false;
+  std::optional<std::vector<std::string>> retained_configs;
   std::optional<Error> rejection;
   bool emergency = false;
   std::optional<RolloutStatus> rollout{};
@@ -73,13 +73,13 @@ struct ImportResponse {
 };
 RecordDescriptor describe(TypeTag<ImportResponse>);
 
-inline constexpr std::string_view kZipContentSpec = R"({
+inline constexpr std::string_view kZipOpenApiContent = R"({
   "application/zip": {"schema": {"type": "string", "format": "binary"}},
   "application/octet-stream": {"schema": {"type": "string", "format": "binary"}}})";
-inline constexpr std::string_view kZipBodySpec = R"({"required": true,
+inline constexpr std::string_view kZipOpenApiRequestBody = R"({"required": true,
   "description": "The zip. Other content types are accepted, too.",
   "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}})";
-inline constexpr ResponseSpec kImportSuccess{
+inline constexpr ResponseSpec kImportSuccessResponse{
     200, "All changes were published in one commit; unchanged configs were skipped"};
 
 inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
@@ -87,14 +87,14 @@ inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
      .id = "exportEnvironment",
      .tag = "Moving",
      .summary = "Export an environment",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "A zip with the published configs that the caller may read, as <application>/<cluster>/<name>. "
                      "Its file .config-center.json contains their formats and revisions, and which ones are secret.",
                      {},
                      {},
-                     kZipContentSpec}}},
+                     kZipOpenApiContent}}},
      .extra_statuses = {404, 413}}};
 
 inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplication{
@@ -102,14 +102,14 @@ inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplica
      .id = "exportApplication",
      .tag = "Moving",
      .summary = "Export an application in an environment",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "A zip with the published configs that the caller may read, as <cluster>/<name>. Its file "
                      ".config-center.json contains their formats and revisions, and which ones are secret.",
                      {},
                      {},
-                     kZipContentSpec}}},
+                     kZipOpenApiContent}}},
      .extra_statuses = {404, 413}}};
 
 inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvironment{
@@ -121,9 +121,9 @@ inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvi
      .description =
          "The body is a zip with <application>/<cluster>/<name>, and optionally with the file .config-center.json of "
          "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
-     .features = kIdempotencyKey | kEmergency | kPipeline,
-     .raw_body_spec = kZipBodySpec,
-     .responses = {kImportSuccess, kRolloutStartedResponse},
+     .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader | kAcceptsPipelineHeader,
+     .openapi_request_body = kZipOpenApiRequestBody,
+     .responses = {kImportSuccessResponse, kRolloutStartedResponse},
      .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportApplication{
@@ -135,9 +135,9 @@ inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportAppl
      .description =
          "The body is a zip with <cluster>/<name>, and optionally with the file .config-center.json of an export, "
          "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
-     .features = kIdempotencyKey | kEmergency | kPipeline,
-     .raw_body_spec = kZipBodySpec,
-     .responses = {kImportSuccess, kRolloutStartedResponse},
+     .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader | kAcceptsPipelineHeader,
+     .openapi_request_body = kZipOpenApiRequestBody,
+     .responses = {kImportSuccessResponse, kRolloutStartedResponse},
      .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

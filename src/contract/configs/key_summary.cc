@@ -4,7 +4,7 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<KeyChangeSummary> tag) {
   using T = KeyChangeSummary;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "SummarizedKey",
        .description = "The same change of a key in one or more configs. Texts are cut after 200 bytes"},
@@ -16,7 +16,7 @@ RecordDescriptor describe(TypeTag<KeyChangeSummary> tag) {
 
 RecordDescriptor describe(TypeTag<KeyDiffSummary> tag) {
   using T = KeyDiffSummary;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "KeySummary", .description = "The changed keys of several configs"},
       member<&T::keys>("keys", "Changes that affect the most configs come first"),
       member<&T::omitted_key_count>("more_keys", "The number of further changes"),

@@ -21,46 +21,46 @@ auto mapped_name_path_param() {
 
 }  // namespace
 
-const Codec& get_codec(TypeTag<MappingKind>) {
-  return converting_codec<MappingKind, std::string, [](MappingKind kind) { return to_string(kind); },
+const Codec& get_codec(TypeTag<NameMappingKind>) {
+  return converting_codec<NameMappingKind, std::string, [](NameMappingKind kind) { return to_string(kind); },
                           parse_mapping_kind>([](json::object& named_schemas) {
-    return make_enum_schema(named_schemas, "MappingKind", {}, enum_names(MappingKind::consul_datacenter));
+    return make_enum_schema(named_schemas, "MappingKind", {}, enum_names(NameMappingKind::consul_datacenter));
   });
 }
 
-RecordDescriptor describe(TypeTag<Mapping> tag) {
-  return make_record(tag, {.name = "MappingChange", .example = R"({"target": "order-service"})"},
-                     mapping_kind_path_param<&Mapping::kind>(), mapped_name_path_param<&Mapping::name>(),
-                     member<&Mapping::target>("target", kMappingTargetDescription));
+RecordDescriptor describe(TypeTag<NameMappingEntry> tag) {
+  return make_descriptor(tag, {.name = "MappingChange", .example = R"({"target": "order-service"})"},
+                     mapping_kind_path_param<&NameMappingEntry::kind>(), mapped_name_path_param<&NameMappingEntry::name>(),
+                     member<&NameMappingEntry::target>("target", kMappingTargetDescription));
 }
 
-RecordDescriptor describe(TypeTag<DeleteMappingRequest> tag) {
-  return make_record(tag, {}, mapping_kind_path_param<&DeleteMappingRequest::kind>(),
-                     mapped_name_path_param<&DeleteMappingRequest::name>());
+RecordDescriptor describe(TypeTag<DeleteNameMappingRequest> tag) {
+  return make_descriptor(tag, {}, mapping_kind_path_param<&DeleteNameMappingRequest::kind>(),
+                     mapped_name_path_param<&DeleteNameMappingRequest::name>());
 }
 
-RecordDescriptor describe(TypeTag<MappingInfo> tag) {
-  using T = MappingInfo;
-  return make_record(tag, {}, member<&T::kind>("kind").schema(kMappingKindSchema),
+RecordDescriptor describe(TypeTag<NameMappingInfo> tag) {
+  using T = NameMappingInfo;
+  return make_descriptor(tag, {}, member<&T::kind>("kind").with_schema(kMappingKindSchema),
                      member<&T::name>("name", kMappedNameDescription),
                      member<&T::target>("target", kMappingTargetDescription));
 }
 
-MappingInfo to_mapping_info(const Mapping& mapping) {
+NameMappingInfo to_mapping_info(const NameMappingEntry& mapping) {
   return {.kind = std::string(to_string(mapping.kind)), .name = mapping.name, .target = mapping.target};
 }
 
-RecordDescriptor describe(TypeTag<ListMappingsResponse> tag) {
-  return make_record(
+RecordDescriptor describe(TypeTag<ListNameMappingsResponse> tag) {
+  return make_descriptor(
       tag,
       {.name = "Mappings",
        .example = R"({"items": [{"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service"}]})"},
-      member<&ListMappingsResponse::items>("items"));
+      member<&ListNameMappingsResponse::items>("items"));
 }
 
-RecordDescriptor describe(TypeTag<MappingImpact> tag) {
-  using T = MappingImpact;
-  return make_record(
+RecordDescriptor describe(TypeTag<NameMappingImpact> tag) {
+  using T = NameMappingImpact;
+  return make_descriptor(
       tag, {.name = "MappingLoss", .description = "The instances that would no longer get a config"},
       member<&T::address>("address"),
       member<&T::replacement_address>("instead", "The config that they would get. Absent: none").omit_empty(),
@@ -68,29 +68,29 @@ RecordDescriptor describe(TypeTag<MappingImpact> tag) {
       member<&T::instances>("instances", "The names or addresses of the first five"));
 }
 
-RecordDescriptor describe(TypeTag<MappingPreview> tag) {
-  using T = MappingPreview;
-  return make_record(
+RecordDescriptor describe(TypeTag<NameMappingPreview> tag) {
+  using T = NameMappingPreview;
+  return make_descriptor(
       tag, {}, member<&T::impacts>("losses", "Only in a dry run").omit_empty(),
       member<&T::instances_incomplete>("may_have_more_instances",
                                        "A node has not answered or has just started, or the list is cut off")
           .omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<PutMappingResponse> tag) {
-  return make_record(
+RecordDescriptor describe(TypeTag<PutNameMappingResponse> tag) {
+  return make_descriptor(
       tag,
       {.name = "SavedMapping",
        .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service", "revision": 43})"},
-      flattened_member<&PutMappingResponse::mapping>(), member<&PutMappingResponse::revision>("revision"),
-      flattened_member<&PutMappingResponse::preview>());
+      flattened_member<&PutNameMappingResponse::mapping>(), member<&PutNameMappingResponse::revision>("revision"),
+      flattened_member<&PutNameMappingResponse::preview>());
 }
 
-RecordDescriptor describe(TypeTag<DeleteMappingResponse> tag) {
-  using T = DeleteMappingResponse;
-  return make_record(
+RecordDescriptor describe(TypeTag<DeleteNameMappingResponse> tag) {
+  using T = DeleteNameMappingResponse;
+  return make_descriptor(
       tag, {.name = "RemovedMapping", .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "revision": 44})"},
-      member<&T::kind>("kind").schema(kMappingKindSchema), member<&T::name>("name", kMappedNameDescription),
+      member<&T::kind>("kind").with_schema(kMappingKindSchema), member<&T::name>("name", kMappedNameDescription),
       member<&T::revision>("revision"), flattened_member<&T::preview>());
 }
 

@@ -10,90 +10,90 @@
 
 namespace cc::contract {
 
-const Codec& get_codec(TypeTag<MappingKind>);
-RecordDescriptor describe(TypeTag<Mapping>);  // as a request
+const Codec& get_codec(TypeTag<NameMappingKind>);
+RecordDescriptor describe(TypeTag<NameMappingEntry>);  // as a request
 
-struct DeleteMappingRequest {
-  MappingKind kind = MappingKind::nacos_namespace;
+struct DeleteNameMappingRequest {
+  NameMappingKind kind = NameMappingKind::nacos_namespace;
   std::string name;
 };
-RecordDescriptor describe(TypeTag<DeleteMappingRequest>);
+RecordDescriptor describe(TypeTag<DeleteNameMappingRequest>);
 
 // In responses the kind is a string, since a newer server may have more kinds.
-struct MappingInfo {
+struct NameMappingInfo {
   std::string kind, name, target;
 };
-RecordDescriptor describe(TypeTag<MappingInfo>);
-MappingInfo to_mapping_info(const Mapping& mapping);
+RecordDescriptor describe(TypeTag<NameMappingInfo>);
+NameMappingInfo to_mapping_info(const NameMappingEntry& mapping);
 
-struct ListMappingsResponse {
-  std::vector<MappingInfo> items;
+struct ListNameMappingsResponse {
+  std::vector<NameMappingInfo> items;
 };
-RecordDescriptor describe(TypeTag<ListMappingsResponse>);
+RecordDescriptor describe(TypeTag<ListNameMappingsResponse>);
 
 // The instances that would no longer get a config.
-struct MappingImpact {
+struct NameMappingImpact {
   std::string address{}, replacement_address{};
   std::uint64_t instance_count = 0;
   std::vector<std::string> instances{};
 };
-RecordDescriptor describe(TypeTag<MappingImpact>);
+RecordDescriptor describe(TypeTag<NameMappingImpact>);
 
-struct MappingPreview {
-  std::vector<MappingImpact> impacts{};
+struct NameMappingPreview {
+  std::vector<NameMappingImpact> impacts{};
   bool instances_incomplete = false;
   bool empty() const { return impacts.empty() && !instances_incomplete; }
 };
-RecordDescriptor describe(TypeTag<MappingPreview>);
+RecordDescriptor describe(TypeTag<NameMappingPreview>);
 
-struct PutMappingResponse {
-  MappingInfo mapping;
+struct PutNameMappingResponse {
+  NameMappingInfo mapping;
   Revision revision = 0;
-  MappingPreview preview{};
+  NameMappingPreview preview{};
 };
-RecordDescriptor describe(TypeTag<PutMappingResponse>);
+RecordDescriptor describe(TypeTag<PutNameMappingResponse>);
 
-struct DeleteMappingResponse {
+struct DeleteNameMappingResponse {
   std::string kind, name;
   Revision revision = 0;
-  MappingPreview preview{};
+  NameMappingPreview preview{};
 };
-RecordDescriptor describe(TypeTag<DeleteMappingResponse>);
+RecordDescriptor describe(TypeTag<DeleteNameMappingResponse>);
 
-inline constexpr std::string_view kMappingChangeDescription =
+inline constexpr std::string_view kNameMappingChangeDescription =
     "Needs an administrator of all environments. If clients would get other configs of an environment that needs "
     "approvals or is frozen, it also needs an emergency reason. If instances would lose configs, a dry run names them, "
     "with status 200.";
 
-inline constexpr Operation<Empty, ListMappingsResponse> kListMappings{
+inline constexpr Operation<Empty, ListNameMappingsResponse> kListNameMappings{
     {.path = "/v1/mappings",
      .id = "listMappings",
      .tag = "Places",
      .summary = "List the mappings of names",
      .description = "Mappings to places and configs in which the caller may read nothing are omitted. A caller who may "
                     "edit drafts gets all mappings of dataIds, because an import needs them.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "All mappings, by kind and name"}}}}};
 
-inline constexpr Operation<Mapping, PutMappingResponse> kPutMapping{
+inline constexpr Operation<NameMappingEntry, PutNameMappingResponse> kPutNameMapping{
     {.method = Method::put,
      .path = "/v1/mappings/{kind}/{name...}",
      .id = "putMapping",
      .tag = "Places",
      .summary = "Map a name that clients of Nacos, Spring or Consul send",
-     .description = kMappingChangeDescription,
-     .features = kMutation | kEmergency,
+     .description = kNameMappingChangeDescription,
+     .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<DeleteMappingRequest, DeleteMappingResponse> kDeleteMapping{
+inline constexpr Operation<DeleteNameMappingRequest, DeleteNameMappingResponse> kDeleteNameMapping{
     {.method = Method::delete_,
      .path = "/v1/mappings/{kind}/{name...}",
      .id = "deleteMapping",
      .tag = "Places",
      .summary = "Delete a mapping",
-     .description = kMappingChangeDescription,
-     .features = kMutation | kEmergency,
+     .description = kNameMappingChangeDescription,
+     .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "Deleted"}}},
      .extra_statuses = {404}}};
 

@@ -4,7 +4,7 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<MigratedConfig> tag) {
   using T = MigratedConfig;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "MigratedConfig", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "source": "nacos:public", "changed_here": false, "deleted": false})"},
       member<&T::address>("address"), member<&T::source>("source", "The source given in the import, or unknown"),
@@ -12,28 +12,28 @@ RecordDescriptor describe(TypeTag<MigratedConfig> tag) {
       member<&T::deleted>("deleted"));
 }
 
-RecordDescriptor describe(TypeTag<ImportMark> tag) {
-  return make_record(
+RecordDescriptor describe(TypeTag<ImportCheckpoint> tag) {
+  return make_descriptor(
       tag, {.name = "ImportMark", .example = R"({"name": "apollo/user/zhang", "value": "done"})"},
-      member<&ImportMark::name>("name", "Up to 1,024 bytes"),
-      member<&ImportMark::value>("value", "Up to 128 bytes, which are not encrypted. Empty: delete the mark"));
+      member<&ImportCheckpoint::name>("name", "Up to 1,024 bytes"),
+      member<&ImportCheckpoint::value>("value", "Up to 128 bytes, which are not encrypted. Empty: delete the mark"));
 }
 
 RecordDescriptor describe(TypeTag<ListMigratedConfigsRequest> tag) {
   using T = ListMigratedConfigsRequest;
-  return make_record(tag, {}, environment_path_param<&T::environment>(), flattened_member<&T::page>());
+  return make_descriptor(tag, {}, environment_path_param<&T::environment>(), flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<ListImportMarksRequest> tag) {
   using T = ListImportMarksRequest;
-  return make_record(tag, {}, query_param<&T::prefix>("prefix", "Only names that begin with it"),
+  return make_descriptor(tag, {}, query_param<&T::prefix>("prefix", "Only names that begin with it"),
                      flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<PutImportMarksRequest> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {.name = "ImportMarks", .example = R"({"marks": [{"name": "apollo/user/zhang", "value": "done"}]})"},
-      member<&PutImportMarksRequest::marks>("marks").schema(R"({"maxItems": 1000})"));
+      member<&PutImportMarksRequest::marks>("marks").with_schema(R"({"maxItems": 1000})"));
 }
 
 }  // namespace cc::contract

@@ -10,7 +10,7 @@
 namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<MigratedConfig>);
-RecordDescriptor describe(TypeTag<ImportMark>);
+RecordDescriptor describe(TypeTag<ImportCheckpoint>);
 
 struct ListMigratedConfigsRequest {
   std::string environment;
@@ -25,7 +25,7 @@ struct ListImportMarksRequest {
 RecordDescriptor describe(TypeTag<ListImportMarksRequest>);
 
 struct PutImportMarksRequest {
-  std::vector<ImportMark> marks;
+  std::vector<ImportCheckpoint> marks;
 };
 RecordDescriptor describe(TypeTag<PutImportMarksRequest>);
 
@@ -34,15 +34,15 @@ inline constexpr Operation<ListMigratedConfigsRequest, Page<MigratedConfig>> kLi
      .id = "listMigratedConfigs",
      .tag = "Moving",
      .summary = "List the configs that came from other products",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "Those whose drafts the caller may read, by address"}}}}};
 
-inline constexpr Operation<ListImportMarksRequest, Page<ImportMark>> kListImportMarks{
+inline constexpr Operation<ListImportMarksRequest, Page<ImportCheckpoint>> kListImportMarks{
     {.path = "/v1/migration/marks",
      .id = "listImportMarks",
      .tag = "Moving",
      .summary = "List the finished steps of migrations",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The marks, by name"}}}}};
 
 inline constexpr Operation<PutImportMarksRequest, Empty> kPutImportMarks{

@@ -12,7 +12,7 @@ TEST(WantedFormat, IsAbsentIfItIsEmpty) {
                                          DecodeMode::strict);
   };
   EXPECT_FALSE(read("").value().format.has_value());
-  EXPECT_TRUE(read("yaml").value().format == Format::yaml);
+  EXPECT_TRUE(read("yaml").value().format == ConfigFormat::yaml);
   EXPECT_FALSE(read("yml2").has_value());
 }
 

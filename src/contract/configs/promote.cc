@@ -27,22 +27,22 @@ const Codec& promoted_values_codec() {
 
 }  // namespace
 
-RecordDescriptor describe(TypeTag<PromotionChangeRequest> tag) {
-  using T = PromotionChangeRequest;
-  return make_record(
+RecordDescriptor describe(TypeTag<PromotionChangeRequestOptions> tag) {
+  using T = PromotionChangeRequestOptions;
+  return make_descriptor(
       tag, {},
       member<&T::number>(
           "number",
           "Change this change request instead of opening a new one: it has the drafts and `configs` afterwards")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
-      member<&T::if_match>("if_match", "The expected revision of its contents").schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
+      member<&T::if_match>("if_match", "The expected revision of its contents").with_schema(kPositiveIntegerSchema),
       flattened_member<&T::edit>());
 }
 
 RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
   using T = PromotionRequest;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "PromotionRequest", .example = R"({"from": "dev/order-service", "to": "prod",
          "values": {"spring.datasource.url": "jdbc:mysql://db/orders"}, "dry_run": true})"},
       member<&T::from>("from", "environment[/application[/cluster[/name]]]"),
@@ -60,7 +60,7 @@ RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
           "Values of keys in the target; the items of a list are separated by commas; null: omit the key in the target")
           .with_codec(promoted_values_codec())
           .omit_empty()
-          .schema(R"({"additionalProperties": {"type": ["string", "null"]}})"),
+          .with_schema(R"({"additionalProperties": {"type": ["string", "null"]}})"),
       member<&T::dry_run>("dry_run", "Only show the changes").omit_empty(),
       member<&T::fingerprint>("fingerprint",
                               "The fingerprint from a dry run: refuse the promotion if that preview is outdated")
@@ -70,7 +70,7 @@ RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
       member<&T::change_request>("change_request",
                                  "Also open a change request with the drafts, and with its `configs`, for example to "
                                  "delete. No drafts are saved if it would be refused. With dry_run, it is only checked")
-          .schema(R"({"additionalProperties": false})"));
+          .with_schema(R"({"additionalProperties": false})"));
 }
 
 std::string_view to_string(PromotionOutcome outcome) noexcept {
@@ -92,18 +92,18 @@ std::string_view to_string(PromotionOutcome outcome) noexcept {
 }
 
 const Codec& get_codec(TypeTag<PromotionOutcome>) {
-  return response_enum_codec<PromotionOutcome::target_only, PromotionOutcome::text_changed>();
+  return lenient_enum_codec<PromotionOutcome::target_only, PromotionOutcome::text_changed>();
 }
 
-RecordDescriptor describe(TypeTag<TargetChange> tag) {
-  using T = TargetChange;
-  return make_record(tag, {}, member<&T::release_number>("release").schema(kPositiveIntegerSchema),
+RecordDescriptor describe(TypeTag<PromotionTargetChange> tag) {
+  using T = PromotionTargetChange;
+  return make_descriptor(tag, {}, member<&T::release_number>("release").with_schema(kPositiveIntegerSchema),
                      member<&T::author>("author"), member<&T::time>("time"), member<&T::emergency>("emergency"));
 }
 
 RecordDescriptor describe(TypeTag<PromotedKey> tag) {
   using T = PromotedKey;
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"),
       member<&T::item_name>("item", "The name of the list item or document around the key").omit_empty(),
       member<&T::moved>("moved", "`before` and `after` are the places of a list item or document").omit_empty(),
@@ -111,14 +111,14 @@ RecordDescriptor describe(TypeTag<PromotedKey> tag) {
                                     "The key was changed in the target after its last change in the source"));
 }
 
-RecordDescriptor describe(TypeTag<TargetDraft> tag) {
-  using T = TargetDraft;
-  return make_record(tag, {}, member<&T::author>("author"), member<&T::revision>("revision"), member<&T::time>("time"));
+RecordDescriptor describe(TypeTag<PromotionTargetDraft> tag) {
+  using T = PromotionTargetDraft;
+  return make_descriptor(tag, {}, member<&T::author>("author"), member<&T::revision>("revision"), member<&T::time>("time"));
 }
 
 RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
   using T = PromotedConfig;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "PromotedConfig"}, member<&T::address>("address", "The address of the config in the target"),
       member<&T::source_address>("from"),
       member<&T::result>(
@@ -126,9 +126,9 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
           "new: the config does not exist in the target. keys: values differ. text: only comments or layout "
           "differ. hidden: a secret config that is not promoted, because the caller lacks the permission "
           "`reveal`. target_only: the source has no such config; it is not changed."),
-      member<&T::secret>("secret"), member<&T::source_release>("from_release").schema(kPositiveIntegerSchema),
+      member<&T::secret>("secret"), member<&T::source_release>("from_release").with_schema(kPositiveIntegerSchema),
       member<&T::target_release>("release", "The published release in the target; absent: none")
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::keys>("keys", "The keys whose values differ from those published in the target; secrets are masked"),
       member<&T::retained_keys>("kept", "Environment-specific keys, which keep their values"),
       ignored_member<&T::missing>(),
@@ -140,18 +140,18 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
                                     "Only for XML and text: the target was changed after the source"),
       member<&T::draft>("draft", "The draft that existed in the target before the promotion"),
       member<&T::diff>("diff", "In unified format; absent for secret configs").omit_empty(),
-      member<&T::problem>("problem"), warnings_member<&T::warnings>());
+      member<&T::problem>("problem"), warnings_field<&T::warnings>());
 }
 
-RecordDescriptor describe(TypeTag<MissingValue> tag) {
-  return make_record(
-      tag, {}, member<&MissingValue::config>("config"), member<&MissingValue::key>("key"),
-      member<&MissingValue::source_value>("in_source", "The value in the source; secrets are masked").omit_empty());
+RecordDescriptor describe(TypeTag<MissingPromotionValue> tag) {
+  return make_descriptor(
+      tag, {}, member<&MissingPromotionValue::config>("config"), member<&MissingPromotionValue::key>("key"),
+      member<&MissingPromotionValue::source_value>("in_source", "The value in the source; secrets are masked").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
   using T = PromotionResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Promotion", .example = R"({"saved": true, "revision": 57, "missing": [], "configs": [
          {"address": "prod/order-service/default/application.yaml",
           "from": "staging/order-service/default/application.yaml", "result": "keys", "secret": false,

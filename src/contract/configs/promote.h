@@ -12,12 +12,12 @@
 namespace cc::contract {
 
 // The change request that gets the promoted drafts, in addition to the configs of `edit`.
-struct PromotionChangeRequest {
+struct PromotionChangeRequestOptions {
   std::uint64_t number = 0;  // 0: a new one
   std::optional<Revision> if_match{};
   ChangeRequestEdit edit{};
 };
-RecordDescriptor describe(TypeTag<PromotionChangeRequest>);
+RecordDescriptor describe(TypeTag<PromotionChangeRequestOptions>);
 
 struct PromotionRequest {
   // see PromotionRules::overrides
@@ -31,7 +31,7 @@ struct PromotionRequest {
   ValueOverrides values{};
   bool dry_run = false;  // the service uses RequestContext::dry_run instead
   bool force = false, with_diff = false;
-  std::optional<PromotionChangeRequest> change_request{};
+  std::optional<PromotionChangeRequestOptions> change_request{};
   std::string fingerprint{};
 };
 RecordDescriptor describe(TypeTag<PromotionRequest>);
@@ -48,29 +48,29 @@ std::string_view to_string(PromotionOutcome outcome) noexcept;
 const Codec& get_codec(TypeTag<PromotionOutcome>);
 
 // A release of the target that is later than the last change of the same thing in the source.
-struct TargetChange {
+struct PromotionTargetChange {
   ReleaseNumber release_number = 0;
   std::string author;
   Timestamp time{};
   bool emergency = false;
 };
-RecordDescriptor describe(TypeTag<TargetChange>);
+RecordDescriptor describe(TypeTag<PromotionTargetChange>);
 
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
   std::string item_name{};  // this and the next member are as in KeyDiff
   bool moved = false;
-  std::optional<TargetChange> changed_in_target{};
+  std::optional<PromotionTargetChange> changed_in_target{};
 };
 RecordDescriptor describe(TypeTag<PromotedKey>);
 
-struct TargetDraft {
+struct PromotionTargetDraft {
   std::string author;
   Revision revision = 0;
   Timestamp time{};
 };
-RecordDescriptor describe(TypeTag<TargetDraft>);
+RecordDescriptor describe(TypeTag<PromotionTargetDraft>);
 
 struct PromotedConfig {
   ConfigAddress source_address, address;
@@ -81,11 +81,11 @@ struct PromotedConfig {
   std::vector<std::string> retained_keys{},
       missing{};  // see TextPromotionResult; clients get `missing` in the PromotionResponse
   std::vector<PromotedKey> retained_values{};
-  std::optional<TargetChange> changed_in_target{};
-  std::optional<TargetDraft> draft{};
+  std::optional<PromotionTargetChange> changed_in_target{};
+  std::optional<PromotionTargetDraft> draft{};
   std::string diff{};
   std::optional<ValidationFailure> problem{};
-  std::vector<Warning> warnings{};
+  std::vector<LintWarning> warnings{};
 
   // Whether the promotion saves a draft of it.
   bool has_changes() const {
@@ -95,16 +95,16 @@ struct PromotedConfig {
 };
 RecordDescriptor describe(TypeTag<PromotedConfig>);
 
-struct MissingValue {
+struct MissingPromotionValue {
   std::string config, key;
   std::string source_value{};
 };
-RecordDescriptor describe(TypeTag<MissingValue>);
+RecordDescriptor describe(TypeTag<MissingPromotionValue>);
 
 struct PromotionResponse {
   bool saved = false;
   Revision revision = 0;
-  std::vector<MissingValue> missing{};
+  std::vector<MissingPromotionValue> missing{};
   std::vector<PromotedConfig> configs{};  // by address in the target
   std::optional<Error> rejection{};
   std::optional<ChangeRequestResponse> change_request{};
@@ -112,7 +112,7 @@ struct PromotionResponse {
 };
 RecordDescriptor describe(TypeTag<PromotionResponse>);
 
-inline constexpr Operation<PromotionRequest, PromotionResponse> kPromote{
+inline constexpr Operation<PromotionRequest, PromotionResponse> kPromoteConfigs{
     {.method = Method::post,
      .path = "/v1/promote",
      .id = "promote",
@@ -123,7 +123,7 @@ inline constexpr Operation<PromotionRequest, PromotionResponse> kPromote{
                     "target. If the target has no value for one, it must be given: 400 with `details.missing`, as in "
                     "the response of a dry run. All drafts are saved in one commit, or none. 412 if another user has a "
                     "draft there, unless `force` is set, and if `fingerprint` is outdated.",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The changes that were made, or would be made"}}},
      .extra_statuses = {404, 412}}};
 

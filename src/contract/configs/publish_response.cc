@@ -38,17 +38,17 @@ json::object validation_failure_schema(json::object& named_schemas) {
   return schema;
 }
 
-Warning to_warning(const lint::Problem& finding) {
+LintWarning to_warning(const lint::Problem& finding) {
   return {.severity = std::string(to_string(finding.severity)),
           .code = std::string(finding.code),
           .line = finding.line,
           .column = finding.column,
-          .text = escape_unprintable(finding.line_text),
+          .line_text = escape_unprintable(finding.line_text),
           .message = finding.message,
           .interpretations = finding.interpretations,
           .suggestion = finding.suggestion,
           .fixable = finding.fix.has_value(),
-          .localized = finding.localized_message.transform([](const LocalizedMessage& localized) {
+          .localized_message = finding.localized_message.transform([](const LocalizedMessage& localized) {
             return WireLocalizedMessage{std::string(localized.reason), localized.values};
           })};
 }
@@ -67,37 +67,37 @@ const Codec& get_codec(TypeTag<ValidationFailure>) {
                           }>(validation_failure_schema);
 }
 
-RecordDescriptor describe(TypeTag<lint::Interpretation> tag) {
-  return make_record(tag, {}, member<&lint::Interpretation::parser_names>("parsers"),
-                     member<&lint::Interpretation::value>("reads", "What these parsers read, or: refused"));
+RecordDescriptor describe(TypeTag<lint::ParserInterpretation> tag) {
+  return make_descriptor(tag, {}, member<&lint::ParserInterpretation::parser_names>("parsers"),
+                     member<&lint::ParserInterpretation::value>("reads", "What these parsers read, or: refused"));
 }
 
-RecordDescriptor describe(TypeTag<Warning> tag) {
-  using T = Warning;
-  return make_record(
+RecordDescriptor describe(TypeTag<LintWarning> tag) {
+  using T = LintWarning;
+  return make_descriptor(
       tag,
       {.name = "Warning",
        .description = "Common parsers refuse the content, read it differently, or read it differently than "
                       "it looks. For secret configs, the text is omitted."},
-      member<&T::severity>("severity").schema(kSeverities),
+      member<&T::severity>("severity").with_schema(kSeverities),
       member<&T::code>("code", "The rule, as in `config-center lint`: yaml-leading-zero"),
-      member<&T::line>("line").schema(kPositiveIntegerSchema),
-      member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
-      member<&T::text>("text", kLineTextDescription), member<&T::message>("message"),
+      member<&T::line>("line").with_schema(kPositiveIntegerSchema),
+      member<&T::column>("column", "The column, in characters").with_schema(kPositiveIntegerSchema),
+      member<&T::line_text>("text", kLineTextDescription), member<&T::message>("message"),
       member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
-      member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("localized_message"));
+      member<&T::fixable>("fixable", kFixableDescription), member<&T::localized_message>("localized_message"));
 }
 
-std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings) {
-  std::vector<Warning> warnings;
-  warnings.reserve(findings.size());
-  for (const lint::Problem& finding : findings)
+std::vector<LintWarning> to_warnings(const std::vector<lint::Problem>& problems) {
+  std::vector<LintWarning> warnings;
+  warnings.reserve(problems.size());
+  for (const lint::Problem& finding : problems)
     warnings.push_back(to_warning(finding));
   return warnings;
 }
 
 RecordDescriptor describe(TypeTag<WireLocalizedMessage> tag) {
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "LocalizedMessage",
        .description = "The message in language-independent form: the reason and the values of its error"},
@@ -106,49 +106,49 @@ RecordDescriptor describe(TypeTag<WireLocalizedMessage> tag) {
       member<&WireLocalizedMessage::values>(
           "values",
           R"(The values in the message for this reason: strings, numbers, lists, and causes as {"reason","values"})")
-          .schema(R"({"additionalProperties": true})"));
+          .with_schema(R"({"additionalProperties": true})"));
 }
 
-RecordDescriptor describe(TypeTag<Problem> tag) {
-  using T = Problem;
-  return make_record(
-      tag, {.name = "Problem"}, member<&T::severity>("severity").schema(kSeverities),
+RecordDescriptor describe(TypeTag<ValidationProblem> tag) {
+  using T = ValidationProblem;
+  return make_descriptor(
+      tag, {.name = "Problem"}, member<&T::severity>("severity").with_schema(kSeverities),
       member<&T::code>("code",
                        "The rule, as in `config-center lint`: yaml-leading-zero. This, text, readings, write "
                        "and fixable are present if the problem concerns the content.")
           .omit_empty(),
-      member<&T::line>("line", "Absent if the problem concerns the whole content").schema(kPositiveIntegerSchema),
-      member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
-      member<&T::text>("text", kLineTextDescription), member<&T::message>("message", "The message, as for publishing"),
+      member<&T::line>("line", "Absent if the problem concerns the whole content").with_schema(kPositiveIntegerSchema),
+      member<&T::column>("column", "The column, in characters").with_schema(kPositiveIntegerSchema),
+      member<&T::line_text>("text", kLineTextDescription), member<&T::message>("message", "The message, as for publishing"),
       member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
-      member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("localized_message"),
+      member<&T::fixable>("fixable", kFixableDescription), member<&T::localized_message>("localized_message"),
       member<&T::reason>("reason", "The message without the config and the position"));
 }
 
-Problem make_problem(bool is_error, const Error& error, std::string reason,
-                     const std::optional<lint::Problem>& finding) {
-  Problem problem{.severity = is_error ? "error" : "warning", .message = error.message, .reason = std::move(reason)};
-  if (!error.reason.empty()) problem.localized = WireLocalizedMessage{std::string(error.reason), error.values};
-  if (!finding) return problem;
-  Warning warning = to_warning(*finding);
+ValidationProblem make_problem(bool is_error, const Error& error, std::string reason_code,
+                     const std::optional<lint::Problem>& lint_problem) {
+  ValidationProblem problem{.severity = is_error ? "error" : "warning", .message = error.message, .reason = std::move(reason_code)};
+  if (!error.reason.empty()) problem.localized_message = WireLocalizedMessage{std::string(error.reason), error.values};
+  if (!lint_problem) return problem;
+  LintWarning warning = to_warning(*lint_problem);
   problem.severity = std::move(warning.severity);
   problem.code = std::move(warning.code);
   problem.line = warning.line;
   problem.column = warning.column;
-  problem.text = std::move(warning.text);
+  problem.line_text = std::move(warning.line_text);
   problem.interpretations = std::move(warning.interpretations);
   problem.suggestion = std::move(warning.suggestion);
   problem.fixable = warning.fixable;
   return problem;
 }
 
-Error to_error(const Problem& problem) {
+Error to_error(const ValidationProblem& problem) {
   return error_from_problem_json(to_json(problem));
 }
 
 RecordDescriptor describe(TypeTag<PublishResponse> tag) {
   using T = PublishResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "PublishResult",
        .description = "The new release",
@@ -158,19 +158,19 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
       member<&T::address>("address"),
       member<&T::release_number>("release", "Absent while it is rolling out")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
-      member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
+          .with_schema(kPositiveIntegerSchema),
+      member<&T::revision>("revision"), md5_field<&T::md5>(), sha256_field<&T::sha256>(),
       member<&T::unchanged>(
           "unchanged",
           "true: this content is already published, and no release was created; force=true creates one anyway")
           .omit_empty(),
-      warnings_member<&T::warnings>(),
+      warnings_field<&T::warnings>(),
       member<&T::gray_releases>("gray_releases",
                                 "The names of the gray releases of the config: their instances do not get this "
                                 "release. Absent if there are none")
           .omit_empty(),
       member<&T::deleted>("deleted", "Among the changes of a commit: whether the config was deleted"),
-      emergency_member<&T::emergency>(),
+      emergency_field<&T::emergency>(),
       member<&T::grouped_configs>(
           "together_with",
           "For a promoted gray release: the other configs of its group, which were published in the same commit")
@@ -180,20 +180,20 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
 
 RecordDescriptor describe(TypeTag<CommitResponse> tag) {
   using T = CommitResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "CommitResult",
        .description = "The changes of one commit",
        .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
                    "release": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
                    "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb", "deleted": false}]})"},
-      member<&T::revision>("revision"), member<&T::published>("published"), emergency_member<&T::emergency>(),
+      member<&T::revision>("revision"), member<&T::published>("published"), emergency_field<&T::emergency>(),
       rollout_member<&T::rollout>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
   using T = DeleteConfigResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "DeleteResult",
        .description = "The config was deleted; its history is kept",
@@ -201,17 +201,17 @@ RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
       member<&T::address>("address"),
       member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
       member<&T::release_number>("release", "The number of the last release before the deletion"),
-      emergency_member<&T::emergency>());
+      emergency_field<&T::emergency>());
 }
 
 RecordDescriptor describe(TypeTag<WatchEvent> tag) {
   using T = WatchEvent;
   // Agents of 1.x are upgraded after the nodes, and reject a change that lacks the former names.
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Change", .description = "A change sent to watchers: a new release, or a deletion"},
       member<&T::address>("address").formerly("key").write_both_names(), member<&T::revision>("revision"),
       member<&T::release_number>("release").formerly("version").write_both_names(), member<&T::format>("format"),
-      member<&T::secret>("secret"), md5_member<&T::md5>(), sha256_member<&T::sha256>(), member<&T::size>("size"),
+      member<&T::secret>("secret"), md5_field<&T::md5>(), sha256_field<&T::sha256>(), member<&T::size>("size"),
       member<&T::deleted>("deleted"),
       member<&T::gray_name>("gray",
                             "The gray release that this instance gets; absent: the content published for all instances")

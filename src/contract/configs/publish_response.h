@@ -11,29 +11,29 @@
 
 namespace cc::contract {
 
-// Keywords for FieldBuilder::schema().
+// Keywords for FieldBuilder::with_schema().
 inline constexpr std::string_view kPositiveIntegerSchema = R"({"minimum": 1})";
 
 template <auto pointer>
-auto md5_member() {
+auto md5_field() {
   return member<pointer>("md5",
                          "MD5 of the content, lower-case hexadecimal; empty for a deletion, and for a secret config "
                          "without permission to see it")
-      .schema(R"({"pattern": "^([0-9a-f]{32})?$"})");
+      .with_schema(R"({"pattern": "^([0-9a-f]{32})?$"})");
 }
 template <auto pointer>
-auto sha256_member() {
+auto sha256_field() {
   return member<pointer>("sha256",
                          "SHA-256 of the content, lower-case hexadecimal; empty for a deletion, and for a secret "
                          "config without permission to see it")
-      .schema(R"({"pattern": "^([0-9a-f]{64})?$"})");
+      .with_schema(R"({"pattern": "^([0-9a-f]{64})?$"})");
 }
 template <auto pointer>
-auto emergency_member() {
+auto emergency_field() {
   return member<pointer>("emergency", "true: published as an emergency").omit_empty();
 }
 template <auto pointer>
-auto warnings_member() {
+auto warnings_field() {
   return member<pointer>("warnings",
                          "Content that common parsers read differently than it looks; absent if there are no warnings")
       .omit_empty();
@@ -54,7 +54,7 @@ struct ValidationFailure {
 };
 const Codec& get_codec(TypeTag<ValidationFailure>);
 
-RecordDescriptor describe(TypeTag<lint::Interpretation>);
+RecordDescriptor describe(TypeTag<lint::ParserInterpretation>);
 
 // The reason and the values of an error.
 struct WireLocalizedMessage {
@@ -64,35 +64,35 @@ struct WireLocalizedMessage {
 RecordDescriptor describe(TypeTag<WireLocalizedMessage>);
 
 // The wire form of lint::Problem.
-struct Warning {
+struct LintWarning {
   std::string severity, code;
   std::uint64_t line = 0, column = 0;
-  std::string text, message;
-  std::vector<lint::Interpretation> interpretations;
+  std::string line_text, message;
+  std::vector<lint::ParserInterpretation> interpretations;
   std::string suggestion;
   bool fixable = false;
-  std::optional<WireLocalizedMessage> localized{};  // set if `message` has translations
+  std::optional<WireLocalizedMessage> localized_message{};  // set if `message` has translations
 };
-RecordDescriptor describe(TypeTag<Warning>);
-std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings);
+RecordDescriptor describe(TypeTag<LintWarning>);
+std::vector<LintWarning> to_warnings(const std::vector<lint::Problem>& problems);
 
-// A problem found by a check. `code` and the optionals other than `localized` are only set if it comes from the linter.
-struct Problem {
+// A problem found by a check. `code` and the optionals other than `localized_message` are only set if it comes from the linter.
+struct ValidationProblem {
   std::string severity, code{};
   std::optional<std::uint64_t> line{}, column{};
-  std::optional<std::string> text{};
+  std::optional<std::string> line_text{};
   std::string message;
-  std::optional<std::vector<lint::Interpretation>> interpretations{};
+  std::optional<std::vector<lint::ParserInterpretation>> interpretations{};
   std::optional<std::string> suggestion{};
   std::optional<bool> fixable{};
-  std::optional<WireLocalizedMessage> localized{};
+  std::optional<WireLocalizedMessage> localized_message{};
   std::string reason;  // the message without the config and the position
 };
-RecordDescriptor describe(TypeTag<Problem>);
+RecordDescriptor describe(TypeTag<ValidationProblem>);
 // `error` is the error that publishing would report.
-Problem make_problem(bool is_error, const Error& error, std::string reason,
-                     const std::optional<lint::Problem>& finding);
-Error to_error(const Problem& problem);
+ValidationProblem make_problem(bool is_error, const Error& error, std::string reason_code,
+                     const std::optional<lint::Problem>& lint_problem);
+Error to_error(const ValidationProblem& problem);
 
 struct PublishResponse {
   std::string address;
@@ -100,7 +100,7 @@ struct PublishResponse {
   Revision revision = 0;
   std::string md5, sha256;
   bool unchanged = false;
-  std::vector<Warning> warnings{};
+  std::vector<LintWarning> warnings{};
   std::vector<std::string> gray_releases{};
   std::optional<bool> deleted{};  // only set inside a CommitResponse
   bool emergency = false;
@@ -131,7 +131,7 @@ struct WatchEvent {
   std::string address;
   Revision revision = 0;
   ReleaseNumber release_number = 0;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   bool secret = false;
   std::string md5, sha256;
   std::uint64_t size = 0;

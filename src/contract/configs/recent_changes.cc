@@ -4,7 +4,7 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<ConfigDiffSummary> tag) {
   using T = ConfigDiffSummary;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ConfigSummary",
        .description = "The change of a config: left is before it, right after it, and name is the whole address. "
@@ -19,9 +19,9 @@ RecordDescriptor describe(TypeTag<ConfigDiffSummary> tag) {
 
 RecordDescriptor describe(TypeTag<ChangeAdoption> tag) {
   using T = ChangeAdoption;
-  return make_record(
+  return make_descriptor(
       tag, {},
-      member<&T::updated>("have", "Those with exactly this release or gray release, unless they have refused it"),
+      member<&T::updated_instances>("have", "Those with exactly this release or gray release, unless they have refused it"),
       member<&T::total>("total"),
       member<&T::incomplete>("incomplete", "A node has not answered, or has started within a minute").omit_empty(),
       member<&T::states>("states", "The states of the instances that received it, including those that refused it"));
@@ -29,7 +29,7 @@ RecordDescriptor describe(TypeTag<ChangeAdoption> tag) {
 
 RecordDescriptor describe(TypeTag<ChangeFailure> tag) {
   using T = ChangeFailure;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ChangeFailure",
        .description = "With gray.abandon or gray.change: the gray release was abandoned or paused automatically. With "
@@ -48,7 +48,7 @@ RecordDescriptor describe(TypeTag<ChangeFailure> tag) {
 
 RecordDescriptor describe(TypeTag<RecentChange> tag) {
   using T = RecentChange;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "RecentChange", .example = R"({"revision": 42, "time": "2026-01-02T03:04:05.678Z",
          "author": "zhang", "comment": "smaller pool", "action": "config.publish", "scopes": ["prod/order-service"],
          "scope_count": 1, "config_count": 1, "configs": [{"name": "prod/order-service/default/application.yaml",
@@ -74,7 +74,7 @@ RecordDescriptor describe(TypeTag<RecentChange> tag) {
 
 RecordDescriptor describe(TypeTag<RecentChangesQuery> tag) {
   using T = RecentChangesQuery;
-  return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
+  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
                      query_param<&T::author>("author", "Only changes of this user or access key", R"("zhang")"),
                      query_param<&T::since>("since", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
                      query_param<&T::until>("until", "Before this time", R"("2026-01-02T03:04:05.678Z")"),

@@ -21,9 +21,9 @@ struct ConfigDiffSummary : ConfigDiff {
 RecordDescriptor describe(TypeTag<ConfigDiffSummary>);
 
 struct ChangeAdoption {
-  std::uint64_t updated = 0, total = 0;
+  std::uint64_t updated_instances = 0, total = 0;
   bool incomplete = false;
-  InstanceStateCounts states{};  // covers the instances that received it: `updated`, and those that refused it
+  InstanceStateCounts states{};  // covers the instances that received it: `updated_instances`, and those that refused it
 };
 RecordDescriptor describe(TypeTag<ChangeAdoption>);
 
@@ -63,7 +63,7 @@ inline constexpr Operation<RecentChangesQuery, Page<RecentChange>> kListRecentCh
      .summary = "List the revisions that changed configs or gray releases, latest first",
      .description = "Items and their counts include only the configs that the caller may read. A page has at most 100 "
                     "items. History that only the archive has is not listed.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "One item for each revision"}}}}};
 
 }  // namespace cc::contract

@@ -3,15 +3,15 @@
 namespace cc::contract {
 namespace {
 
-Result<std::string> to_stored_source(const ReleaseSource& source) {
-  return serialize_release_source(source);
+Result<std::string> to_stored_source(const ReleaseProvenance& source) {
+  return serialize_provenance(source);
 }
 
 }  // namespace
 
-RecordDescriptor describe(TypeTag<ReleaseSource> tag) {
-  using T = ReleaseSource;
-  return make_record(
+RecordDescriptor describe(TypeTag<ReleaseProvenance> tag) {
+  using T = ReleaseProvenance;
+  return make_descriptor(
       tag, {.name = "ReleaseSource", .description = "The pipeline that wrote the content. Unknown values are omitted"},
       member<&T::repository>("repository", "Without credentials. A URL only if it begins with http:// or https://")
           .omit_empty(),
@@ -22,7 +22,7 @@ RecordDescriptor describe(TypeTag<ReleaseSource> tag) {
 }
 
 const Codec& release_source_codec() {
-  return converting_codec<std::string, ReleaseSource, parse_release_source, to_stored_source>();
+  return converting_codec<std::string, ReleaseProvenance, parse_provenance, to_stored_source>();
 }
 
 }  // namespace cc::contract

@@ -4,16 +4,16 @@
 #include <string>
 
 #include "contract/record.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 
 namespace cc::contract {
 
-RecordDescriptor describe(TypeTag<ReleaseSource>);
+RecordDescriptor describe(TypeTag<ReleaseProvenance>);
 const Codec& release_source_codec();
 
-// For a member with the stored form of a ReleaseSource.
+// For a member with the stored form of a ReleaseProvenance.
 template <auto pointer>
-auto source_member() {
+auto release_source_field() {
   return member<pointer>("source").omit_empty().with_codec(release_source_codec());
 }
 

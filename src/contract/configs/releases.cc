@@ -30,21 +30,21 @@ auto diff_query_param() {
              "A..B, where each side is a release, draft, published, or @REVISION for the content that a "
              "gray release received in that revision",
              R"("2..draft")")
-      .schema(R"({"pattern": "^.+\\.\\..+$"})");
+      .with_schema(R"({"pattern": "^.+\\.\\..+$"})");
 }
 
 template <auto pointer>
 auto diff_output_query_param() {
   return query_param<pointer>("output", "The format of the differences", R"("json")")
-      .schema(R"({"enum": ["unified", "json"], "default": "unified"})");
+      .with_schema(R"({"enum": ["unified", "json"], "default": "unified"})");
 }
 
 }  // namespace
 
 RecordDescriptor describe(TypeTag<ReleaseWarning> tag) {
   using T = ReleaseWarning;
-  return make_record(tag, {}, member<&T::code>("code"), member<&T::line>("line").schema(kPositiveIntegerSchema),
-                     member<&T::column>("column").schema(kPositiveIntegerSchema));
+  return make_descriptor(tag, {}, member<&T::code>("code"), member<&T::line>("line").with_schema(kPositiveIntegerSchema),
+                     member<&T::column>("column").with_schema(kPositiveIntegerSchema));
 }
 
 std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release) {
@@ -53,15 +53,15 @@ std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release) {
 
 RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
   using T = ReleaseInfo;
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::address_text>("address", "The address of the config: environment/application/cluster/name"),
       member<&T::number>(
           "release",
           "The number of the release within its config: 1, 2, 3; for a deletion: that of the last release before it"),
       member<&T::revision>("revision", "The revision of the commit"),
       member<&T::deleted>("deleted", "Whether this entry is a deletion"), member<&T::format>("format"),
-      member<&T::secret>("secret"), member<&T::size_bytes>("size", "The size of the content in bytes"),
-      md5_member<&T::md5>(), sha256_member<&T::sha256>(), member<&T::author>("author", "The user who published it"),
+      member<&T::is_secret>("secret"), member<&T::size_bytes>("size", "The size of the content in bytes"),
+      md5_field<&T::md5>(), sha256_field<&T::sha256>(), member<&T::author>("author", "The user who published it"),
       member<&T::comment>("comment", "The comment of the author"),
       member<&T::published_at>("time", "The time of the commit"),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
@@ -72,19 +72,19 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
                                        serialize_release_warnings>()),
       member<&T::change_request_id>("change_request", "The change request with which it was published.")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::declared_type>(
           "declared_type",
           "The type that Nacos clients get, if it is not the format; `apollo` for a namespace that came from Apollo")
           .omit_empty(),
-      ignored_member<&T::encrypted_data_key>(), source_member<&T::source_json>(),
+      ignored_member<&T::encrypted_data_key>(), release_source_field<&T::provenance_json>(),
       member<&T::emergency_reason>("emergency", "The reason for publishing without approvals or during a freeze time")
           .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
   using T = GrayContentInfo;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "GrayContent",
                       .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
                      member<&T::address>("address", "The address of the config"),
@@ -93,11 +93,11 @@ RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
                      member<&T::base_release>("base_release", "The release on which it is based"),
                      member<&T::time>("time"), member<&T::author>("author"), member<&T::comment>("comment"),
                      member<&T::status>("status", "replaced: the gray release received new content")
-                         .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
+                         .with_schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
 }
 
 RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Release", .description = "An entry of the history: a release without its content"},
       base_fields<ReleaseInfo>(tag),
       member<&HistoryEntry::previous_release>(
@@ -109,26 +109,26 @@ RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ReleaseWithContent> tag) {
-  return make_record(tag, {.name = "ReleaseWithContent", .description = "A release with its content"},
+  return make_descriptor(tag, {.name = "ReleaseWithContent", .description = "A release with its content"},
                      base_fields<ReleaseInfo>(tag),
                      member<&ReleaseWithContent::content>("content", "The content as it was published"));
 }
 
 RecordDescriptor describe(TypeTag<DiffResponseLine> tag) {
   using T = DiffResponseLine;
-  return make_record(tag, {}, member<&T::kind>("kind").schema(R"({"enum": ["same", "removed", "added"]})"),
+  return make_descriptor(tag, {}, member<&T::kind>("kind").with_schema(R"({"enum": ["same", "removed", "added"]})"),
                      member<&T::text>("text", "The line, without its newline"),
                      member<&T::old_line>("old_line", "The line number, from 1; absent for an added line")
                          .omit_empty()
-                         .schema(kPositiveIntegerSchema),
+                         .with_schema(kPositiveIntegerSchema),
                      member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line")
                          .omit_empty()
-                         .schema(kPositiveIntegerSchema));
+                         .with_schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<DiffResponse> tag) {
   using T = DiffResponse;
-  return make_record(tag, {.name = "Diff", .description = "The differences, line by line"},
+  return make_descriptor(tag, {.name = "Diff", .description = "The differences, line by line"},
                      member<&T::from>("from", "A release, draft, published or @REVISION"),
                      member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
                      member<&T::lines>("lines"));
@@ -136,34 +136,34 @@ RecordDescriptor describe(TypeTag<DiffResponse> tag) {
 
 RecordDescriptor describe(TypeTag<ReleasesQuery> tag) {
   using T = ReleasesQuery;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+  return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
                      query_param<&T::release_number>("release", "This release instead of the latest", "3")
-                         .schema(kPositiveIntegerSchema),
+                         .with_schema(kPositiveIntegerSchema),
                      diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(),
                      flattened_member<&T::page>());
 }
 
-RecordDescriptor describe(TypeTag<HistoryQuery> tag) {
-  return make_record(tag, {}, flattened_member<&HistoryQuery::address>(address_path_descriptor()),
-                     flattened_member<&HistoryQuery::page>());
+RecordDescriptor describe(TypeTag<ReleaseHistoryQuery> tag) {
+  return make_descriptor(tag, {}, flattened_member<&ReleaseHistoryQuery::address>(address_path_descriptor()),
+                     flattened_member<&ReleaseHistoryQuery::page>());
 }
 
-RecordDescriptor describe(TypeTag<DiffQuery> tag) {
-  return make_record(tag, {}, flattened_member<&DiffQuery::address>(address_path_descriptor()),
-                     diff_query_param<&DiffQuery::diff_range>(), diff_output_query_param<&DiffQuery::output_format>());
+RecordDescriptor describe(TypeTag<ReleaseDiffQuery> tag) {
+  return make_descriptor(tag, {}, flattened_member<&ReleaseDiffQuery::address>(address_path_descriptor()),
+                     diff_query_param<&ReleaseDiffQuery::diff_range>(), diff_output_query_param<&ReleaseDiffQuery::output_format>());
 }
 
-RecordDescriptor describe(TypeTag<RollBackConfigRequest> tag) {
-  using T = RollBackConfigRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+RecordDescriptor describe(TypeTag<RollbackConfigRequest> tag) {
+  using T = RollbackConfigRequest;
+  return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
                      query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
                          .required()
-                         .schema(kPositiveIntegerSchema),
+                         .with_schema(kPositiveIntegerSchema),
                      comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<WatchRevisionsRequest> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {},
       query_param<&WatchRevisionsRequest::after_revision>("after", "Respond when there is a newer revision than this",
                                                           "42"),
@@ -172,7 +172,7 @@ RecordDescriptor describe(TypeTag<WatchRevisionsRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ChangedResource> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {},
       member<&ChangedResource::kind>("kind", "The part of an audit action before the dot, such as config or user"),
       member<&ChangedResource::environment>("environment", "For the kinds config, draft, gray and release")
@@ -181,7 +181,7 @@ RecordDescriptor describe(TypeTag<ChangedResource> tag) {
 }
 
 RecordDescriptor describe(TypeTag<WatchRevisionsResponse> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {.name = "LatestRevision", .example = R"({"revision": 42, "changed": [
                    {"kind": "config", "environment": "prod", "application": "order-service"}]})"},
       member<&WatchRevisionsResponse::revision>("revision", "The value of after for the next request"),
@@ -191,11 +191,11 @@ RecordDescriptor describe(TypeTag<WatchRevisionsResponse> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ReadRevisionRequest> tag) {
-  return make_record(tag, {}, revision_path_param<&ReadRevisionRequest::revision>());
+  return make_descriptor(tag, {}, revision_path_param<&ReadRevisionRequest::revision>());
 }
 
 RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
                    {"address": "prod/order-service/default/application.yaml", "release": 3, "revision": 42,
                     "deleted": false, "format": "yaml", "secret": false, "size": 20,
@@ -206,9 +206,9 @@ RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
       member<&RevisionChanges::gray_contents>("gray_contents", "The contents that gray releases got").omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<RollBackRevisionRequest> tag) {
-  using T = RollBackRevisionRequest;
-  return make_record(tag, {}, revision_path_param<&T::revision>(), comment_query_param<&T::comment>(),
+RecordDescriptor describe(TypeTag<RollbackRevisionRequest> tag) {
+  using T = RollbackRevisionRequest;
+  return make_descriptor(tag, {}, revision_path_param<&T::revision>(), comment_query_param<&T::comment>(),
                      force_query_param<&T::force>());
 }
 

@@ -59,13 +59,13 @@ struct ReleasesQuery {
 };
 RecordDescriptor describe(TypeTag<ReleasesQuery>);
 
-struct RollBackConfigRequest {
+struct RollbackConfigRequest {
   ConfigAddress address;
   ReleaseNumber release_number = 0;
   std::string comment{};
   Precondition precondition{};
 };
-RecordDescriptor describe(TypeTag<RollBackConfigRequest>);
+RecordDescriptor describe(TypeTag<RollbackConfigRequest>);
 
 struct WatchRevisionsRequest {
   std::optional<Revision> after_revision{};
@@ -93,26 +93,26 @@ struct RevisionChanges {
 };
 RecordDescriptor describe(TypeTag<RevisionChanges>);
 
-struct RollBackRevisionRequest {
+struct RollbackRevisionRequest {
   Revision revision = 0;
   std::string comment;
   bool force = false;  // also restores configs that have changed again since then
 };
-RecordDescriptor describe(TypeTag<RollBackRevisionRequest>);
+RecordDescriptor describe(TypeTag<RollbackRevisionRequest>);
 
 inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
     {.path = "/v1/releases/{env}/{app}/{cluster}/{name...}",
      .id = "readReleases",
      .tag = "Releases",
      .summary = "Read the history of a config, one of its releases, or the differences between two",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses =
          {{{.status = 200,
             .description =
                 "Without parameters: the history, latest first; with release: one release; with diff: the differences",
             .header_names = "X-Config-Source",
-            .content_spec = R"({
+            .openapi_content = R"({
        "application/json": {
          "schema": {"oneOf": [{"$ref": "#/components/schemas/ReleasePage"},
                               {"$ref": "#/components/schemas/ReleaseWithContent"},
@@ -133,27 +133,27 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
      .referenced_codecs = {default_codec<Page<HistoryEntry>>, default_codec<ReleaseWithContent>,
                            default_codec<DiffResponse>}}};
 
-struct HistoryQuery {
+struct ReleaseHistoryQuery {
   ConfigAddress address;
   PageRequest page{};
 };
-RecordDescriptor describe(TypeTag<HistoryQuery>);
-struct DiffQuery {
+RecordDescriptor describe(TypeTag<ReleaseHistoryQuery>);
+struct ReleaseDiffQuery {
   ConfigAddress address;
   std::string diff_range, output_format;
 };
-RecordDescriptor describe(TypeTag<DiffQuery>);
+RecordDescriptor describe(TypeTag<ReleaseDiffQuery>);
 // Typed variants of kReadReleases for clients.
-inline constexpr auto kReadHistory = Operation<HistoryQuery, Page<HistoryEntry>>(kReadReleases);
-inline constexpr auto kReadDiff = Operation<DiffQuery, RawResponse>(kReadReleases);
+inline constexpr auto kReadReleaseHistory = Operation<ReleaseHistoryQuery, Page<HistoryEntry>>(kReadReleases);
+inline constexpr auto kReadReleaseDiff = Operation<ReleaseDiffQuery, RawResponse>(kReadReleases);
 
-inline constexpr Operation<RollBackConfigRequest, PublishResponse> kRollBackConfig{
+inline constexpr Operation<RollbackConfigRequest, PublishResponse> kRollBackConfig{
     {.method = Method::post,
      .path = kReadReleases.path,
      .id = "rollBackConfig",
      .tag = "Releases",
      .summary = "Roll back: publish the content of an earlier release again",
-     .features = kMutation | kEmergency,
+     .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "A new release with the earlier content"}}},
      .extra_statuses = {404, 412}}};
 
@@ -162,7 +162,7 @@ inline constexpr Operation<WatchRevisionsRequest, WatchRevisionsResponse> kWatch
      .id = "watchRevisions",
      .tag = "Watching",
      .summary = "Wait for the next commit of any kind",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
                      "users and access keys. On timeout: the value of after"}}},
@@ -173,17 +173,17 @@ inline constexpr Operation<ReadRevisionRequest, RevisionChanges> kReadRevision{
      .id = "readRevision",
      .tag = "Releases",
      .summary = "List the configs changed by a commit",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The changed configs, with their previous releases"}}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<RollBackRevisionRequest, CommitResponse> kRollBackRevision{
+inline constexpr Operation<RollbackRevisionRequest, CommitResponse> kRollBackRevision{
     {.method = Method::post,
      .path = "/v1/revisions/{revision}/rollback",
      .id = "rollBackRevision",
      .tag = "Releases",
      .summary = "Roll back all config changes of a commit",
-     .features = kMutation | kEmergency,
+     .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "All configs were restored to their previous state, in one commit"}}},
      .extra_statuses = {404, 408, 412, 413}}};
 

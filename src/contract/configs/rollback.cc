@@ -12,7 +12,7 @@ auto preview_revision_query_param() {
 
 RecordDescriptor describe(TypeTag<RollbackTarget> tag) {
   using T = RollbackTarget;
-  return make_record(
+  return make_descriptor(
       tag, {}, query_param<&T::scope>("scope", "environment[/application[/cluster[/name]]]", R"("prod/order-service")"),
       query_param<&T::revision>(
           "revision", "Revert the changes of this revision; with scope, only the changes in that scope", "42"),
@@ -25,12 +25,12 @@ RecordDescriptor describe(TypeTag<RollbackTarget> tag) {
 }
 
 RecordDescriptor describe(TypeTag<GrayReleaseRef> tag) {
-  return make_record(tag, {}, member<&GrayReleaseRef::address>("address"), member<&GrayReleaseRef::name>("name"));
+  return make_descriptor(tag, {}, member<&GrayReleaseRef::address>("address"), member<&GrayReleaseRef::name>("name"));
 }
 
 RecordDescriptor describe(TypeTag<RollbackPreview> tag) {
   using T = RollbackPreview;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "RollbackPreview", .example = R"({"revision": 44, "config_count": 1, "configs": [
                    {"name": "prod/order-service/default/application.yaml", "difference": "keys", "left_release": 3,
                     "right_release": 2, "keys": [{"key": "pool.size", "left": "3", "right": "10"}]}]})"},
@@ -39,21 +39,21 @@ RecordDescriptor describe(TypeTag<RollbackPreview> tag) {
       member<&T::configs>("configs", "The first 1000, with 50 keys each"),
       member<&T::rejection>("refusal", "The error that the rollback would get now"),
       member<&T::gray_releases_to_abandon>("abandons", "The gray releases that it ends").omit_empty(),
-      member<&T::unreverted_changes>("not_undone", "What stays different for instances, and what to do").omit_empty(),
-      member<&T::reverted_passwords>("old_passwords", "The passwords that revert to an earlier value").omit_empty());
+      member<&T::unreverted_change_warnings>("not_undone", "What stays different for instances, and what to do").omit_empty(),
+      member<&T::reverted_password_warnings>("old_passwords", "The passwords that revert to an earlier value").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RollbackRequest> tag) {
   using T = RollbackRequest;
-  return make_record(tag, {}, flattened_member<&T::target>(), preview_revision_query_param<&T::preview_revision>(),
+  return make_descriptor(tag, {}, flattened_member<&T::target>(), preview_revision_query_param<&T::preview_revision>(),
                      comment_query_param<&T::comment>());
 }
 
-RecordDescriptor describe(TypeTag<RollbackProposal> tag) {
-  using T = RollbackProposal;
-  return make_record(tag, {.name = "RollbackRequest", .example = R"({"title": "Undo the smaller pool"})"},
+RecordDescriptor describe(TypeTag<ProposeRollbackRequest> tag) {
+  using T = ProposeRollbackRequest;
+  return make_descriptor(tag, {.name = "RollbackRequest", .example = R"({"title": "Undo the smaller pool"})"},
                      flattened_member<&T::target>(), preview_revision_query_param<&T::preview_revision>(),
-                     member<&T::title>("title"), member<&T::description>("description").defaulted(),
+                     member<&T::title>("title"), member<&T::description>("description").default_if_absent(),
                      member<&T::reviewers>("reviewers").omit_empty());
 }
 

@@ -33,7 +33,7 @@ struct RollbackPreview {
   std::vector<ConfigDiffSummary> configs{};
   std::optional<Error> rejection{};
   std::vector<GrayReleaseRef> gray_releases_to_abandon{};
-  std::vector<Error> unreverted_changes{}, reverted_passwords{};
+  std::vector<Error> unreverted_change_warnings{}, reverted_password_warnings{};
 };
 RecordDescriptor describe(TypeTag<RollbackPreview>);
 
@@ -44,13 +44,13 @@ struct RollbackRequest {
 };
 RecordDescriptor describe(TypeTag<RollbackRequest>);
 
-struct RollbackProposal {
+struct ProposeRollbackRequest {
   RollbackTarget target;
   std::optional<Revision> preview_revision{};
   std::string title{}, description{};
   std::vector<std::string> reviewers{};
 };
-RecordDescriptor describe(TypeTag<RollbackProposal>);
+RecordDescriptor describe(TypeTag<ProposeRollbackRequest>);
 
 inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
     {.path = "/v1/rollback",
@@ -58,7 +58,7 @@ inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
      .tag = "Releases",
      .summary = "Preview which keys would change if you roll back a revision or go back to a time",
      .description = "404 if a part of the history that it needs is no longer kept.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The changes, and whether the rollback would be refused"}}},
      .extra_statuses = {404, 412}}};
 
@@ -70,11 +70,11 @@ inline constexpr Operation<RollbackRequest, CommitResponse> kRollBack{
      .summary = "Roll back a revision, or go back to a time, in one commit",
      .description = "Configs that were created since are deleted, and deleted ones are published again. Going back to "
                     "a time abandons the gray releases that have begun since.",
-     .features = kMutation | kEmergency,
+     .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "All configs were rolled back"}}},
      .extra_statuses = {404, 408, 412, 413}}};
 
-inline constexpr Operation<RollbackProposal, ChangeRequestResponse> kOpenRollbackRequest{
+inline constexpr Operation<ProposeRollbackRequest, ChangeRequestResponse> kProposeRollback{
     {.method = Method::post,
      .path = "/v1/rollback/change-request",
      .id = "openRollbackRequest",

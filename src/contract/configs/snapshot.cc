@@ -2,9 +2,9 @@
 
 namespace cc::contract {
 
-RecordDescriptor describe(TypeTag<SnapshotRequest> tag) {
-  using T = SnapshotRequest;
-  return make_record(
+RecordDescriptor describe(TypeTag<ConfigSnapshotRequest> tag) {
+  using T = ConfigSnapshotRequest;
+  return make_descriptor(
       tag, {.name = "SnapshotRequest", .example = R"({"profiles": ["eu"]})"}, environment_path_param<&T::environment>(),
       application_path_param<&T::application>(), cluster_path_param<&T::cluster>(),
       member<&T::configs>("configs", "Full names; the last one has priority. Default: all configs with keys")
@@ -23,9 +23,9 @@ RecordDescriptor describe(TypeTag<SnapshotRequest> tag) {
           .omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<SnapshotResponse> tag) {
-  using T = SnapshotResponse;
-  return make_record(
+RecordDescriptor describe(TypeTag<ConfigSnapshotResponse> tag) {
+  using T = ConfigSnapshotResponse;
+  return make_descriptor(
       tag, {.name = "Snapshot", .example = R"({"cursor": "42.9c1f5e0b7d2a4c66.01jb5rmaxnwxmzvtg22f4m300m",
                    "revision": 42, "secret": false, "sources": ["prod/shop/default/order.yaml"],
                    "values": {"greeting": "hello", "pool": {"size": 8}}})"},

@@ -8,24 +8,24 @@
 
 namespace cc::contract {
 
-struct SnapshotRequest {
+struct ConfigSnapshotRequest {
   std::string environment, application, cluster;
   std::vector<std::string> configs{}, profiles{};
   bool resolve_placeholders = false;
   std::string after_cursor{}, wait_timeout{}, applied_cursor{}, refusal_reason{};
 };
-RecordDescriptor describe(TypeTag<SnapshotRequest>);
+RecordDescriptor describe(TypeTag<ConfigSnapshotRequest>);
 
-struct SnapshotResponse {
+struct ConfigSnapshotResponse {
   std::string cursor;
   Revision revision = 0;
   bool secret = false;
   std::vector<std::string> sources{};
   json::object values{};  // the last member in JSON
 };
-RecordDescriptor describe(TypeTag<SnapshotResponse>);
+RecordDescriptor describe(TypeTag<ConfigSnapshotResponse>);
 
-inline constexpr Operation<SnapshotRequest, SnapshotResponse> kFollowConfigs{
+inline constexpr Operation<ConfigSnapshotRequest, ConfigSnapshotResponse> kPollConfigSnapshot{
     {.method = Method::post,
      .path = "/v1/merged/{env}/{app}/{cluster}",
      .id = "followConfigs",

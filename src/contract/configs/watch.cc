@@ -24,14 +24,14 @@ Result<> validate_watch_item(const WatchItem& item) {
 
 RecordDescriptor describe(TypeTag<WatchItem> tag) {
   using T = WatchItem;
-  return with_validator<T, validate_watch_item>(make_record(tag, {}, member<&T::address>("address").formerly("key"),
+  return with_validator<T, validate_watch_item>(make_descriptor(tag, {}, member<&T::address>("address").formerly("key"),
                                                             member<&T::prefix>("prefix"),
-                                                            member<&T::revision>("revision").defaulted()));
+                                                            member<&T::revision>("revision").default_if_absent()));
 }
 
 RecordDescriptor describe(TypeTag<WatchRequest> tag) {
   using T = WatchRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "WatchRequest",
        .description = "The configs to watch. A prefix includes all configs whose addresses begin with it.",
@@ -40,8 +40,8 @@ RecordDescriptor describe(TypeTag<WatchRequest> tag) {
                    {"prefix": "prod/shop/", "revision": 0}]})"},
       member<&T::wait_timeout>("wait", "How long to wait if nothing has changed: 30s, at most 5m. Default: do not wait")
           .omit_empty()
-          .schema(R"({"examples": ["30s"]})"),
-      member<&T::items>("items").schema(kWatchItemsSchema),
+          .with_schema(R"({"examples": ["30s"]})"),
+      member<&T::items>("items").with_schema(kWatchItemsSchema),
       member<&T::timeline>("timeline",
                            "X-Config-Timeline of the last response. With it, the wait ends early at a node that has "
                            "another timeline, is stale, or lacks the revisions of the items"),
@@ -49,7 +49,7 @@ RecordDescriptor describe(TypeTag<WatchRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<WatchResponse> tag) {
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Changes",
        .description = "The changes that the client does not have, oldest first; empty if the wait timed out"},

@@ -10,8 +10,8 @@
 
 namespace cc::contract {
 
-inline constexpr std::string_view kTimelineHeader = "X-Config-Timeline";
-inline constexpr std::string_view kPurgedHeader = "X-Config-Forgotten";
+inline constexpr std::string_view kTimelineIdHeader = "X-Config-Timeline";
+inline constexpr std::string_view kPurgedRevisionHeader = "X-Config-Forgotten";
 
 // Has either an address or a prefix.
 struct WatchItem {
@@ -40,7 +40,7 @@ inline constexpr Operation<WatchRequest, WatchResponse> kWatch{
      .id = "watch",
      .tag = "Watching",
      .summary = "Watch many configs for changes",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .stale_policy = StaleNodePolicy::serve_stale,
      .responses =
@@ -50,7 +50,7 @@ inline constexpr Operation<WatchRequest, WatchResponse> kWatch{
                 "deletion of each config in the order of revisions, first those that the client does not have, then "
                 "new ones. Releases that were replaced before they could be sent are skipped.",
             .header_names = "X-Config-Timeline X-Config-Revision X-Config-Forgotten",
-            .content_spec = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
+            .openapi_content = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
                          "example": {"revision": 42, "changes": [{"address": "prod/order-service/default/application.yaml",
                            "release": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                            "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3",

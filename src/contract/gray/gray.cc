@@ -36,18 +36,18 @@ RecordDescriptor describe_step_plan(bool in_response, std::string_view prometheu
   const auto optional_in_request = [&](FieldBuilder<T> field) {
     return in_response ? field : std::move(field).omit_empty();
   };
-  return make_record(
+  return make_descriptor(
       TypeTag<T>(), {},
       member<&T::instances>(
           "instances",
           "The number of instances in the first step; the server chooses them. Without this, `percents` and "
           "`then_promote`, the steps are 1 instance, 10, 50 and 100 %, and then the promotion")
           .omit_empty()
-          .schema(R"({"maximum": 100})"),
+          .with_schema(R"({"maximum": 100})"),
       optional_in_request(member<&T::percents>("percents", "The percentages of the remaining steps")),
       optional_in_request(member<&T::interval>("every", "The duration of each step: 30m. Default: 1m")),
       optional_in_request(member<&T::on_failure>("on_failure", "What to do if the guard reports a failure")
-                              .schema(R"({"enum": ["hold", "abandon"]})")),
+                              .with_schema(R"({"enum": ["hold", "abandon"]})")),
       optional_in_request(member<&T::then_promote>(
           "then_promote", "Promote the gray release when the last step has lasted as long as the others")),
       member<&T::prometheus_url>("prometheus", prometheus_description).omit_empty(),
@@ -82,7 +82,7 @@ RecordDescriptor describe_gray_rule() {
        .description = "The percentage of the matching instances",
        .codec = &converting_codec<std::vector<SlotRange>, Percent, slots_to_share, share_to_slots>(),
        .get_member = detail::access_member<&T::slots>}};
-  return make_record(
+  return make_descriptor(
       TypeTag<T>(), {}, percent,
       member<&T::labels>(
           "labels", "Instances with any of these labels or addresses match; if both are empty, all instances match"),
@@ -95,7 +95,7 @@ RecordDescriptor describe_gray_rule() {
           "The number of a change request or of a rollout. Gray releases with the same name and group select "
           "the same instances and change together")
           .omit_empty()
-          .schema(kPositiveIntegerSchema));
+          .with_schema(kPositiveIntegerSchema));
 }
 
 }  // namespace
@@ -105,7 +105,7 @@ RecordDescriptor describe(TypeTag<StepsRequest> tag) {
       describe_step_plan(false,
                          "The URL of a Prometheus server that is queried before each step and in between. It can "
                          "contain USER:PASSWORD@. The shortened URL from a response keeps the current guard");
-  return make_record(
+  return make_descriptor(
       tag, {}, flattened_member<&StepsRequest::plan>(kPlan),
       member<&StepsRequest::token>("token", "A bearer token for the guard. It is stored encrypted, and is not returned")
           .omit_empty());
@@ -151,7 +151,7 @@ const Codec& get_codec(TypeTag<NullableSteps>) {
 
 RecordDescriptor describe(TypeTag<GrayTargeting> tag) {
   using T = GrayTargeting;
-  return make_record(
+  return make_descriptor(
       tag, {},
       member<&T::percent>("percent",
                           "Above 0, with at most two decimals. Default for a new gray release: none if it has members, "
@@ -164,7 +164,7 @@ RecordDescriptor describe(TypeTag<GrayTargeting> tag) {
 }
 
 RecordDescriptor describe(TypeTag<GrayName> tag) {
-  return with_validator<GrayName, require_gray_name>(make_record(
+  return with_validator<GrayName, require_gray_name>(make_descriptor(
       tag, {}, flattened_member<&GrayName::address>(address_path_descriptor()),
       query_param<&GrayName::name>("gray", "The gray release: 1 to 64 letters, digits, '.', '_' and '-'", R"("canary")")
           .required()));
@@ -172,7 +172,7 @@ RecordDescriptor describe(TypeTag<GrayName> tag) {
 
 RecordDescriptor describe(TypeTag<PutGrayReleaseRequest> tag) {
   using T = PutGrayReleaseRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "GrayChange",
        .description = "Absent members stay unchanged",
@@ -187,7 +187,7 @@ RecordDescriptor describe(TypeTag<PutGrayReleaseRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<EndGrayReleaseRequest> tag) {
-  return make_record(tag, {}, flattened_member<&EndGrayReleaseRequest::gray>(),
+  return make_descriptor(tag, {}, flattened_member<&EndGrayReleaseRequest::gray>(),
                      comment_query_param<&EndGrayReleaseRequest::comment>(),
                      if_match_header<&EndGrayReleaseRequest::if_match>());
 }
@@ -198,7 +198,7 @@ RecordDescriptor describe(TypeTag<StepsResponse> tag) {
       describe_step_plan(true,
                          "The URL of a Prometheus server that is queried before each step and in between. Only scheme, "
                          "host and port, followed by /… if there is more. Requires permission to publish.");
-  return make_record(
+  return make_descriptor(
       tag, {.name = "GraySteps", .description = "Automatic steps of a gray release"}, flattened_member<&T::plan>(kPlan),
       member<&T::due_at>(
           "due", "The time of the next step or of the promotion, or until which the guard watches the last step")
@@ -212,7 +212,7 @@ RecordDescriptor describe(TypeTag<StepsResponse> tag) {
 RecordDescriptor describe(TypeTag<GrayRelease> tag) {
   using T = GrayRelease;
   static const RecordDescriptor kRule = describe_gray_rule();
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::address>("address"), member<&T::name>("name"), flattened_member<&T::rule>(kRule),
       member<&T::format>("format"), member<&T::secret>("secret"), member<&T::size>("size"),
       member<&T::md5>("md5", "Empty for a secret config without permission to see it"), member<&T::sha256>("sha256"),
@@ -220,13 +220,13 @@ RecordDescriptor describe(TypeTag<GrayRelease> tag) {
       member<&T::author>("author", "The author of the content"), member<&T::comment>("comment"),
       member<&T::started_at>("started"),
       member<&T::started_by>("started_by", "The user or access key that started it").omit_empty(),
-      member<&T::revision>("revision", "The revision of its latest change").schema(kPositiveIntegerSchema),
+      member<&T::revision>("revision", "The revision of its latest change").with_schema(kPositiveIntegerSchema),
       member<&T::paused>("held", "Whether its automatic steps are paused until they are resumed"),
       member<&T::change_request>(
           "change_request",
           "The number of the change request from which it was published, and whose approvals apply to it")
           .omit_empty()
-          .schema(kPositiveIntegerSchema),
+          .with_schema(kPositiveIntegerSchema),
       member<&T::grouped_configs>(
           "together_with",
           "The other configs of its group that the caller may read. Only in responses about one config")
@@ -234,12 +234,12 @@ RecordDescriptor describe(TypeTag<GrayRelease> tag) {
       member<&T::problem>("problem", "Why it is not progressing").omit_empty(), ignored_member<&T::steps>(),
       ignored_member<&T::steps_actor>(), ignored_member<&T::due_at>(), ignored_member<&T::start_revision>(),
       ignored_member<&T::content_revision>(), ignored_member<&T::content_id>(), ignored_member<&T::reviewed_revision>(),
-      source_member<&T::source>());
+      release_source_field<&T::source>());
 }
 
 RecordDescriptor describe(TypeTag<GrayReleaseResponse> tag) {
   using T = GrayReleaseResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "GrayRelease",
        .description = "Content that some instances get instead of the published content",
@@ -282,25 +282,25 @@ GrayReleaseResponse to_gray_release_response(const GrayRelease& release, const I
 }
 
 RecordDescriptor describe(TypeTag<GrayFilter> tag) {
-  return with_validator<GrayFilter, validate_gray_filter>(make_record(
+  return with_validator<GrayFilter, validate_gray_filter>(make_descriptor(
       tag, {}, query_param<&GrayFilter::address>("address", "Only gray releases of this config"),
       query_param<&GrayFilter::prefix>("prefix", "Only gray releases of configs whose addresses begin with this")));
 }
 
 RecordDescriptor describe(TypeTag<ListGrayReleasesResponse> tag) {
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "GrayList", .example = make_page_metadata(get_descriptor<GrayReleaseResponse>()).example},
                      member<&ListGrayReleasesResponse::items>("items"));
 }
 
 RecordDescriptor describe(TypeTag<AbandonGrayReleaseResponse> tag) {
   using T = AbandonGrayReleaseResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "AbandonedGray",
        .example = R"({"address": "prod/order-service/default/application.yaml", "name": "canary", "revision": 57})"},
       member<&T::address>("address"), member<&T::name>("name"),
-      member<&T::revision>("revision").schema(kPositiveIntegerSchema),
+      member<&T::revision>("revision").with_schema(kPositiveIntegerSchema),
       member<&T::grouped_configs>("together_with",
                                   "The other configs of its group, whose gray releases ended in the same commit")
           .omit_empty());

@@ -68,7 +68,7 @@ struct PutGrayReleaseRequest {
   GrayName gray;
   Precondition precondition{};  // of the gray release
   std::optional<std::string> content{};
-  std::optional<Format> format{};
+  std::optional<ConfigFormat> format{};
   std::optional<std::string> comment{};
   GrayTargeting targeting{};
   std::optional<bool> paused{};
@@ -99,7 +99,7 @@ struct GrayReleaseResponse : GrayRelease {
   bool watched = false;
   std::vector<NodeId> missing_nodes{};
   std::optional<StepsResponse> step_progress{};
-  std::vector<Warning> warnings{};
+  std::vector<LintWarning> warnings{};
   bool selects_no_instance = false;
 };
 RecordDescriptor describe(TypeTag<GrayRelease>);
@@ -131,7 +131,7 @@ inline constexpr Operation<GrayFilter, ListGrayReleasesResponse> kListGrayReleas
      .description =
          "Sorted by config, then in the order in which they are matched: first gray releases with labels or addresses, "
          "then those for all instances, each by start time. An instance gets the first one that matches.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The gray releases of configs that the caller may read"}}}}};
 
@@ -146,7 +146,7 @@ inline constexpr Operation<PutGrayReleaseRequest, GrayReleaseResponse> kPutGrayR
          "shares. If the total exceeds 100, the response is 412 with the available percentage. Everything except the "
          "content is also changed for the other gray releases of its group, for which the caller needs the same "
          "permission. If-Match and If-None-Match refer to the gray release, not to the config.",
-     .features = kMutation | kPipeline,
+     .features = kMutation | kAcceptsPipelineHeader,
      .responses = {{{200, "The gray release was changed"}, {201, "The gray release was started"}}},
      .extra_statuses = {404, 412}}};
 

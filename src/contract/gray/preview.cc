@@ -4,7 +4,7 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<GrayPreviewRequest> tag) {
   using T = GrayPreviewRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "PreviewedRule",
        .example = R"({"configs": ["prod/order-service/default/application.yaml"], "name": "canary", "percent": 20})"},
@@ -14,12 +14,12 @@ RecordDescriptor describe(TypeTag<GrayPreviewRequest> tag) {
       member<&T::ip_ranges>("addresses").omit_empty(), member<&T::members>("members").omit_empty(),
       member<&T::change_request>("group", "The change request from which a new gray release would be published")
           .omit_empty()
-          .schema(kPositiveIntegerSchema));
+          .with_schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<GrayPreviewInstance> tag) {
   using T = GrayPreviewInstance;
-  return make_record(tag, {.name = "PreviewedInstance"},
+  return make_descriptor(tag, {.name = "PreviewedInstance"},
                      member<&T::name>("name", "For `members`: the name of the instance, otherwise its address"),
                      member<&T::ip>("ip"), member<&T::matches>("matches", "Whether 100 % would select it"),
                      member<&T::selected>("selected", "Whether it would get the content"));
@@ -27,7 +27,7 @@ RecordDescriptor describe(TypeTag<GrayPreviewInstance> tag) {
 
 RecordDescriptor describe(TypeTag<GrayPreview> tag) {
   using T = GrayPreview;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "GrayPreview",
        .example = R"({"items": [{"name": "order-3", "ip": "10.0.0.7", "matches": true, "selected": true}]})"},

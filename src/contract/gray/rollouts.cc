@@ -3,18 +3,18 @@
 namespace cc::contract {
 
 const Codec& get_codec(TypeTag<RolloutStatus::Phase>) {
-  return response_enum_codec<RolloutStatus::Phase::abandoned, RolloutStatus::Phase::rolling_out>();
+  return lenient_enum_codec<RolloutStatus::Phase::abandoned, RolloutStatus::Phase::rolling_out>();
 }
 
 RecordDescriptor describe(TypeTag<RolloutStatus::ConfigRelease> tag) {
   using T = RolloutStatus::ConfigRelease;
-  return make_record(tag, {}, member<&T::address>("address"),
+  return make_descriptor(tag, {}, member<&T::address>("address"),
                      member<&T::release_number>("release", "Its release, once the rollout is published").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
   using T = RolloutStatus;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "RolloutStatus",
        .description = "A change that is rolled out in the steps that its environment requires",
@@ -28,7 +28,7 @@ RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ReadRolloutRequest> tag) {
-  return make_record(tag, {},
+  return make_descriptor(tag, {},
                      path_param<&ReadRolloutRequest::name>("rollout", "The name of the rollout", R"("rollout-42")"));
 }
 

@@ -23,7 +23,7 @@ template <auto pointer>
 auto rollout_skip_reason_member() {
   return member<pointer>("rollout_skipped", "Why it was published at once, although its environment requires steps")
       .omit_empty()
-      .schema(R"({"enum": ["new", "no_instances", "same_content"]})");
+      .with_schema(R"({"enum": ["new", "no_instances", "same_content"]})");
 }
 inline constexpr ResponseSpec kRolloutStartedResponse{202, "Rolling out: the environment requires steps"};
 // In the response to a dry run.
@@ -44,7 +44,7 @@ inline constexpr Operation<ReadRolloutRequest, RolloutStatus> kReadRollout{
      .description =
          "While it runs, a rollout is a gray release of this name for each of its configs. A finished one is "
          "available as long as it is in the recent changes.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The rollout, with those of its configs that the caller may read"}}},
      .extra_statuses = {404}}};
 

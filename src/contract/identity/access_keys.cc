@@ -22,8 +22,8 @@ Result<> validate_key_applications(const CreateAccessKeyRequest& request) {
 
 RecordDescriptor describe(TypeTag<AccessKey> tag) {
   using T = AccessKey;
-  return make_record(
-      tag, {}, member<&T::id>("id", "The public part of the access key").schema(R"({"pattern": "^ck_"})"),
+  return make_descriptor(
+      tag, {}, member<&T::id>("id", "The public part of the access key").with_schema(R"({"pattern": "^ck_"})"),
       member<&T::name>("name",
                        "History and audit records show the access key as key:NAME:ID, or as key:ID if it has no name")
           .omit_empty(),
@@ -54,9 +54,9 @@ RecordDescriptor describe(TypeTag<AccessKey> tag) {
       ignored_member<&T::secret_hash>(), ignored_member<&T::token>(), ignored_member<&T::revision>());
 }
 
-RecordDescriptor describe(TypeTag<WorkloadRule> tag) {
-  using T = WorkloadRule;
-  return make_record(
+RecordDescriptor describe(TypeTag<WorkloadIdentityRule> tag) {
+  using T = WorkloadIdentityRule;
+  return make_descriptor(
       tag,
       {.name = "WorkloadRule",
        .description = "The tokens of pods or CI jobs that are accepted in place of an access key without a secret",
@@ -70,7 +70,7 @@ RecordDescriptor describe(TypeTag<WorkloadRule> tag) {
 
 RecordDescriptor describe(TypeTag<AccessKeyResponse> tag) {
   using T = AccessKeyResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "AccessKey",
        .description = "An access key, without its secret",
@@ -92,7 +92,7 @@ RecordDescriptor describe(TypeTag<AccessKeyResponse> tag) {
           "Why it should be replaced. creator_left: its creator may still use it, and is deleted, "
           "disabled or no longer allowed to create it.")
           .omit_empty()
-          .schema(R"({"enum": ["creator_left", "expires_soon"]})"),
+          .with_schema(R"({"enum": ["creator_left", "expires_soon"]})"),
       member<&T::dependents>("dependents",
                              "What depended on the access key; only in the response to the request that revokes it")
           .omit_empty());
@@ -100,7 +100,7 @@ RecordDescriptor describe(TypeTag<AccessKeyResponse> tag) {
 
 RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
   using T = CreateAccessKeyRequest;
-  return with_validator<T, validate_key_applications>(make_record(
+  return with_validator<T, validate_key_applications>(make_descriptor(
       tag, {.name = "AccessKeyRequest", .example = R"({"application": "order-service", "environment": "prod",
                    "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
                    "expires_at": "2027-01-01T00:00:00.000Z"})"},
@@ -108,17 +108,17 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
       member<&T::applications>("applications",
                                "Absent or empty: all applications; then environment and role are required")
           .omit_empty()
-          .schema(R"({"maxItems": 100})"),
+          .with_schema(R"({"maxItems": 100})"),
       member<&T::environment>("environment", "Absent or empty: all environments").omit_empty(),
       member<&T::name>(
           "name",
           "For history, audit records and lists, such as shop-ci. It cannot be changed, and need not be unique.")
           .omit_empty()
-          .schema(R"({"maxLength": 64})"),
+          .with_schema(R"({"maxLength": 64})"),
       member<&T::description>("description").omit_empty(),
       member<&T::allowed_ips>("addresses", "192.168.1.7, 10.0.0.0/8, fd00::/8")
           .omit_empty()
-          .schema(R"({"maxItems": 100})"),
+          .with_schema(R"({"maxItems": 100})"),
       member<&T::expires_at>("expires_at", "A time in the future; absent: never"),
       member<&T::role>(
           "role",
@@ -133,13 +133,13 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
           "The secret of an access key in Apollo, in place of a new one. It signs requests of Apollo's clients, and is "
           "not a bearer token. For administrators; needs one application and an environment. If they have an access "
           "key with this secret, that one is returned, even if it is revoked.")
-          .schema(R"({"format": "password"})"),
+          .with_schema(R"({"format": "password"})"),
       member<&T::workload>("workload")));
 }
 
 RecordDescriptor describe(TypeTag<CreateAccessKeyResponse> tag) {
   using T = CreateAccessKeyResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "CreatedAccessKey",
        .description = "A new access key with its secret, which is shown only once",
@@ -150,13 +150,13 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyResponse> tag) {
                    "created": "2026-01-02T03:04:05.678Z", "key": "ck_5c0e7f3b2a190d84_0b9a4c"})"},
       flattened_member<&T::key>(), member<&T::workload>("workload"),
       member<&T::token>("key", "Send it as Authorization: Bearer. With workload or apollo_secret: only the ID")
-          .schema(R"({"pattern": "^ck_"})"),
+          .with_schema(R"({"pattern": "^ck_"})"),
       ignored_member<&T::replayed>());
 }
 
 RecordDescriptor describe(TypeTag<RevokeAccessKeyRequest> tag) {
   using T = RevokeAccessKeyRequest;
-  return make_record(tag, {}, path_param<&T::id>("id", "The ID of the access key", R"("ck_5c0e7f3b2a190d84")"));
+  return make_descriptor(tag, {}, path_param<&T::id>("id", "The ID of the access key", R"("ck_5c0e7f3b2a190d84")"));
 }
 
 }  // namespace cc::contract

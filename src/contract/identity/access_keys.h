@@ -13,12 +13,12 @@
 namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<AccessKey>);
-RecordDescriptor describe(TypeTag<WorkloadRule>);
+RecordDescriptor describe(TypeTag<WorkloadIdentityRule>);
 
 struct AccessKeyResponse {
   AccessKey key;
   std::vector<DependentResource> dependents{};  // if it has just been revoked
-  std::optional<WorkloadRule> workload = decode_workload_rule(key.secret_hash);
+  std::optional<WorkloadIdentityRule> workload = decode_workload_rule(key.secret_hash);
   std::optional<Timestamp> last_used_at{};
   bool in_use = false;
   std::vector<NodeId> missing_nodes{};  // nodes that did not respond, and may have seen a later use
@@ -34,7 +34,7 @@ struct CreateAccessKeyRequest {
   std::optional<Timestamp> expires_at{};
   std::optional<Role> role{};              // default: viewer
   std::optional<bool> can_read_secrets{};  // defaults to true for a viewer key whose creator can read them
-  std::optional<WorkloadRule> workload{};  // the key then has no secret
+  std::optional<WorkloadIdentityRule> workload{};  // the key then has no secret
   std::string name{};
   std::optional<std::string> apollo_secret{};  // in place of a new secret; it only signs requests
 };
@@ -44,7 +44,7 @@ struct CreateAccessKeyResponse {
   AccessKey key;
   std::string token;  // the key itself; only a repeated request with the same idempotency key returns it again
   bool replayed = false;
-  std::optional<WorkloadRule> workload = decode_workload_rule(key.secret_hash);
+  std::optional<WorkloadIdentityRule> workload = decode_workload_rule(key.secret_hash);
 };
 RecordDescriptor describe(TypeTag<CreateAccessKeyResponse>);
 
@@ -58,7 +58,7 @@ inline constexpr Operation<PageRequest, Page<AccessKeyResponse>> kListAccessKeys
      .id = "listKeys",
      .tag = "Identity",
      .summary = "List access keys",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The access keys, by ID. Administrators and auditors see those in their scope; users with the "
                      "role keys see their own"}}}}};

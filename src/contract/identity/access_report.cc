@@ -2,9 +2,9 @@
 
 namespace cc::contract {
 
-RecordDescriptor describe(TypeTag<AccessQuery> tag) {
-  using T = AccessQuery;
-  return make_record(tag, {}, application_path_param<&T::application>(), environment_filter_param<&T::environment>(),
+RecordDescriptor describe(TypeTag<AccessReportQuery> tag) {
+  using T = AccessReportQuery;
+  return make_descriptor(tag, {}, application_path_param<&T::application>(), environment_filter_param<&T::environment>(),
                      query_param<&T::config>("config",
                                              "Only configs with this name, since a team can own a config of the shared "
                                              "application. Absent: the permissions that apply to all configs",
@@ -14,20 +14,20 @@ RecordDescriptor describe(TypeTag<AccessQuery> tag) {
 
 RecordDescriptor describe(TypeTag<AccessReason> tag) {
   using T = AccessReason;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "AccessReason", .description = "A role that applies to the application, and where it comes from"},
       member<&T::source>("source",
                          "own: granted to the user. team: the team names the user. group: it names a group of the "
                          "user. key: of the access key. implied: the role keys and the roles for a team also read the "
                          "shared application.")
-          .schema(R"({"enum": ["own", "team", "group", "key", "implied"]})"),
+          .with_schema(R"({"enum": ["own", "team", "group", "key", "implied"]})"),
       member<&T::grant>("grant"), member<&T::team>("team", "The team that gives the role").omit_empty(),
       member<&T::group>("group", "The group that makes the user a member of this team").omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<AccessEntry> tag) {
-  using T = AccessEntry;
-  return make_record(
+RecordDescriptor describe(TypeTag<AccessReportEntry> tag) {
+  using T = AccessReportEntry;
+  return make_descriptor(
       tag,
       {.name = "AccessEntry",
        .description = "What a user or an access key can do with the configs of an application",
@@ -39,7 +39,7 @@ RecordDescriptor describe(TypeTag<AccessEntry> tag) {
       member<&T::kind>("kind",
                        "anonymous: all callers, through anonymous_read of the application or the setting "
                        "security.anonymous_read. group: its members, even before their first login")
-          .schema(R"({"enum": ["anonymous", "user", "group", "access_key"]})"),
+          .with_schema(R"({"enum": ["anonymous", "user", "group", "access_key"]})"),
       member<&T::name>("name", "As in audit records"),
       member<&T::description>("description", "The display name of a user, or the description of an access key")
           .omit_empty(),

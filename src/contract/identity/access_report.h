@@ -9,13 +9,13 @@
 
 namespace cc::contract {
 
-struct AccessQuery {
+struct AccessReportQuery {
   std::string application{};
   std::string environment{};  // empty: all
   std::string config{};  // a config name; if empty, reports the access that applies to all configs
   PageRequest page{};
 };
-RecordDescriptor describe(TypeTag<AccessQuery>);
+RecordDescriptor describe(TypeTag<AccessReportQuery>);
 
 struct AccessReason {
   std::string source;  // "own", "team", "group", "key" or "implied"
@@ -25,21 +25,21 @@ struct AccessReason {
 };
 RecordDescriptor describe(TypeTag<AccessReason>);
 
-struct AccessEntry {
+struct AccessReportEntry {
   std::string kind;  // "anonymous", "user" or "access_key"
   std::string name;  // as in audit records
   std::string description{}, created_by{};
   std::vector<std::string> read_environments{}, reveal_environments{}, publish_environments{};
   std::vector<AccessReason> reasons{};
 };
-RecordDescriptor describe(TypeTag<AccessEntry>);
+RecordDescriptor describe(TypeTag<AccessReportEntry>);
 
-inline constexpr Operation<AccessQuery, Page<AccessEntry>> kReportAccess{
+inline constexpr Operation<AccessReportQuery, Page<AccessReportEntry>> kReadAccessReport{
     {.path = "/v1/applications/{app}/access",
      .id = "reportAccess",
      .tag = "Identity",
      .summary = "List who can read, reveal and publish the configs of an application, and why",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The enabled users, then the valid access keys, with a role in those environments for which the "
                      "caller has the permission inspect"}}},

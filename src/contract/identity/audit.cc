@@ -48,7 +48,7 @@ json::object audit_action_schema(json::object& named_schemas) {
 
 RecordDescriptor describe(TypeTag<AuditRecord> tag) {
   using T = AuditRecord;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "AuditRecord",
        .description = "A record of the audit log. It contains no secrets and no contents of configs."},
@@ -75,7 +75,7 @@ RecordDescriptor describe(TypeTag<AuditRecord> tag) {
                                 "The number of identical requests within a short time that this record combines")
           .omit_empty()
           .with_codec(audit_count_codec())
-          .schema(R"({"minimum": 2})"),
+          .with_schema(R"({"minimum": 2})"),
       member<&T::revision>("revision", "The revision of the commit; 0 if nothing changed"));
 }
 
@@ -87,7 +87,7 @@ RecordDescriptor describe(TypeTag<Page<AuditRecord>> tag) {
 
 RecordDescriptor describe(TypeTag<AuditFilter> tag) {
   using T = AuditFilter;
-  return make_record(
+  return make_descriptor(
       tag, {}, query_param<&T::actor>("actor", "Only records of this actor", R"("zhang")"),
       query_param<&T::action>("action", "Only this action", R"("config.publish")"),
       query_param<&T::target>("target",
@@ -105,7 +105,7 @@ RecordDescriptor describe(TypeTag<AuditFilter> tag) {
 
 RecordDescriptor describe(TypeTag<AuditQuery> tag) {
   using T = AuditQuery;
-  return make_record(tag, {}, flattened_member<&T::filter>(), flattened_member<&T::page>());
+  return make_descriptor(tag, {}, flattened_member<&T::filter>(), flattened_member<&T::page>());
 }
 
 }  // namespace cc::contract

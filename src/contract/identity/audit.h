@@ -21,7 +21,7 @@ RecordDescriptor describe(TypeTag<AuditQuery>);
 // With this type in Accept, the response is a stream of all records, one on each line.
 inline constexpr std::string_view kAuditExportMediaType = "application/x-ndjson";
 
-inline constexpr std::string_view kAuditContentSpec = R"({
+inline constexpr std::string_view kAuditOpenApiContent = R"({
   "application/json": {
     "schema": {"$ref": "#/components/schemas/AuditPage"},
     "example": {"items": [{"id": 917, "time": "2026-01-02T03:04:05.678Z", "actor": "zhang",
@@ -31,20 +31,20 @@ inline constexpr std::string_view kAuditContentSpec = R"({
       "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab"}, "revision": 42}]}},
   "application/x-ndjson": {"schema": {"type": "string"}, "example": "{\"id\": 917, \"actor\": \"zhang\", …}\n"}})";
 
-inline constexpr Operation<AuditQuery, Page<AuditRecord>> kReadAudit{
+inline constexpr Operation<AuditQuery, Page<AuditRecord>> kListAuditRecords{
     {.path = "/v1/audit",
      .id = "readAudit",
      .tag = "Audit",
      .summary = "Search the audit log",
      .description = "Each change, login and refused request is recorded. With the permission for one environment or "
                     "application only, use a target within it: prod/ or prod/order-service/.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses =
          {{{200,
             "Latest first. With Accept: application/x-ndjson: all records, one per line, without limit and cursor.",
             "X-Config-Source",
             {},
-            kAuditContentSpec}}},
+            kAuditOpenApiContent}}},
      .referenced_codecs = {default_codec<Page<AuditRecord>>}}};
 
 }  // namespace cc::contract

@@ -4,12 +4,12 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<DependentResource> tag) {
   using T = DependentResource;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Dependent",
        .description = "Something that depends on a user, a role, an access key or an application that has ended"},
       member<&T::kind>("kind", "sessions: all logins, watches and streams")
-          .schema(
+          .with_schema(
               R"({"enum": ["sessions", "access_key", "subscription", "scheduled_publish", "approval", "gray_steps",
                            "config", "draft", "gray_release", "role", "schema", "mapping"]})"),
       member<&T::name>("name", "The name or ID; for scheduled_publish and approval the number of the change request"),
@@ -17,7 +17,7 @@ RecordDescriptor describe(TypeTag<DependentResource> tag) {
                         "ENVIRONMENT/APPLICATION with * for all, the environment of a change request, or the config of "
                         "a gray release; empty for sessions"),
       member<&T::effect>("effect", "kept: it still exists. Replace such an access key: running applications need it.")
-          .schema(R"({"enum": ["ended", "paused", "kept"]})"));
+          .with_schema(R"({"enum": ["ended", "paused", "kept"]})"));
 }
 
 }  // namespace cc::contract

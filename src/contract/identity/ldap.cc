@@ -6,15 +6,15 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<LdapCheckRequest> tag) {
   using T = LdapCheckRequest;
-  return make_record(tag, {},
+  return make_descriptor(tag, {},
                      query_param<&T::name>("name", "The name with which the person logs in", R"("zhang")")
                          .required()
-                         .schema(R"({"minLength": 1, "maxLength": 128})"));
+                         .with_schema(R"({"minLength": 1, "maxLength": 128})"));
 }
 
 RecordDescriptor describe(TypeTag<LdapCheckStep> tag) {
   using T = LdapCheckStep;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "LdapStep"},
       member<&T::name>("name", "server, certificate and service_account for each server; then entry, groups and user"),
       member<&T::result>("found", "An address, names, or a number; empty if the step has failed"),
@@ -23,7 +23,7 @@ RecordDescriptor describe(TypeTag<LdapCheckStep> tag) {
 
 RecordDescriptor describe(TypeTag<LdapCheckResponse> tag) {
   using T = LdapCheckResponse;
-  return make_record(tag, {.name = "LdapCheck", .example = R"({"can_log_in": true, "steps": [
+  return make_descriptor(tag, {.name = "LdapCheck", .example = R"({"can_log_in": true, "steps": [
                    {"name": "server", "found": "ldaps://dc1.example.com:636"},
                    {"name": "entry", "found": "uid=zhang,ou=people,dc=example,dc=com"}],
                    "groups": ["cn=shop,ou=groups,dc=example,dc=com"], "grants": []})"},

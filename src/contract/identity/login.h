@@ -23,16 +23,16 @@ struct LoginResponse {
 };
 RecordDescriptor describe(TypeTag<LoginResponse>);
 
-struct ClusterProofRequest {
+struct ClusterIdentityProofRequest {
   std::string claims;     // the token without its signature
   std::string challenge;  // random
 };
-RecordDescriptor describe(TypeTag<ClusterProofRequest>);
+RecordDescriptor describe(TypeTag<ClusterIdentityProofRequest>);
 
-struct ClusterProofResponse {
+struct ClusterIdentityProofResponse {
   std::string proof;
 };
-RecordDescriptor describe(TypeTag<ClusterProofResponse>);
+RecordDescriptor describe(TypeTag<ClusterIdentityProofResponse>);
 
 struct WhoAmIResponse {
   std::string name, kind;
@@ -54,7 +54,7 @@ inline constexpr Operation<LoginRequest, LoginResponse> kLogIn{
      .responses = {{{200, "The token"}}},
      .extra_statuses = {401, 429}}};
 
-inline constexpr Operation<ClusterProofRequest, ClusterProofResponse> kProveClusterIdentity{
+inline constexpr Operation<ClusterIdentityProofRequest, ClusterIdentityProofResponse> kProveClusterIdentity{
     {.method = Method::post,
      .path = "/v1/login/proof",
      .id = "proveGroup",
@@ -79,7 +79,7 @@ inline constexpr Operation<Empty, WhoAmIResponse> kWhoAmI{
      .id = "whoAmI",
      .tag = "Identity",
      .summary = "Show the current user or access key",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The user or access key, and its roles"}}},
      .excluded_statuses = {403}}};
 
@@ -109,10 +109,10 @@ struct ConsoleSession {
 RecordDescriptor describe(TypeTag<ConsoleSession>);
 
 // The header is checked with the cookie, before any handler.
-struct ConsoleRequest {
-  std::string requested_with;
+struct ConsoleSessionRequest {
+  std::string csrf_header;
 };
-RecordDescriptor describe(TypeTag<ConsoleRequest>);
+RecordDescriptor describe(TypeTag<ConsoleSessionRequest>);
 
 inline constexpr Operation<Empty, ConsoleSession> kGetSession{
     {.path = "/v1/session",
@@ -120,7 +120,7 @@ inline constexpr Operation<Empty, ConsoleSession> kGetSession{
      .tag = "Identity",
      .summary = "Read the current login and the available login methods",
      .description = "For the login page of a web console. No login required; without one, user is null.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::none,
      .responses = {{{200,
                      "The current user, or null",
@@ -141,7 +141,7 @@ inline constexpr Operation<LoginRequest, ConsoleSession> kCreateSession{
      .responses = {{{200, "Logged in", "Set-Cookie"}}},
      .extra_statuses = {401, 429}}};
 
-inline constexpr Operation<ConsoleRequest, ConsoleSession> kRenewSession{
+inline constexpr Operation<ConsoleSessionRequest, ConsoleSession> kRenewSession{
     {.method = Method::put,
      .path = "/v1/session",
      .id = "renewSession",
@@ -150,7 +150,7 @@ inline constexpr Operation<ConsoleRequest, ConsoleSession> kRenewSession{
      .stale_policy = StaleNodePolicy::serve_stale,
      .responses = {{{200, "A new cookie", "Set-Cookie"}}}}};
 
-inline constexpr Operation<ConsoleRequest, Empty> kEndSession{
+inline constexpr Operation<ConsoleSessionRequest, Empty> kEndSession{
     {.method = Method::delete_,
      .path = "/v1/session",
      .id = "endSession",

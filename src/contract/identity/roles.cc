@@ -26,9 +26,9 @@ json::object permissions_schema(json::object& named_schemas) {
 }
 
 RecordDescriptor describe_scope(FieldDescriptor::Presence presence) {
-  using T = Scope;
+  using T = AccessScope;
   RecordDescriptor descriptor =
-      make_record(TypeTag<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
+      make_descriptor(TypeTag<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
                   member<&T::application>("application", "Only for this application; empty: for all"),
                   member<&T::team>("team", "Only for the applications of this team; empty: for all"));
   for (FieldDescriptor& field : descriptor.fields)
@@ -39,25 +39,25 @@ RecordDescriptor describe_scope(FieldDescriptor::Presence presence) {
 }  // namespace
 
 const Codec& get_codec(TypeTag<Role>) {
-  return open_enum_codec<parse_role, Role::unknown>(role_schema);
+  return enum_codec_with_fallback<parse_role, Role::unknown>(role_schema);
 }
 
 RecordDescriptor describe(TypeTag<Grant> tag) {
   static const RecordDescriptor kScope = describe_scope(FieldDescriptor::Presence::required);
-  return make_record(tag, {.name = "Grant", .description = "A role and its scope"}, member<&Grant::role>("role"),
+  return make_descriptor(tag, {.name = "Grant", .description = "A role and its scope"}, member<&Grant::role>("role"),
                      flattened_member<&Grant::scope>(kScope));
 }
 
 const RecordDescriptor& grant_request_descriptor() {
   static const RecordDescriptor kScope = describe_scope(FieldDescriptor::Presence::omit_empty);
   static const RecordDescriptor kDescriptor =
-      make_record(TypeTag<Grant>(), {}, member<&Grant::role>("role"), flattened_member<&Grant::scope>(kScope));
+      make_descriptor(TypeTag<Grant>(), {}, member<&Grant::role>("role"), flattened_member<&Grant::scope>(kScope));
   return kDescriptor;
 }
 
 RecordDescriptor describe(TypeTag<RoleSummary> tag) {
   using T = RoleSummary;
-  return make_record(tag, {}, member<&T::name>("name").with_codec(codec_with_schema<std::string, role_schema>()),
+  return make_descriptor(tag, {}, member<&T::name>("name").with_codec(codec_with_schema<std::string, role_schema>()),
                      member<&T::permissions>("permissions")
                          .with_codec(codec_with_schema<std::vector<std::string>, permissions_schema>()),
                      member<&T::description>("description"));
@@ -65,7 +65,7 @@ RecordDescriptor describe(TypeTag<RoleSummary> tag) {
 
 RecordDescriptor describe(TypeTag<ListRolesResponse> tag) {
   using T = ListRolesResponse;
-  return make_record(tag, {.name = "Roles", .example = R"({"items": [{"name": "viewer", "permissions": ["read"],
+  return make_descriptor(tag, {.name = "Roles", .example = R"({"items": [{"name": "viewer", "permissions": ["read"],
                    "description": "Reads published configs and their history"}]})"},
                      member<&T::items>("items"));
 }

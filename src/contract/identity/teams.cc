@@ -4,14 +4,14 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<TeamMember> tag) {
   using T = TeamMember;
-  return make_record(tag, {.name = "TeamMember", .description = "A user, or a group of the directory or the provider"},
+  return make_descriptor(tag, {.name = "TeamMember", .description = "A user, or a group of the directory or the provider"},
                      member<&T::name>("name"),
                      member<&T::is_admin>("admin", "Runs the team: has the role admin for its applications"));
 }
 
 RecordDescriptor describe(TypeTag<TeamRules> tag) {
   using T = TeamRules;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "TeamRules", .description = "What a team requires in addition to an environment"},
       member<&T::environment>("environment"),
       member<&T::approvals>("approvals", "The minimum number of approvals that a change needs").omit_empty(),
@@ -20,7 +20,7 @@ RecordDescriptor describe(TypeTag<TeamRules> tag) {
 
 RecordDescriptor describe(TypeTag<Team> tag) {
   using T = Team;
-  return make_record(tag, {}, member<&T::name>("name"), member<&T::description>("description"),
+  return make_descriptor(tag, {}, member<&T::name>("name"), member<&T::description>("description"),
                      member<&T::members>("members", "Users"),
                      member<&T::groups>("groups", "Their users are members, too"),
                      member<&T::grants>("grants", "The roles that all members have"), member<&T::rules>("rules"),
@@ -29,7 +29,7 @@ RecordDescriptor describe(TypeTag<Team> tag) {
 
 RecordDescriptor describe(TypeTag<TeamResponse> tag) {
   using T = TeamResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Team", .example = R"({"name": "sales", "description": "Orders and carts",
                    "members": [{"name": "zhang", "admin": true}], "groups": [{"name": "sales-dev", "admin": false}],
                    "grants": [{"role": "developer", "environment": "", "application": "", "team": "sales"}],
@@ -44,14 +44,14 @@ RecordDescriptor describe(TypeTag<TeamResponse> tag) {
 }
 
 RecordDescriptor describe(TypeTag<TeamRef> tag) {
-  return make_record(tag, {},
+  return make_descriptor(tag, {},
                      path_param<&TeamRef::name>("name", "The name of the team", R"("sales")")
-                         .schema(R"({"minLength": 1, "maxLength": 128})"));
+                         .with_schema(R"({"minLength": 1, "maxLength": 128})"));
 }
 
 RecordDescriptor describe(TypeTag<PutTeamRequest> tag) {
   using T = PutTeamRequest;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "TeamChange",
                       .description = "Absent members stay unchanged",
                       .example = R"({"description": "Orders and carts"})"},
@@ -60,7 +60,7 @@ RecordDescriptor describe(TypeTag<PutTeamRequest> tag) {
 
 RecordDescriptor describe(TypeTag<TeamMemberRequest> tag) {
   using T = TeamMemberRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "TeamMemberRequest",
        .description = "Either a user or a group",
@@ -73,7 +73,7 @@ RecordDescriptor describe(TypeTag<TeamMemberRequest> tag) {
 
 RecordDescriptor describe(TypeTag<TeamGrantRequest> tag) {
   using T = TeamGrantRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "TeamGrantRequest",
        .description = "A role and its scope, as for a user. For the applications of the team itself, give its "
@@ -84,12 +84,12 @@ RecordDescriptor describe(TypeTag<TeamGrantRequest> tag) {
 
 RecordDescriptor describe(TypeTag<PutTeamRulesRequest> tag) {
   using T = PutTeamRulesRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "TeamRulesChange", .description = "Absent members stay unchanged", .example = R"({"approvals": 2})"},
       flattened_member<&T::team>(), environment_path_param<&T::environment>(),
       member<&T::approvals>("approvals", "The minimum number of approvals that a change needs; 0: none")
-          .schema(R"({"maximum": 10})"),
+          .with_schema(R"({"maximum": 10})"),
       member<&T::freezes>("freezes", "Replaces all freeze times of the team; []: none"),
       member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(),
       member<&T::steps>("steps", "Require steps for each change; {}: the default steps; null: none"));

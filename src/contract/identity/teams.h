@@ -56,7 +56,7 @@ struct PutTeamRulesRequest {
   std::optional<std::uint64_t> approvals{};
   std::optional<std::vector<FreezeWindow>> freezes{};
   std::vector<FreezeWindow> added_freezes{};
-  std::optional<RequiredStepsUpdate> steps{};
+  std::optional<RolloutStepsUpdate> steps{};
 };
 RecordDescriptor describe(TypeTag<PutTeamRulesRequest>);
 
@@ -69,7 +69,7 @@ inline constexpr Operation<PageRequest, Page<TeamResponse>> kListTeams{
      .tag = "Identity",
      .summary = "List teams",
      .description = kTeamVisibilityDescription,
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The teams that the caller may see, by name"}}},
      .excluded_statuses = {403}}};
 
@@ -78,7 +78,7 @@ inline constexpr Operation<TeamRef, TeamResponse> kReadTeam{{.path = "/v1/teams/
                                                              .tag = "Identity",
                                                              .summary = "Read a team",
                                                              .description = kTeamVisibilityDescription,
-                                                             .features = kConsistency,
+                                                             .features = kAcceptsConsistency,
                                                              .responses = {{{200, "The team"}}},
                                                              .extra_statuses = {404}}};
 

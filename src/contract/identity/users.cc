@@ -7,14 +7,14 @@ namespace {
 template <auto pointer>
 auto user_path_param() {
   return path_param<pointer>("name", "The name of the user", R"("zhang")")
-      .schema(R"({"minLength": 1, "maxLength": 128})");
+      .with_schema(R"({"minLength": 1, "maxLength": 128})");
 }
 
 }  // namespace
 
 RecordDescriptor describe(TypeTag<User> tag) {
   using T = User;
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), ignored_member<&T::password_hash>(),
       member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
       member<&T::grants>("grants", "The roles granted directly to the user; teams can add more"),
@@ -32,7 +32,7 @@ RecordDescriptor describe(TypeTag<User> tag) {
 
 RecordDescriptor describe(TypeTag<UserResponse> tag) {
   using T = UserResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "User", .example = R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false,
                    "grants": [{"role": "publisher", "environment": "prod", "application": "order-service",
                    "team": ""}], "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"},
@@ -50,12 +50,12 @@ RecordDescriptor describe(TypeTag<UserResponse> tag) {
 
 RecordDescriptor describe(TypeTag<UserRef> tag) {
   using T = UserRef;
-  return make_record(tag, {}, user_path_param<&T::name>());
+  return make_descriptor(tag, {}, user_path_param<&T::name>());
 }
 
 RecordDescriptor describe(TypeTag<PutUserRequest> tag) {
   using T = PutUserRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "UserChange",
        .description = "Absent members stay unchanged. A new user needs a password. A new password "
@@ -63,17 +63,17 @@ RecordDescriptor describe(TypeTag<PutUserRequest> tag) {
        .example = R"({"display_name": "Zhang Wei",
                    "password": "correct horse battery staple"})"},
       user_path_param<&T::name>(), member<&T::display_name>("display_name", "One line, without control characters"),
-      member<&T::password>("password", "8 to 256 bytes").schema(R"({"format": "password"})"),
+      member<&T::password>("password", "8 to 256 bytes").with_schema(R"({"format": "password"})"),
       member<&T::password_hash>("password_hash",
                                 "In place of password, only for a new user: a bcrypt hash from another product, with a "
                                 "cost of at most 12. Empty: the user cannot log in until a password is set")
-          .schema(R"({"format": "password"})"),
+          .with_schema(R"({"format": "password"})"),
       member<&T::disabled>("disabled"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteUserResponse> tag) {
   using T = DeleteUserResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "DeletedUser", .example = R"({"name": "zhang", "revision": 50, "dependents": [{"kind": "sessions",
                    "name": "zhang", "scope": "", "effect": "ended"}, {"kind": "access_key",
                    "name": "ck_5c0e7f3b2a190d84", "scope": "prod/order-service", "effect": "kept"}]})"},
@@ -83,19 +83,19 @@ RecordDescriptor describe(TypeTag<DeleteUserResponse> tag) {
 
 RecordDescriptor describe(TypeTag<SetPasswordRequest> tag) {
   using T = SetPasswordRequest;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "PasswordChange", .example = R"({"password": "a longer sentence is better",
                    "current_password": "correct horse battery staple"})"},
       flattened_member<&T::user>(),
-      member<&T::password>("password", "The new password, 8 to 256 bytes").schema(R"({"format": "password"})"),
+      member<&T::password>("password", "The new password, 8 to 256 bytes").with_schema(R"({"format": "password"})"),
       member<&T::current_password>(
           "current_password", "The current password; not required if an administrator changes another user's password")
-          .schema(R"({"format": "password"})"));
+          .with_schema(R"({"format": "password"})"));
 }
 
 RecordDescriptor describe(TypeTag<UserGrantRequest> tag) {
   using T = UserGrantRequest;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "GrantRequest",
                       .description = "A role and its scope: everything, an environment, an application or a team, or "
                                      "one of the latter two in an environment",

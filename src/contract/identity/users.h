@@ -65,7 +65,7 @@ inline constexpr Operation<PageRequest, Page<UserResponse>> kListUsers{{.path = 
                                                                         .tag = "Identity",
                                                                         .summary = "List users",
                                                                         .description = kRoleVisibilityDescription,
-                                                                        .features = kConsistency,
+                                                                        .features = kAcceptsConsistency,
                                                                         .responses = {{{200, "All users, by name"}}}}};
 
 inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/{name}",
@@ -73,7 +73,7 @@ inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/
                                                              .tag = "Identity",
                                                              .summary = "Read a user",
                                                              .description = kRoleVisibilityDescription,
-                                                             .features = kConsistency,
+                                                             .features = kAcceptsConsistency,
                                                              .responses = {{{200, "The user"}}},
                                                              .extra_statuses = {404}}};
 
@@ -110,7 +110,7 @@ inline constexpr Operation<SetPasswordRequest, Empty> kSetPassword{
      .id = "setPassword",
      .tag = "Identity",
      .summary = "Change a password",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{204, "The password was changed, and all tokens of the user are invalid"}}},
      .extra_statuses = {404, 412}}};
 

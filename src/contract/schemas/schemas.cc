@@ -5,7 +5,7 @@
 namespace cc::contract {
 namespace {
 
-Result<> validate_schema_samples(const ProposeSchemaRequest& samples) {
+Result<> validate_schema_samples(const InferSchemaRequest& samples) {
   if (samples.configs.empty()) return fail(errors::SchemaSamplesMissing{});
   return {};
 }
@@ -14,10 +14,10 @@ Result<> validate_schema_samples(const ProposeSchemaRequest& samples) {
 
 RecordDescriptor describe(TypeTag<SchemaInfo> tag) {
   using T = SchemaInfo;
-  return make_record(tag, {.name = "SchemaInfo", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
+  return make_descriptor(tag, {.name = "SchemaInfo", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
                    "author": "zhang", "time": "2026-01-02T03:04:05.678Z", "size": 812})"},
                      member<&T::pattern>("pattern", "The pattern of config addresses"),
-                     member<&T::revision>("revision").schema(kPositiveIntegerSchema), member<&T::author>("author"),
+                     member<&T::revision>("revision").with_schema(kPositiveIntegerSchema), member<&T::author>("author"),
                      member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
 }
 
@@ -29,7 +29,7 @@ RecordDescriptor describe(TypeTag<Page<SchemaInfo>> tag) {
 
 RecordDescriptor describe(TypeTag<ReadSchemaRequest> tag) {
   using T = ReadSchemaRequest;
-  return make_record(
+  return make_descriptor(
       tag, {}, flattened_member<&T::pattern>(address_path_descriptor()),
       query_param<&T::effective>("effective",
                                  "true: the path is the address of a config, and the response is one schema that "
@@ -41,27 +41,27 @@ RecordDescriptor describe(TypeTag<ReadSchemaRequest> tag) {
 
 RecordDescriptor describe(TypeTag<PutSchemaRequest> tag) {
   using T = PutSchemaRequest;
-  return make_record(tag, {}, flattened_member<&T::pattern>(address_path_descriptor()), raw_body<&T::content>(),
+  return make_descriptor(tag, {}, flattened_member<&T::pattern>(address_path_descriptor()), raw_body_field<&T::content>(),
                      dry_run_query_param<&T::dry_run>(), flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<SchemaViolation> tag) {
   using T = SchemaViolation;
-  return make_record(tag, {}, member<&T::line>("line").schema(kPositiveIntegerSchema),
-                     member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
+  return make_descriptor(tag, {}, member<&T::line>("line").with_schema(kPositiveIntegerSchema),
+                     member<&T::column>("column", "The column, in characters").with_schema(kPositiveIntegerSchema),
                      member<&T::message>("message"));
 }
 
 RecordDescriptor describe(TypeTag<ViolatingConfig> tag) {
   using T = ViolatingConfig;
-  return make_record(tag, {}, member<&T::address>("address"),
-                     member<&T::release_number>("release").schema(kPositiveIntegerSchema),
+  return make_descriptor(tag, {}, member<&T::address>("address"),
+                     member<&T::release_number>("release").with_schema(kPositiveIntegerSchema),
                      member<&T::problems>("problems", "The first 10 problems"));
 }
 
 RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
   using T = PutSchemaResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "SavedSchema", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
          "checked": 12, "unsatisfied": 1, "configs": [{"address": "prod/shop/default/application.yaml", "release": 7,
            "problems": [{"line": 12, "column": 9, "message": "server.port must be an integer, not \"eighty\""}]}]})"},
@@ -82,22 +82,22 @@ RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
 }
 
 RecordDescriptor describe(TypeTag<DeleteSchemaRequest> tag) {
-  return make_record(tag, {}, flattened_member<&DeleteSchemaRequest::pattern>(address_path_descriptor()),
+  return make_descriptor(tag, {}, flattened_member<&DeleteSchemaRequest::pattern>(address_path_descriptor()),
                      if_match_header<&DeleteSchemaRequest::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteSchemaResponse> tag) {
-  return make_record(
+  return make_descriptor(
       tag, {.name = "RemovedSchema", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 43})"},
       member<&DeleteSchemaResponse::pattern>("pattern"), member<&DeleteSchemaResponse::revision>("revision"));
 }
 
-RecordDescriptor describe(TypeTag<ProposeSchemaRequest> tag) {
-  return with_validator<ProposeSchemaRequest, validate_schema_samples>(make_record(
+RecordDescriptor describe(TypeTag<InferSchemaRequest> tag) {
+  return with_validator<InferSchemaRequest, validate_schema_samples>(make_descriptor(
       tag, {.name = "SchemaSamples", .example = R"({"configs": ["*/order-service/default/application.yaml"]})"},
-      member<&ProposeSchemaRequest::configs>(
+      member<&InferSchemaRequest::configs>(
           "configs", "Published configs, or patterns of addresses, for example the same config in several environments")
-          .schema(R"({"minItems": 1})")));
+          .with_schema(R"({"minItems": 1})")));
 }
 
 }  // namespace cc::contract

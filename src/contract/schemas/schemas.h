@@ -52,7 +52,7 @@ struct PutSchemaResponse {
   bool created = false, replayed = false;
   std::uint64_t checked_count = 0, violating_count = 0;
   std::vector<ViolatingConfig> configs;
-  std::vector<Warning> warnings{};
+  std::vector<LintWarning> warnings{};
 };
 RecordDescriptor describe(TypeTag<PutSchemaResponse>);
 
@@ -68,13 +68,13 @@ struct DeleteSchemaResponse {
 };
 RecordDescriptor describe(TypeTag<DeleteSchemaResponse>);
 
-struct ProposeSchemaRequest {
+struct InferSchemaRequest {
   std::vector<std::string> configs;
 };
-RecordDescriptor describe(TypeTag<ProposeSchemaRequest>);
+RecordDescriptor describe(TypeTag<InferSchemaRequest>);
 
-inline constexpr std::string_view kSchemaPath = "/v1/schemas/{env}/{app}/{cluster}/{name...}";
-inline constexpr std::string_view kSchemaContentSpec = R"({"application/schema+json": {"schema": {}, "example": {
+inline constexpr std::string_view kSchemaRoute = "/v1/schemas/{env}/{app}/{cluster}/{name...}";
+inline constexpr std::string_view kSchemaOpenApiContent = R"({"application/schema+json": {"schema": {}, "example": {
   "type": "object", "properties": {
     "server": {"type": "object", "properties": {"port": {"type": "integer"}}, "required": ["port"]}},
   "required": ["server"]}}})";
@@ -84,34 +84,34 @@ inline constexpr Operation<PageRequest, Page<SchemaInfo>> kListSchemas{
      .id = "listSchemas",
      .tag = "Configs",
      .summary = "List the JSON Schemas for configs, by pattern",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The schemas of scopes in which the caller may read configs"}}}}};
 
 inline constexpr Operation<ReadSchemaRequest, RawResponse> kReadSchema{
-    {.path = kSchemaPath,
+    {.path = kSchemaRoute,
      .id = "readSchema",
      .tag = "Configs",
      .summary = "Read the schema of a pattern, or the combined schema of a config",
      .description = "A pattern is the address of a config in which * matches any characters except '/': "
                     "*/shop/*/application.yaml.",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .responses = {{{200, "The schema as it was saved", "ETag", {}, kSchemaContentSpec},
+     .responses = {{{200, "The schema as it was saved", "ETag", {}, kSchemaOpenApiContent},
                     {304, "The client has the current schema", "ETag"}}},
      .extra_statuses = {404}}};
 
 inline constexpr Operation<PutSchemaRequest, PutSchemaResponse> kPutSchema{
     {.method = Method::put,
-     .path = kSchemaPath,
+     .path = kSchemaRoute,
      .id = "putSchema",
      .tag = "Configs",
      .summary = "Save a JSON Schema for all configs whose addresses match a pattern",
      .description = "A config must satisfy all schemas whose patterns match its address, however it is published. "
                     "Published configs are not changed; the response lists those that violate the schema. Requires "
                     "`manage_applications` for everything that the pattern covers.",
-     .features = kIdempotencyKey,
-     .raw_body_spec =
+     .features = kAcceptsIdempotencyKey,
+     .openapi_request_body =
          R"({"required": true, "description":
        "The schema: draft 4, 6, 7, 2019-09 or 2020-12, at most 256 KiB. Other content types are accepted, too.",
        "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}, "example":)"
@@ -123,15 +123,15 @@ inline constexpr Operation<PutSchemaRequest, PutSchemaResponse> kPutSchema{
 
 inline constexpr Operation<DeleteSchemaRequest, DeleteSchemaResponse> kDeleteSchema{
     {.method = Method::delete_,
-     .path = kSchemaPath,
+     .path = kSchemaRoute,
      .id = "deleteSchema",
      .tag = "Configs",
      .summary = "Delete the schema of a pattern",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "Deleted"}}},
      .extra_statuses = {404, 412}}};
 
-inline constexpr Operation<ProposeSchemaRequest, RawResponse> kProposeSchema{
+inline constexpr Operation<InferSchemaRequest, RawResponse> kInferSchema{
     {.method = Method::post,
      .path = "/v1/schemas/propose",
      .id = "proposeSchema",
@@ -140,7 +140,7 @@ inline constexpr Operation<ProposeSchemaRequest, RawResponse> kProposeSchema{
      .description = "The schema contains the types of all keys, and requires the keys that all these configs have. It "
                     "is not saved.",
      .stale_policy = StaleNodePolicy::serve_stale,
-     .responses = {{{200, "The schema", {}, {}, kSchemaContentSpec}}},
+     .responses = {{{200, "The schema", {}, {}, kSchemaOpenApiContent}}},
      .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -11,7 +11,7 @@ constexpr std::string_view kParsersDescription =
 
 RecordDescriptor describe(TypeTag<Application> tag) {
   using T = Application;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Application", .example = R"({"name": "order-service", "team": "sales",
                    "description": "takes orders", "created": "2026-01-02T03:04:05.678Z"})"},
       member<&T::name>("name"), member<&T::team>("team", "The team that it belongs to").omit_empty(),
@@ -30,12 +30,12 @@ RecordDescriptor describe(TypeTag<Application> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ApplicationRef> tag) {
-  return make_record(tag, {}, application_path_param<&ApplicationRef::name>());
+  return make_descriptor(tag, {}, application_path_param<&ApplicationRef::name>());
 }
 
 RecordDescriptor describe(TypeTag<PutApplicationRequest> tag) {
   using T = PutApplicationRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ApplicationChange", .description = "Absent members stay unchanged", .example = R"({"team": "sales"})"},
       application_path_param<&T::name>(),
@@ -51,19 +51,19 @@ RecordDescriptor describe(TypeTag<PutApplicationRequest> tag) {
 
 RecordDescriptor describe(TypeTag<DeleteApplicationRequest> tag) {
   using T = DeleteApplicationRequest;
-  return make_record(
+  return make_descriptor(
       tag, {}, application_path_param<&T::name>(),
       query_param<&T::with_configs>("with_configs", "Also delete its configs and drafts in all environments", "false"),
       query_param<&T::preview_revision>("previewed", "The revision of a preview; 412 if more would be deleted now"));
 }
 
 RecordDescriptor describe(TypeTag<ConfigUsage> tag) {
-  return make_record(tag, {}, member<&ConfigUsage::address>("address"), member<&ConfigUsage::instances>("instances"));
+  return make_descriptor(tag, {}, member<&ConfigUsage::address>("address"), member<&ConfigUsage::instances>("instances"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteApplicationResponse> tag) {
   using T = DeleteApplicationResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "DeletedApplication", .example = R"({"name": "order-service", "revision": 50})"},
       member<&T::name>("name"),
       member<&T::revision>("revision", "The revision of the commit; in a preview, the value to pass as `previewed`"),
@@ -74,39 +74,39 @@ RecordDescriptor describe(TypeTag<DeleteApplicationResponse> tag) {
           .omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<Cluster> tag) {
-  using T = Cluster;
-  return make_record(tag, {.name = "Cluster", .example = R"({"environment": "prod", "application": "order-service",
+RecordDescriptor describe(TypeTag<ConfigCluster> tag) {
+  using T = ConfigCluster;
+  return make_descriptor(tag, {.name = "Cluster", .example = R"({"environment": "prod", "application": "order-service",
                    "cluster": "default", "description": "", "created": "2026-01-02T03:04:05.678Z"})"},
                      member<&T::environment>("environment"), member<&T::application>("application"),
                      member<&T::name>("cluster"), member<&T::description>("description"),
                      member<&T::created_at>("created"), ignored_member<&T::revision>());
 }
 
-RecordDescriptor describe(TypeTag<ListClustersRequest> tag) {
-  using T = ListClustersRequest;
-  return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
+RecordDescriptor describe(TypeTag<ListConfigClustersRequest> tag) {
+  using T = ListConfigClustersRequest;
+  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
                      flattened_member<&T::page>());
 }
 
-RecordDescriptor describe(TypeTag<ClusterRef> tag) {
-  using T = ClusterRef;
-  return make_record(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
+RecordDescriptor describe(TypeTag<ConfigClusterRef> tag) {
+  using T = ConfigClusterRef;
+  return make_descriptor(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
                      cluster_path_param<&T::name>());
 }
 
-RecordDescriptor describe(TypeTag<PutClusterRequest> tag) {
-  return make_record(tag,
+RecordDescriptor describe(TypeTag<PutConfigClusterRequest> tag) {
+  return make_descriptor(tag,
                      {.name = "ClusterChange",
                       .description = "Absent members stay unchanged",
                       .example = R"({"description": "the site in Shanghai"})"},
-                     flattened_member<&PutClusterRequest::cluster>(),
-                     member<&PutClusterRequest::description>("description"));
+                     flattened_member<&PutConfigClusterRequest::cluster>(),
+                     member<&PutConfigClusterRequest::description>("description"));
 }
 
-RecordDescriptor describe(TypeTag<DeleteClusterResponse> tag) {
-  using T = DeleteClusterResponse;
-  return make_record(
+RecordDescriptor describe(TypeTag<DeleteConfigClusterResponse> tag) {
+  using T = DeleteConfigClusterResponse;
+  return make_descriptor(
       tag,
       {.name = "RemovedCluster",
        .example = R"({"environment": "prod", "application": "order-service", "cluster": "shanghai", "revision": 50})"},

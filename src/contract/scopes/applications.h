@@ -33,7 +33,7 @@ inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
      .id = "listApplications",
      .tag = "Places",
      .summary = "List applications",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "The applications in which the caller may read at least one config, by name. A page can be "
@@ -44,7 +44,7 @@ inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path 
                                                                           .id = "readApplication",
                                                                           .tag = "Places",
                                                                           .summary = "Read an application",
-                                                                          .features = kConsistency,
+                                                                          .features = kAcceptsConsistency,
                                                                           .auth = AuthPolicy::allow_anonymous_read,
                                                                           .responses = {{{200, "The application"}}},
                                                                           .extra_statuses = {404}}};
@@ -90,46 +90,46 @@ inline constexpr Operation<DeleteApplicationRequest, DeleteApplicationResponse> 
      .description =
          "Also deletes its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
          "dry run with `with_configs` returns the preview, with status 200.",
-     .features = kMutation | kEmergency,
+     .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "What was deleted, or would be deleted"}}},
      .extra_statuses = {404, 412}}};
 
-RecordDescriptor describe(TypeTag<Cluster>);
+RecordDescriptor describe(TypeTag<ConfigCluster>);
 
-struct ListClustersRequest {
+struct ListConfigClustersRequest {
   std::string environment, application;  // empty: any
   PageRequest page{};
 };
-RecordDescriptor describe(TypeTag<ListClustersRequest>);
+RecordDescriptor describe(TypeTag<ListConfigClustersRequest>);
 
-struct ClusterRef {
+struct ConfigClusterRef {
   std::string environment, application, name;
 };
-RecordDescriptor describe(TypeTag<ClusterRef>);
+RecordDescriptor describe(TypeTag<ConfigClusterRef>);
 
-struct PutClusterRequest {
-  ClusterRef cluster;
+struct PutConfigClusterRequest {
+  ConfigClusterRef cluster;
   std::optional<std::string> description{};
 };
-RecordDescriptor describe(TypeTag<PutClusterRequest>);
+RecordDescriptor describe(TypeTag<PutConfigClusterRequest>);
 
-struct DeleteClusterResponse {
+struct DeleteConfigClusterResponse {
   std::string environment, application, cluster;
   Revision revision = 0;
 };
-RecordDescriptor describe(TypeTag<DeleteClusterResponse>);
+RecordDescriptor describe(TypeTag<DeleteConfigClusterResponse>);
 
-inline constexpr Operation<ListClustersRequest, Page<Cluster>> kListClusters{
+inline constexpr Operation<ListConfigClustersRequest, Page<ConfigCluster>> kListConfigClusters{
     {.path = "/v1/clusters",
      .id = "listClusters",
      .tag = "Places",
      .summary = "List clusters",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The clusters that the caller may read"}}},
      .excluded_statuses = {403}}};
 
-inline constexpr Operation<PutClusterRequest, Cluster> kPutCluster{
+inline constexpr Operation<PutConfigClusterRequest, ConfigCluster> kPutConfigCluster{
     {.method = Method::put,
      .path = "/v1/clusters/{env}/{app}/{cluster}",
      .id = "putCluster",
@@ -139,7 +139,7 @@ inline constexpr Operation<PutClusterRequest, Cluster> kPutCluster{
      .responses = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<ClusterRef, DeleteClusterResponse> kDeleteCluster{
+inline constexpr Operation<ConfigClusterRef, DeleteConfigClusterResponse> kDeleteConfigCluster{
     {.method = Method::delete_,
      .path = "/v1/clusters/{env}/{app}/{cluster}",
      .id = "deleteCluster",

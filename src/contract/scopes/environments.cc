@@ -16,13 +16,13 @@ struct WireFreeze {
 
 RecordDescriptor describe(TypeTag<WireFreeze> tag) {
   using T = WireFreeze;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Freeze",
        .description = "A period in which published configs of an environment cannot be changed: one-off (from, until), "
                       "or weekly (weekly, zone)"},
       member<&T::from>("from"), member<&T::until>("until"), member<&T::weekly>("weekly", "Fri 16:00-Mon 08:00"),
-      member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").defaulted());
+      member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").default_if_absent());
 }
 
 // The wire form of RequiredRolloutSteps.
@@ -34,7 +34,7 @@ struct WireRequiredSteps {
 
 RecordDescriptor describe(TypeTag<WireRequiredSteps> tag) {
   using T = WireRequiredSteps;
-  return make_record(
+  return make_descriptor(
       tag,
       {.description = "The steps in which each change of a published config is rolled out. Without instances "
                       "and percents: 1 instance, 10, 50 and 100 %"},
@@ -94,32 +94,32 @@ const Codec& get_codec(TypeTag<RequiredRolloutSteps>) {
       required_steps_schema);
 }
 
-const Codec& get_codec(TypeTag<RequiredStepsUpdate>) {
-  return nullable_object_codec<RequiredStepsUpdate, RequiredRolloutSteps, &RequiredStepsUpdate::value>();
+const Codec& get_codec(TypeTag<RolloutStepsUpdate>) {
+  return nullable_object_codec<RolloutStepsUpdate, RequiredRolloutSteps, &RolloutStepsUpdate::value>();
 }
 
 RecordDescriptor describe(TypeTag<Environment> tag) {
   using T = Environment;
-  return make_record(
+  return make_descriptor(
       tag, {}, member<&T::name>("name"), member<&T::description>("description"), member<&T::created_at>("created"),
       member<&T::production>("production", "Whether the environment is in production use"),
       member<&T::sort_order>("order", "The position in lists; environments without one follow, sorted by name")
           .omit_empty()
-          .schema(R"({"minimum": 1})"),
-      member<&T::color>("color").omit_empty().schema(
+          .with_schema(R"({"minimum": 1})"),
+      member<&T::color>("color").omit_empty().with_schema(
           R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"]})"),
       member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all").omit_empty(),
       member<&T::approvals>(
           "approvals", "The number of approvals by other users that a change needs, in a change request. Absent: none")
           .omit_empty()
-          .schema(R"({"minimum": 1, "maximum": 10})"),
+          .with_schema(R"({"minimum": 1, "maximum": 10})"),
       member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps", "Absent: changes are published at once"),
       member<&T::exempt_applications>("exempt", kExemptDescription).omit_empty(), ignored_member<&T::revision>());
 }
 
 RecordDescriptor describe(TypeTag<EffectiveTeamRules> tag) {
   using T = EffectiveTeamRules;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "EffectiveRules",
        .description = "The rules for the applications of a team: the stricter of its own and the environment's"},
@@ -132,7 +132,7 @@ RecordDescriptor describe(TypeTag<EffectiveTeamRules> tag) {
 
 RecordDescriptor describe(TypeTag<EnvironmentResponse> tag) {
   using T = EnvironmentResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "Environment", .example = R"({"name": "prod", "description": "what customers use",
                    "created": "2026-01-02T03:04:05.678Z", "production": true, "order": 3, "color": "red"})"},
       base_fields<Environment>(tag), member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
@@ -148,19 +148,19 @@ EnvironmentResponse to_environment_response(Environment environment, Timestamp n
 
 RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
   using T = EnvironmentUpdate;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "EnvironmentChange",
        .description = "Absent members stay unchanged",
        .example = R"({"description": "what customers use", "order": 3, "color": "red", "production": true})"},
       environment_path_param<&T::name>(), member<&T::description>("description"),
-      member<&T::sort_order>("order", "The position in lists; 0: none").schema(R"({"maximum": 1000000})"),
+      member<&T::sort_order>("order", "The position in lists; 0: none").with_schema(R"({"maximum": 1000000})"),
       member<&T::color>("color", R"("": none)")
-          .schema(R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray", ""]})"),
+          .with_schema(R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray", ""]})"),
       member<&T::production>("production"),
       member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all; []: none"),
       member<&T::approvals>("approvals", "The number of approvals by other users that a change needs; 0: none")
-          .schema(R"({"maximum": 10})"),
+          .with_schema(R"({"maximum": 10})"),
       member<&T::freezes>("freezes", "Replaces all freeze times; []: none"),
       member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(),
       member<&T::steps>("steps", "Require steps for each change; {}: the default steps; null: none"),
@@ -169,7 +169,7 @@ RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
 
 RecordDescriptor describe(TypeTag<CopyEnvironmentRequest> tag) {
   using T = CopyEnvironmentRequest;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "EnvironmentCopyRequest", .example = R"({"from": "staging", "dry_run": true})"},
       flattened_member<&T::target>(), member<&T::source>("from", "The environment whose configs are copied"),
       member<&T::preview_revision>("previewed", "The revision of a preview; 412 if a config has changed since"),
@@ -178,7 +178,7 @@ RecordDescriptor describe(TypeTag<CopyEnvironmentRequest> tag) {
 
 RecordDescriptor describe(TypeTag<CopyEnvironmentResponse> tag) {
   using T = CopyEnvironmentResponse;
-  return make_record(
+  return make_descriptor(
       tag, {.name = "CopiedEnvironment", .example = R"({"revision": 50,
                    "configs": ["qa/order-service/default/application.yaml"], "with_gray_releases": []})"},
       member<&T::revision>("revision", "The revision of the commit; in a preview, the value to pass as `previewed`"),
@@ -188,7 +188,7 @@ RecordDescriptor describe(TypeTag<CopyEnvironmentResponse> tag) {
 }
 
 RecordDescriptor describe(TypeTag<EnvironmentRef> tag) {
-  return make_record(tag, {}, environment_path_param<&EnvironmentRef::name>());
+  return make_descriptor(tag, {}, environment_path_param<&EnvironmentRef::name>());
 }
 
 }  // namespace cc::contract

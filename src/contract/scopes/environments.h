@@ -12,7 +12,7 @@ namespace cc::contract {
 
 const Codec& get_codec(TypeTag<FreezeWindow>);
 const Codec& get_codec(TypeTag<RequiredRolloutSteps>);
-const Codec& get_codec(TypeTag<RequiredStepsUpdate>);  // null in JSON if it is empty
+const Codec& get_codec(TypeTag<RolloutStepsUpdate>);  // null in JSON if it is empty
 RecordDescriptor describe(TypeTag<Environment>);
 RecordDescriptor describe(TypeTag<EnvironmentUpdate>);
 
@@ -47,7 +47,7 @@ inline constexpr Operation<PageRequest, Page<EnvironmentResponse>> kListEnvironm
      .id = "listEnvironments",
      .tag = "Places",
      .summary = "List environments",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses =
          {{{200, "The environments in which the caller may read at least one config, sorted by order, then by name"}}},
@@ -58,7 +58,7 @@ inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment
      .id = "readEnvironment",
      .tag = "Places",
      .summary = "Read an environment",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The environment"}}},
      .extra_statuses = {404}}};
@@ -94,7 +94,7 @@ inline constexpr Operation<CopyEnvironmentRequest, CopyEnvironmentResponse> kCop
      .summary = "Create an environment as a copy of another one",
      .description = "Publishes all published configs of `from` in the new environment, in one revision. Their values "
                     "stay the same, also addresses and passwords. Rules, roles and access keys are not copied.",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "What was copied, or would be copied"}}},
      .extra_statuses = {404, 409, 412}}};
 

@@ -47,20 +47,20 @@ const Codec& get_codec(TypeTag<NotificationLanguage>) {
 }
 
 const Codec& get_codec(TypeTag<NotificationDelivery::State>) {
-  return open_enum_codec<parse_delivery_state, NotificationDelivery::State::unknown>([](json::object& named_schemas) {
+  return enum_codec_with_fallback<parse_delivery_state, NotificationDelivery::State::unknown>([](json::object& named_schemas) {
     return make_enum_schema(named_schemas, {}, {}, enum_names(NotificationDelivery::State::waiting));
   });
 }
 
 RecordDescriptor describe(TypeTag<Subscription::FailureState> tag) {
   using T = Subscription::FailureState;
-  return make_record(tag, {}, member<&T::first_failed_at>("since"), member<&T::attempt_count>("attempts"),
+  return make_descriptor(tag, {}, member<&T::first_failed_at>("since"), member<&T::attempt_count>("attempts"),
                      member<&T::reason>("reason"));
 }
 
 RecordDescriptor describe(TypeTag<NotificationDelivery> tag) {
   using T = NotificationDelivery;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "Delivery",
                       .description = "A message that was delivered, has failed or is waiting",
                       .example = R"({"id": 4711, "time": "2026-01-02T03:04:05.678Z",
@@ -80,7 +80,7 @@ RecordDescriptor describe(TypeTag<NotificationDelivery> tag) {
 
 RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
   using T = SubscriptionResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "Subscription",
        .description = "The receiver of messages about selected changes",
@@ -91,7 +91,7 @@ RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
       member<&T::name>("name"),
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
-      member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").schema(kEventGroups),
+      member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").with_schema(kEventGroups),
       member<&T::receiver_type>("form", "The kind of receiver, which defines the form of messages")
           .with_codec(codec_with_schema<std::string, receiver_type_schema>()),
       member<&T::language>("language").with_codec(codec_with_schema<std::string, message_language_schema>()),
@@ -110,12 +110,12 @@ RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
 
 RecordDescriptor describe(TypeTag<SubscriptionRef> tag) {
   using T = SubscriptionRef;
-  return make_record(tag, {}, subscription_path_param<&T::name>());
+  return make_descriptor(tag, {}, subscription_path_param<&T::name>());
 }
 
 RecordDescriptor describe(TypeTag<PutSubscriptionRequest> tag) {
   using T = PutSubscriptionRequest;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "SubscriptionChange",
        .description = "Absent members stay unchanged. A new subscription needs an address.",
@@ -125,7 +125,7 @@ RecordDescriptor describe(TypeTag<PutSubscriptionRequest> tag) {
       subscription_path_param<&T::name>(),
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
-      member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").schema(kEventGroups),
+      member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").with_schema(kEventGroups),
       member<&T::receiver_type>("form", "The kind of receiver, which defines the form of messages"),
       member<&T::language>("language"),
       member<&T::include_values>(
@@ -140,7 +140,7 @@ RecordDescriptor describe(TypeTag<PutSubscriptionRequest> tag) {
 
 RecordDescriptor describe(TypeTag<PutSubscriptionResponse> tag) {
   using T = PutSubscriptionResponse;
-  return make_record(
+  return make_descriptor(
       tag,
       {.name = "ChangedSubscription",
        .description = "A subscription; with its secret if it was just created",
@@ -151,7 +151,7 @@ RecordDescriptor describe(TypeTag<PutSubscriptionResponse> tag) {
 
 RecordDescriptor describe(TypeTag<TestSubscriptionResponse> tag) {
   using T = TestSubscriptionResponse;
-  return make_record(tag,
+  return make_descriptor(tag,
                      {.name = "SubscriptionTestResult",
                       .description = "The response of the receiver",
                       .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "response": "ok"})"},
@@ -161,14 +161,14 @@ RecordDescriptor describe(TypeTag<TestSubscriptionResponse> tag) {
 
 RecordDescriptor describe(TypeTag<ListDeliveriesRequest> tag) {
   using T = ListDeliveriesRequest;
-  return make_record(tag, {}, flattened_member<&T::subscription>(),
+  return make_descriptor(tag, {}, flattened_member<&T::subscription>(),
                      query_param<&T::state>("state", "Only messages in this state", R"("failed")"),
                      flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<RetryDeliveriesRequest> tag) {
   using T = RetryDeliveriesRequest;
-  return with_validator<T, validate_delivery_ids>(make_record(
+  return with_validator<T, validate_delivery_ids>(make_descriptor(
       tag, {.name = "RetriedDeliveries", .example = R"({"deliveries": [4711]})"}, flattened_member<&T::subscription>(),
       member<&T::delivery_ids>("deliveries", "The IDs of the messages; absent: all failed messages").omit_empty()));
 }

@@ -81,7 +81,7 @@ inline constexpr Operation<PageRequest, Page<SubscriptionResponse>> kListSubscri
      .id = "listSubscriptions",
      .tag = "Notifications",
      .summary = "List subscriptions",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The subscriptions that the caller may manage, by name"}}}}};
 
 inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscription{
@@ -89,7 +89,7 @@ inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscript
      .id = "readSubscription",
      .tag = "Notifications",
      .summary = "Read a subscription",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "The subscription"}}},
      .extra_statuses = {404}}};
 
@@ -135,7 +135,7 @@ inline constexpr Operation<ListDeliveriesRequest, Page<NotificationDelivery>> kL
      .id = "listDeliveries",
      .tag = "Notifications",
      .summary = "List the messages of a subscription",
-     .features = kConsistency,
+     .features = kAcceptsConsistency,
      .responses = {{{200, "Latest first: several hundred delivered and several hundred failed messages"}}},
      .extra_statuses = {404}}};
 
@@ -145,7 +145,7 @@ inline constexpr Operation<RetryDeliveriesRequest, DeleteResponse> kRetryDeliver
      .id = "retryDeliveries",
      .tag = "Notifications",
      .summary = "Send messages again",
-     .features = kIdempotencyKey,
+     .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The messages will be sent soon", {}, R"({"name": "shop-team", "revision": 51})"}}},
      .extra_statuses = {404}}};
 

@@ -150,17 +150,17 @@ bool Diff::is_unchanged(const std::vector<bool>& unchanged_flags, std::size_t li
 
 std::optional<DiffLine> Diff::Cursor::next() {
   const std::string_view before = diff_->before_, after = diff_->after_;
-  if (old_offset_ < before.size() && !diff_->is_unchanged(diff_->old_unchanged_, old_line_count_))
-    return DiffLine{.kind = Kind::removed, .text = take_line(before, old_offset_), .old_line = ++old_line_count_};
-  if (new_offset_ < after.size() && !diff_->is_unchanged(diff_->new_unchanged_, new_line_count_))
+  if (old_offset_ < before.size() && !diff_->is_unchanged(diff_->old_unchanged_, old_lines_consumed_))
+    return DiffLine{.kind = Kind::removed, .text = take_line(before, old_offset_), .old_line = ++old_lines_consumed_};
+  if (new_offset_ < after.size() && !diff_->is_unchanged(diff_->new_unchanged_, new_lines_consumed_))
     return DiffLine{
-        .kind = Kind::added, .text = take_line(after, new_offset_), .old_line = 0, .new_line = ++new_line_count_};
+        .kind = Kind::added, .text = take_line(after, new_offset_), .old_line = 0, .new_line = ++new_lines_consumed_};
   if (old_offset_ == before.size() || new_offset_ == after.size()) return std::nullopt;
   take_line(after, new_offset_);
   return DiffLine{.kind = Kind::same,
                   .text = take_line(before, old_offset_),
-                  .old_line = ++old_line_count_,
-                  .new_line = ++new_line_count_};
+                  .old_line = ++old_lines_consumed_,
+                  .new_line = ++new_lines_consumed_};
 }
 
 void for_each_diff_line(std::string_view before, std::string_view after,
@@ -206,8 +206,8 @@ bool UnifiedDiffWriter::begin_hunk(std::string& out) {
   out += std::exchange(header_, {});
   out += fmt::format(
       "@@ -{} +{} @@\n",
-      format_hunk_range(cursor_.old_line_count() + 1, hunk_end_.old_line_count() - cursor_.old_line_count()),
-      format_hunk_range(cursor_.new_line_count() + 1, hunk_end_.new_line_count() - cursor_.new_line_count()));
+      format_hunk_range(cursor_.old_lines_consumed() + 1, hunk_end_.old_lines_consumed() - cursor_.old_lines_consumed()),
+      format_hunk_range(cursor_.new_lines_consumed() + 1, hunk_end_.new_lines_consumed() - cursor_.new_lines_consumed()));
   return true;
 }
 

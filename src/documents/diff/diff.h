@@ -29,13 +29,13 @@ class Diff {
    public:
     explicit Cursor(const Diff& diff) : diff_(&diff) {}
     std::optional<DiffLine> next();                                 // nullopt at the end; the text includes its newline
-    std::size_t old_line_count() const { return old_line_count_; }  // number of lines before the position
-    std::size_t new_line_count() const { return new_line_count_; }
+    std::size_t old_lines_consumed() const { return old_lines_consumed_; }  // number of lines before the position
+    std::size_t new_lines_consumed() const { return new_lines_consumed_; }
     bool operator==(const Cursor&) const = default;
 
    private:
     const Diff* diff_;
-    std::size_t old_offset_ = 0, new_offset_ = 0, old_line_count_ = 0, new_line_count_ = 0;
+    std::size_t old_offset_ = 0, new_offset_ = 0, old_lines_consumed_ = 0, new_lines_consumed_ = 0;
   };
 
  private:

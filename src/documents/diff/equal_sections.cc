@@ -86,13 +86,13 @@ std::optional<std::string_view> properties_section_name(std::string_view line) {
 }
 
 // Empty if they cannot be found.
-std::vector<TopSection> split_top_sections(Format format, std::string_view content) {
+std::vector<TopSection> split_top_sections(ConfigFormat format, std::string_view content) {
   std::vector<TopSection> sections{{.name = {}, .text = content.substr(0, 0)}};
   for (std::size_t begin = 0, end = 0; begin < content.size(); begin = end) {
     end = std::min(content.find('\n', begin), content.size() - 1) + 1;
     std::string_view line = content.substr(begin, end - begin);
     line.remove_suffix(line.ends_with("\r\n") ? 2 : line.ends_with('\n') ? 1 : 0);
-    const auto section_name = format == Format::yaml ? yaml_section_name(line) : properties_section_name(line);
+    const auto section_name = format == ConfigFormat::yaml ? yaml_section_name(line) : properties_section_name(line);
     if (!section_name || line.contains('\r')) return {};
     if (!section_name->empty() && *section_name != sections.back().name)
       sections.push_back({.name = *section_name, .text = content.substr(begin, 0)});
@@ -112,9 +112,9 @@ bool is_independent_section(const TopSection& section) {
 
 }  // namespace
 
-std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, std::string_view left,
+std::optional<std::array<std::string, 2>> remove_equal_sections(ConfigFormat format, std::string_view left,
                                                                 std::string_view right) {
-  if (format != Format::yaml && format != Format::properties) return std::nullopt;
+  if (format != ConfigFormat::yaml && format != ConfigFormat::properties) return std::nullopt;
   const std::array<std::vector<TopSection>, 2> sides{split_top_sections(format, left),
                                                      split_top_sections(format, right)};
   struct SectionGroup {

@@ -15,7 +15,7 @@ namespace cc {
 // rows for them. Returns nullopt if there is no such section, if the format is neither YAML nor properties, or if a
 // content uses a notation in which sections cannot be found without a parser.
 // requires: both pass validate_syntax()
-std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, std::string_view left,
+std::optional<std::array<std::string, 2>> remove_equal_sections(ConfigFormat format, std::string_view left,
                                                                 std::string_view right);
 
 }  // namespace cc

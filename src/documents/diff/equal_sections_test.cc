@@ -12,7 +12,7 @@
 namespace cc {
 namespace {
 
-std::string rows_as_text(Format format, std::string_view left, std::string_view right) {
+std::string rows_as_text(ConfigFormat format, std::string_view left, std::string_view right) {
   std::string text;
   const auto rows = diff_keys(format, left, format, right, {}, "***");
   for (const ChangedKey& row : rows.value())
@@ -21,7 +21,7 @@ std::string rows_as_text(Format format, std::string_view left, std::string_view 
 }
 
 // Returns how many of the random pairs were made shorter.
-int expect_same_rows(Format format, const std::vector<std::string>& chunks) {
+int expect_same_rows(ConfigFormat format, const std::vector<std::string>& chunks) {
   std::mt19937 random(1);
   int shortened = 0;
   for (int round = 0; round < 2500; ++round) {
@@ -45,18 +45,18 @@ int expect_same_rows(Format format, const std::vector<std::string>& chunks) {
 
 TEST(EqualSections, AreLeftOut) {
   const std::string same = "first:\n  a: 1\npool:\n  hosts: [a, 'b']\n  url: ${URL}\n";
-  EXPECT_EQ(remove_equal_sections(Format::yaml, same + "port: 1\n", same + "port: 2\n").value().back(), "port: 2\n");
+  EXPECT_EQ(remove_equal_sections(ConfigFormat::yaml, same + "port: 1\n", same + "port: 2\n").value().back(), "port: 2\n");
 }
 
 TEST(EqualSections, AreNotSoughtInsideQuotesAndBrackets) {
   for (const std::string_view open : {"x: \"a", "x: 'it''s", "x: \"a\\\"", "x: [a,", "x: !tag {", "x: [a \"b, \" ]"}) {
     const std::string begin = fmt::format("first:\n  {}\npool:\n  a: 1\n", open);
-    EXPECT_FALSE(remove_equal_sections(Format::yaml, begin + "end: 1\n", begin + "end: 2\n")) << open;
+    EXPECT_FALSE(remove_equal_sections(ConfigFormat::yaml, begin + "end: 1\n", begin + "end: 2\n")) << open;
   }
 }
 
 TEST(EqualSections, ChangeNoRowOfYaml) {
-  EXPECT_GT(expect_same_rows(Format::yaml, {"a:\n  x: 1\n",
+  EXPECT_GT(expect_same_rows(ConfigFormat::yaml, {"a:\n  x: 1\n",
                                             "a:\n  x: 2\n",
                                             "a.x: 3\n",
                                             "b:\n- id: 1\n- id: 2\n",
@@ -84,7 +84,7 @@ TEST(EqualSections, ChangeNoRowOfYaml) {
 
 TEST(EqualSections, ChangeNoRowOfProperties) {
   EXPECT_GT(
-      expect_same_rows(Format::properties,
+      expect_same_rows(ConfigFormat::properties,
                        {"a.x=1\n", "a.x=2\n", "a=3\n", "b[0].id=1\nb[1].id=2\n", "b[0].id=2\n", "c.t=a\\\n",
                         "  d.k=1\n", "name=password\n", "value=hunter2\n", "value=hunter3\n", "e.name=password\n",
                         "e.value=x1\n", "f./a/*=1\n", "g./b/*=1\n", "# comment\n", "#---\n", "h.y 1\n", "i.y:1\r\n"}),

@@ -26,7 +26,7 @@ namespace {
 using RowKind = ChangedKey::Kind;
 
 std::string item_row_key(std::string_view key, std::size_t document) {
-  return key.empty() ? fmt::format("(document {})", document + 1) : std::string(key) + format_document_suffix(document);
+  return key.empty() ? fmt::format("(document {})", document + 1) : std::string(key) + format_document_number_suffix(document);
 }
 
 // An empty value and a mere placeholder give nothing away.
@@ -35,7 +35,7 @@ bool needs_mask(std::string_view key, std::string_view value) {
          classify_value(key, value) == ValueKind::secret;
 }
 
-std::string format_item(Format format, std::string_view key, const FlatKeyValues& parts) {
+std::string format_item(ConfigFormat format, std::string_view key, const FlatKeyValues& parts) {
   if (!key.empty() && parts.size() == 1 && parts[0].key == key) return format_display_value(format, parts[0]);
   std::string text;
   for (const FlatKeyValue& entry : parts) {
@@ -49,7 +49,7 @@ std::string format_item(Format format, std::string_view key, const FlatKeyValues
 class KeyDiffBuilder {
  public:
   // `contents` must outlive this object.
-  KeyDiffBuilder(std::array<Format, 2> formats, std::array<const VerbatimKeys*, 2> contents, const KeyMatching& pairing,
+  KeyDiffBuilder(std::array<ConfigFormat, 2> formats, std::array<const VerbatimFlatConfig*, 2> contents, const KeyMatching& pairing,
                  std::string_view mask)
       : formats_(formats), contents_(contents), pairing_(pairing), mask_(mask) {
     for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after})
@@ -79,7 +79,7 @@ class KeyDiffBuilder {
     for (const FlatKeyValues* keys : {&values.keys, &values.empty_maps}) {
       for (const FlatKeyValue& value : *keys) {
         const std::vector<const KeyMatching::ListItem*> enclosing = pairing_.enclosing_items(side, document, value.key);
-        ChangedKey row{.key = value.key + format_document_suffix(document)};
+        ChangedKey row{.key = value.key + format_document_number_suffix(document)};
         for (const KeyMatching::ListItem* item : enclosing) {
           if (!item->name.empty()) row.item_name = display_name(side, document, *item, value);
           if (side == KeyMatching::after && item->moved && moved_.insert(item).second)
@@ -101,7 +101,7 @@ class KeyDiffBuilder {
     }
     for (auto& [key, row] : unpaired) {
       row.key = item_row_key(key, document);
-      row.kind = RowKind::whole_item;
+      row.kind = RowKind::item_added_or_removed;
       (side == KeyMatching::after ? row.after : row.before) = format_item(formats_[side], key, row.item_values);
       rows_.push_back(std::move(row));
     }
@@ -120,7 +120,7 @@ class KeyDiffBuilder {
     if (!is_same_value(formats_[0], old, formats_[1], current))
       add_row(row, RowKind::value_changed, format_masked(KeyMatching::before, old_document, old),
               format_masked(KeyMatching::after, document, current));
-    const VerbatimPaths &old_paths = contents_[0]->paths[old_document], &paths = contents_[1]->paths[document];
+    const QuotedPathsByKey &old_paths = contents_[0]->quoted_paths[old_document], &paths = contents_[1]->quoted_paths[document];
     const std::string& from = old_paths.contains(old.key) ? old_paths.at(old.key) : old.key;
     const std::string& to = paths.contains(current.key) ? paths.at(current.key) : current.key;
     if ((from == old.key) != (to == current.key) || strip_list_indexes(from) != strip_list_indexes(to))
@@ -139,7 +139,7 @@ class KeyDiffBuilder {
   }
 
   bool should_mask(KeyMatching::Side side, std::size_t document, const FlatKeyValue& value) const {
-    return !mask_.empty() && needs_mask(resolve_classification_key(values_[side][document], value.key), value.value);
+    return !mask_.empty() && needs_mask(effective_key_name(values_[side][document], value.key), value.value);
   }
 
   FlatKeyValue apply_mask(KeyMatching::Side side, std::size_t document, const FlatKeyValue& value) const {
@@ -174,8 +174,8 @@ class KeyDiffBuilder {
     return found != added_.end() && found->first == other && found->second.starts_with(inside);
   }
 
-  const std::array<Format, 2> formats_;
-  const std::array<const VerbatimKeys*, 2> contents_;
+  const std::array<ConfigFormat, 2> formats_;
+  const std::array<const VerbatimFlatConfig*, 2> contents_;
   const KeyMatching& pairing_;
   const std::string_view mask_;
   std::array<std::vector<ValuesByKey>, 2> values_;  // by side and document; only with a mask
@@ -224,8 +224,8 @@ class TextLines {
     bool needs_quotes = false;  // to show whitespace at its end, and in XML at its beginning
   };
 
-  TextLines(Format format, std::string_view content) : is_xml_(format == Format::xml) {
-    for (TextValue& value : extract_text_values(format, content))
+  TextLines(ConfigFormat format, std::string_view content) : is_xml_(format == ConfigFormat::xml) {
+    for (TextAssignment& value : extract_text_assignments(format, content))
       if (value.value.data() != nullptr) values_.emplace(value.value.begin(), std::move(value));
     const std::vector<bool> is_data = is_xml_ ? mark_xml_data_bytes(content) : std::vector(content.size(), true);
     const auto is_layout = [&](const char& c) {
@@ -255,11 +255,11 @@ class TextLines {
     const char *from = line.text.data(), *const end = from + line.text.size();
     auto at = values_.lower_bound(from);
     for (at = at == values_.begin() ? at : std::prev(at); at != values_.end() && at->first <= end; ++at) {
-      const TextValue& found = at->second;
+      const TextAssignment& found = at->second;
       const char* const value_end = at->first + found.value.size();
       if (value_end < from) continue;
-      const std::string key = found.name == kUnnamedLineKey ? fmt::format("line {}", line.number)
-                                                            : found.scope + found.name.substr(0, kMaxCopy);
+      const std::string key = found.name == kValueOnlyLineKey ? fmt::format("line {}", line.number)
+                                                            : found.parent_path + found.name.substr(0, kMaxCopy);
       if (at->first < from || value_end > end) {
         line.continued.push_back({key, std::string(found.value.substr(0, kMaxCopy))});
       } else {
@@ -273,7 +273,7 @@ class TextLines {
 
  private:
   const bool is_xml_;
-  std::map<const char*, TextValue> values_;
+  std::map<const char*, TextAssignment> values_;
   std::vector<std::pair<std::size_t, std::string_view>> lines_;
   std::string text_;
 };
@@ -299,7 +299,7 @@ std::string format_masked_line(const TextLines::Line& line, std::string_view mas
 
 ChangedKey make_line_row(TextLines::Line line, std::optional<std::string> ChangedKey::* side, std::string_view mask) {
   std::string text = format_masked_line(line, mask);
-  ChangedKey row{.kind = RowKind::whole_item, .item_values = std::move(line.values), .line = line.number};
+  ChangedKey row{.kind = RowKind::item_added_or_removed, .item_values = std::move(line.values), .line = line.number};
   row.item_values.insert(row.item_values.end(), line.continued.begin(), line.continued.end());
   row.key = row.item_values.size() == 1 ? row.item_values[0].key : fmt::format("line {}", line.number);
   row.*side = std::move(text);
@@ -440,9 +440,9 @@ std::string describe_line_endings(std::string_view text) {
 }
 
 // nullopt if the content has no keys, or too many. An empty content is one empty document.
-std::optional<VerbatimKeys> flatten_for_diff(Format format, std::string_view content, bool verbatim) {
+std::optional<VerbatimFlatConfig> flatten_for_diff(ConfigFormat format, std::string_view content, bool verbatim) {
   if (!content.empty() && !can_flatten(format)) return std::nullopt;
-  VerbatimKeys keys;
+  VerbatimFlatConfig keys;
   if (!content.empty() && verbatim) {
     auto parsed = flatten_verbatim(format, content);
     if (!parsed) return std::nullopt;
@@ -453,26 +453,26 @@ std::optional<VerbatimKeys> flatten_for_diff(Format format, std::string_view con
     keys.documents = *std::move(parsed);
   }
   if (keys.documents.empty()) keys.documents.emplace_back();
-  keys.paths.resize(keys.documents.size());
+  keys.quoted_paths.resize(keys.documents.size());
   return keys;
 }
 
 }  // namespace
 
-std::optional<std::vector<ChangedKey>> diff_keys(Format old_format, std::string_view before, Format new_format,
+std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::string_view before, ConfigFormat new_format,
                                                  std::string_view after, const Deadline& deadline,
-                                                 std::string_view mask,
+                                                 std::string_view password_mask,
                                                  const KeyMatching::NameNormalizer& normalize_name) {
   // Only Spring Boot reads properties in the place of another format.
-  const bool verbatim = is_untyped_format(old_format) == is_untyped_format(new_format);
+  const bool verbatim = is_key_value_format(old_format) == is_key_value_format(new_format);
   const auto old = flatten_for_diff(old_format, before, verbatim),
              current = flatten_for_diff(new_format, after, verbatim);
   if (deadline.is_expired()) return std::nullopt;
   if (!old || !current) {
     auto rows =
-        LineDiffBuilder(TextLines(old_format, before), TextLines(new_format, after), mask, normalize_name != nullptr)
+        LineDiffBuilder(TextLines(old_format, before), TextLines(new_format, after), password_mask, normalize_name != nullptr)
             .rows();
-    if (new_format == Format::text && !before.empty() && !after.empty() &&
+    if (new_format == ConfigFormat::text && !before.empty() && !after.empty() &&
         describe_line_endings(before) != describe_line_endings(after))
       rows.push_back(
           {.key = "line ends", .before = describe_line_endings(before), .after = describe_line_endings(after)});
@@ -480,25 +480,25 @@ std::optional<std::vector<ChangedKey>> diff_keys(Format old_format, std::string_
   }
   const KeyMatching pairing(old->documents, current->documents, {}, deadline, normalize_name);
   if (deadline.is_expired()) return std::nullopt;
-  return KeyDiffBuilder({old_format, new_format}, {&*old, &*current}, pairing, mask).take_sorted_rows();
+  return KeyDiffBuilder({old_format, new_format}, {&*old, &*current}, pairing, password_mask).take_sorted_rows();
 }
 
-bool is_same_value(Format old_format, const FlatKeyValue& before, Format new_format, const FlatKeyValue& after) {
+bool is_same_value(ConfigFormat old_format, const FlatKeyValue& before, ConfigFormat new_format, const FlatKeyValue& after) {
   return before.value == after.value &&
-         (before.type == after.type || is_untyped_format(old_format) || is_untyped_format(new_format));
+         (before.type == after.type || is_key_value_format(old_format) || is_key_value_format(new_format));
 }
 
-std::string format_display_value(Format format, const FlatKeyValue& value) {
+std::string format_display_value(ConfigFormat format, const FlatKeyValue& value) {
   if (value.type == FlatValueType::null) return "null";
   if (value.type == FlatValueType::empty_list) return "[]";
   if (value.type == FlatValueType::empty_map) return "{}";
   const std::string& text = value.value;
-  if (value.type != FlatValueType::text || is_untyped_format(format)) return text;
+  if (value.type != FlatValueType::text || is_key_value_format(format)) return text;
   const bool needs_quotes = !is_safe_unquoted_string(text) || text.starts_with('"') || is_in_word_list(text, "[] {}");
   return needs_quotes ? '"' + text + '"' : text;
 }
 
-std::string format_document_suffix(std::size_t document_index) {
+std::string format_document_number_suffix(std::size_t document_index) {
   return document_index == 0 ? "" : fmt::format(" (document {})", document_index + 1);
 }
 

@@ -20,7 +20,7 @@ namespace {
 
 using RowTexts = std::vector<std::string>;
 
-RowTexts row_texts(std::string_view before, std::string_view after, Format format = Format::yaml,
+RowTexts row_texts(std::string_view before, std::string_view after, ConfigFormat format = ConfigFormat::yaml,
                    std::string_view mask = {}) {
   RowTexts texts;
   const auto rows = diff_keys(format, before, format, after, {}, mask);
@@ -31,9 +31,9 @@ RowTexts row_texts(std::string_view before, std::string_view after, Format forma
 
 TEST(ChangedKeysTest, ShowAnotherType) {
   EXPECT_EQ(row_texts(R"({"a": "7", "b": "", "c": null, "d": "false", "e": {}})",
-                      R"({"a": 7, "b": [], "c": {}, "d": false})", Format::json),
+                      R"({"a": 7, "b": [], "c": {}, "d": false})", ConfigFormat::json),
             (RowTexts{R"(a: "7" > 7)", R"(b: "" > [])", "c: null > {}", R"(d: "false" > false)", "e: {} > -"}));
-  EXPECT_TRUE(diff_keys(Format::properties, "a=7", Format::yaml, "a: 7")->empty());
+  EXPECT_TRUE(diff_keys(ConfigFormat::properties, "a=7", ConfigFormat::yaml, "a: 7")->empty());
 }
 
 TEST(ChangedKeysTest, ShowAnotherNotation) {
@@ -41,11 +41,11 @@ TEST(ChangedKeysTest, ShowAnotherNotation) {
                       "{a: 1.1, b: 420, c: yes, d: 'NO', e: '2030-01-02', f: 'y', g: Infinity}"),
             (RowTexts{"a: 1.10 > 1.1", "b: 0644 > 420", "c: on > yes", R"(d: NO > "NO")",
                       R"(e: 2030-01-02 > "2030-01-02")", R"(f: y > "y")", "g: .inf > Infinity"}));
-  EXPECT_EQ(row_texts(R"({"a": 0.10000000000000000001})", R"({"a": 0.1})", Format::json),
+  EXPECT_EQ(row_texts(R"({"a": 0.10000000000000000001})", R"({"a": 0.1})", ConfigFormat::json),
             RowTexts{"a: 0.10000000000000000001 > 0.1"});
-  EXPECT_EQ(row_texts("a = 2030-01-02\nb = 07:30:00", "a = '2030-01-02'\nb = '07:30:00'", Format::toml),
+  EXPECT_EQ(row_texts("a = 2030-01-02\nb = 07:30:00", "a = '2030-01-02'\nb = '07:30:00'", ConfigFormat::toml),
             (RowTexts{R"(a: 2030-01-02 > "2030-01-02")", R"(b: 07:30:00 > "07:30:00")"}));
-  EXPECT_EQ(diff_keys(Format::properties, "a=1.10", Format::yaml, "a: 1.10")->at(0).after, "1.1");
+  EXPECT_EQ(diff_keys(ConfigFormat::properties, "a=1.10", ConfigFormat::yaml, "a: 1.10")->at(0).after, "1.1");
 }
 
 TEST(ChangedKeysTest, ShowAnotherTag) {
@@ -64,8 +64,8 @@ TEST(ChangedKeysTest, ShowAnotherPathWithTheSameFlatKey) {
 }
 
 TEST(ChangedKeysTest, ShowAllValuesOfARepeatedKey) {
-  EXPECT_EQ(row_texts("a=1\na=2", "a=3\na=2", Format::properties), RowTexts{"a: 1, then 2 > 3, then 2"});
-  EXPECT_EQ(row_texts("u=redis://u:hunter2@h\nu=x", "u=x", Format::properties, "***"), RowTexts{"u: *** > x"});
+  EXPECT_EQ(row_texts("a=1\na=2", "a=3\na=2", ConfigFormat::properties), RowTexts{"a: 1, then 2 > 3, then 2"});
+  EXPECT_EQ(row_texts("u=redis://u:hunter2@h\nu=x", "u=x", ConfigFormat::properties, "***"), RowTexts{"u: *** > x"});
 }
 
 TEST(ChangedKeysTest, ShowAnotherOrderOfPatterns) {
@@ -76,23 +76,23 @@ TEST(ChangedKeysTest, ShowBlanksThatAReaderOfXmlGets) {
   for (const char* text : {"<a>\n{}x\n</a>", "<a>{}\nx</a>", "<a><![CDATA[<b>\n{}</b>]]></a>", "<a b='x\n{}y'/>",
                            "<a>x\n{}<b/></a>", "<a xml:space='preserve'>\n{}<b/></a>"}) {
     for (const char* blank : {" ", "\n"})
-      EXPECT_NE(row_texts(fmt::format(fmt::runtime(text), ""), fmt::format(fmt::runtime(text), blank), Format::xml),
+      EXPECT_NE(row_texts(fmt::format(fmt::runtime(text), ""), fmt::format(fmt::runtime(text), blank), ConfigFormat::xml),
                 RowTexts{})
           << text;
   }
   EXPECT_EQ(row_texts("<a b='1'\nc='2'>\n<!-- it's\nx -->\n</a>", "<a b='1' \n  c='2'>\n <!-- it's\n x -->\n</a>",
-                      Format::xml),
+                      ConfigFormat::xml),
             RowTexts{});
 }
 
 TEST(ChangedKeysTest, ShowOtherLineEndsOfAText) {
-  EXPECT_EQ(row_texts("A=1\n", "A=2\r\n", Format::text), (RowTexts{"A: 1 > 2", "line ends: LF > CRLF"}));
-  EXPECT_EQ(row_texts("A=1\n", "A=1", Format::text), RowTexts{"line ends: LF > LF, none after the last line"});
+  EXPECT_EQ(row_texts("A=1\n", "A=2\r\n", ConfigFormat::text), (RowTexts{"A: 1 > 2", "line ends: LF > CRLF"}));
+  EXPECT_EQ(row_texts("A=1\n", "A=1", ConfigFormat::text), RowTexts{"line ends: LF > LF, none after the last line"});
 }
 
 TEST(ChangedKeysTest, IgnoreCommentsAndLayout) {
   EXPECT_EQ(row_texts("a: {b: 1, c: [x]}", "# why\na:\n  c:\n  - 'x'\n  b: 1\n"), RowTexts{});
-  EXPECT_EQ(row_texts("<a>\n<b/>\n</a>", "<a>\n\n  <b/>\n</a>\n", Format::xml), RowTexts{});
+  EXPECT_EQ(row_texts("<a>\n<b/>\n</a>", "<a>\n\n  <b/>\n</a>\n", ConfigFormat::xml), RowTexts{});
 }
 
 TEST(ChangedKeysTest, HaveOneRowForAnItemAtTheTopOfAHundred) {
@@ -104,7 +104,7 @@ TEST(ChangedKeysTest, HaveOneRowForAnItemAtTheTopOfAHundred) {
     const std::string more = fmt::format(fmt::runtime(item), 0) + items;
     EXPECT_EQ(row_texts("l:\n" + items, "l:\n" + more).size(), 1u) << item;
     EXPECT_EQ(row_texts("l:\n" + more, "l:\n" + items).size(), 1u) << item;
-    EXPECT_EQ(row_texts(items, more, Format::text).size(), 1u) << item;
+    EXPECT_EQ(row_texts(items, more, ConfigFormat::text).size(), 1u) << item;
   }
   EXPECT_EQ(row_texts("l: []", "l: [{id: a, to: [b]}]"), RowTexts{"l[0]: - > {id: a, to[0]: b}"});
 }
@@ -121,7 +121,7 @@ TEST(ChangedKeysTest, PairItemsByIdentityOrSimilarity) {
 }
 
 TEST(ChangedKeysTest, HaveOneRowForAMove) {
-  EXPECT_EQ(diff_keys(Format::yaml, "l: [a, b, c]", Format::yaml, "l: [c, a, b]")->at(0).item_name, "c");
+  EXPECT_EQ(diff_keys(ConfigFormat::yaml, "l: [a, b, c]", ConfigFormat::yaml, "l: [c, a, b]")->at(0).item_name, "c");
   EXPECT_EQ(row_texts("l: [a, b, c, d]", "l: [d, a, b, c]"), RowTexts{"l[0]: l[3] > l[0]"});
   EXPECT_EQ(row_texts("a: 1\n---\nb: 1\n---\nc: 1\n", "c: 1\n---\na: 1\n---\nb: 1\n"),
             RowTexts{"(document 1): (document 3) > (document 1)"});
@@ -135,34 +135,34 @@ TEST(ChangedKeysTest, PairDocumentsByKindAndNameOrByTheirKeys) {
 }
 
 TEST(ChangedKeysTest, NameTheValuesOfXmlAndText) {
-  EXPECT_EQ(row_texts("<a>\n<db host='x' pool='1'/>\n</a>", "<a>\n<db host='x' pool='2'/>\n<b/>\n</a>", Format::xml),
+  EXPECT_EQ(row_texts("<a>\n<db host='x' pool='1'/>\n</a>", "<a>\n<db host='x' pool='2'/>\n<b/>\n</a>", ConfigFormat::xml),
             (RowTexts{"a.db.@pool: 1 > 2", "line 3: - > <b/>"}));
-  EXPECT_EQ(row_texts("A=1\nB=2\n", "# why\nA=1\nB=3\n", Format::text), (RowTexts{"line 1: - > # why", "B: 2 > 3"}));
+  EXPECT_EQ(row_texts("A=1\nB=2\n", "# why\nA=1\nB=3\n", ConfigFormat::text), (RowTexts{"line 1: - > # why", "B: 2 > 3"}));
 }
 
 TEST(ChangedKeysTest, HaveOneRowForAMovedLine) {
-  EXPECT_EQ(row_texts("P=1\nA=1\nB=1\n", "A=1\nB=1\nP=1\n", Format::text), RowTexts{"P: line 1 > line 3"});
-  EXPECT_EQ(row_texts("P=1\nA=1\nB=1\n", "A=1\nB=1\nP=2\n", Format::text),
+  EXPECT_EQ(row_texts("P=1\nA=1\nB=1\n", "A=1\nB=1\nP=1\n", ConfigFormat::text), RowTexts{"P: line 1 > line 3"});
+  EXPECT_EQ(row_texts("P=1\nA=1\nB=1\n", "A=1\nB=1\nP=2\n", ConfigFormat::text),
             (RowTexts{"P: line 1 > line 3", "P: 1 > 2"}));
 }
 
 TEST(ChangedKeysTest, ShowBlanksAtTheEndsOfALine) {
-  EXPECT_EQ(row_texts("<a>\nx\n</a>", "<a>\n x\n</a>", Format::xml), (RowTexts{R"(a: - > " x")", "a: x > -"}));
-  EXPECT_EQ(row_texts("B=2\n", "B=2 \n", Format::text), (RowTexts{R"(B: - > "B=2 ")", "B: B=2 > -"}));
+  EXPECT_EQ(row_texts("<a>\nx\n</a>", "<a>\n x\n</a>", ConfigFormat::xml), (RowTexts{R"(a: - > " x")", "a: x > -"}));
+  EXPECT_EQ(row_texts("B=2\n", "B=2 \n", ConfigFormat::text), (RowTexts{R"(B: - > "B=2 ")", "B: B=2 > -"}));
 }
 
 TEST(ChangedKeysTest, MaskPasswordsAndNothingElse) {
-  EXPECT_EQ(row_texts("l: []", "l: [{name: b, password: a}]", Format::yaml, "***"),
+  EXPECT_EQ(row_texts("l: []", "l: [{name: b, password: a}]", ConfigFormat::yaml, "***"),
             RowTexts{"l[0]: - > {name: b, password: ***}"});
-  EXPECT_EQ(row_texts("token: ''", "token: ${TOKEN}", Format::yaml, "***"), RowTexts{R"(token: "" > ${TOKEN})"});
-  EXPECT_EQ(row_texts("<a>\n</a>", "<a>\n<db pass='a' n='a'/>\n</a>", Format::xml, "***"),
+  EXPECT_EQ(row_texts("token: ''", "token: ${TOKEN}", ConfigFormat::yaml, "***"), RowTexts{R"(token: "" > ${TOKEN})"});
+  EXPECT_EQ(row_texts("<a>\n</a>", "<a>\n<db pass='a' n='a'/>\n</a>", ConfigFormat::xml, "***"),
             RowTexts{"line 2: - > <db pass='***' n='a'/>"});
   for (const char* text : {"args: [--password, {}]", "env: [{{value: {}, key: DB_PASSWORD}}]", "passwords: [{}==]",
                            "{{kind: Secret, stringData: {{admin: {}}}}}", "u: jdbc:mysql://shop:{}@db/shop",
                            "file: |\n  pool: 1\n  password: {}\n"}) {
     const std::string after = fmt::format(fmt::runtime(text), "hunter2");
     for (const std::string& before : {std::string(), fmt::format(fmt::runtime(text), "hunter1")}) {
-      const auto rows = diff_keys(Format::yaml, before, Format::yaml, after, {}, "***");
+      const auto rows = diff_keys(ConfigFormat::yaml, before, ConfigFormat::yaml, after, {}, "***");
       EXPECT_FALSE(rows->empty()) << after;
       for (const ChangedKey& row : *rows)
         EXPECT_FALSE((row.before.value_or("") + row.after.value_or("") + row.item_name).contains("hunter")) << after;
@@ -176,12 +176,12 @@ TEST(ChangedKeysTest, ReadAMergeKeyWithItsTag) {
 
 TEST(ChangedKeysTest, EndAtTheDeadline) {
   const SystemClock clock;
-  EXPECT_FALSE(diff_keys(Format::yaml, "a: 1", Format::yaml, "a: 2", Deadline(clock, SteadyTime::min())));
+  EXPECT_FALSE(diff_keys(ConfigFormat::yaml, "a: 1", ConfigFormat::yaml, "a: 2", Deadline(clock, SteadyTime::min())));
 }
 
 TEST(PairingTest, DoesNotIdentifyItemsByIgnoredValues) {
-  const auto before = flatten_config(Format::yaml, "l: [{path: /a, url: x}, {path: /b, url: y}]");
-  const auto after = flatten_config(Format::yaml, "l: [{path: /c, url: x}, {path: /a, url: y}]");
+  const auto before = flatten_config(ConfigFormat::yaml, "l: [{path: /a, url: x}, {path: /b, url: y}]");
+  const auto after = flatten_config(ConfigFormat::yaml, "l: [{path: /c, url: x}, {path: /a, url: y}]");
   const KeyMatching pairing(*before, *after, [](const FlatKeyValue& entry) { return entry.key.ends_with("url"); });
   EXPECT_EQ(pairing.counterpart_key(KeyMatching::before, 0, "l[0].url"), "l[1].url");
   EXPECT_EQ(pairing.counterpart_key(KeyMatching::before, 0, "l[1].url"), std::nullopt);
@@ -189,24 +189,24 @@ TEST(PairingTest, DoesNotIdentifyItemsByIgnoredValues) {
 
 TEST(SameLinesTest, StayWithTheirKeys) {
   using Lines = std::vector<std::size_t>;
-  const auto same = [](Format format, std::string_view a, std::string_view b) {
+  const auto same = [](ConfigFormat format, std::string_view a, std::string_view b) {
     return map_unchanged_lines(format, a, format, b);
   };
-  EXPECT_EQ(same(Format::yaml, "a:\n  on: true", "b:\n  on: true\na:\n  on: false"), (Lines{0, 3, 0}));
-  EXPECT_EQ(same(Format::yaml, "- id: a\n  n: 1", "- id: b\n  n: 1\n- id: a\n  n: 1"), (Lines{0, 3, 4}));
-  EXPECT_EQ(same(Format::yaml, "a: 1\n---\nb: 1", "b: 1\n---\na: 1"), (Lines{0, 3, 2, 1}));
-  EXPECT_EQ(same(Format::text, "[a]\non=1\n", "[b]\non=1\n[a]\non=0\n").at(2), 0u);
-  EXPECT_EQ(same(Format::json, "{\n\"a\": 1\n}", "{\n\"a\": 1,\n\"b\": 1\n}").at(2), 2u);
-  EXPECT_EQ(same(Format::text, "a=1\na=2\n", "a=0\na=1\na=2\n").at(2), 3u);
+  EXPECT_EQ(same(ConfigFormat::yaml, "a:\n  on: true", "b:\n  on: true\na:\n  on: false"), (Lines{0, 3, 0}));
+  EXPECT_EQ(same(ConfigFormat::yaml, "- id: a\n  n: 1", "- id: b\n  n: 1\n- id: a\n  n: 1"), (Lines{0, 3, 4}));
+  EXPECT_EQ(same(ConfigFormat::yaml, "a: 1\n---\nb: 1", "b: 1\n---\na: 1"), (Lines{0, 3, 2, 1}));
+  EXPECT_EQ(same(ConfigFormat::text, "[a]\non=1\n", "[b]\non=1\n[a]\non=0\n").at(2), 0u);
+  EXPECT_EQ(same(ConfigFormat::json, "{\n\"a\": 1\n}", "{\n\"a\": 1,\n\"b\": 1\n}").at(2), 2u);
+  EXPECT_EQ(same(ConfigFormat::text, "a=1\na=2\n", "a=0\na=1\na=2\n").at(2), 3u);
 }
 
 TEST(SameLinesTest, DoNotMoveToAnEqualLineOfAnotherItemOrText) {
-  const std::pair<Format, const char*> notations[] = {{Format::yaml, "- path: {}\n  enabled: {}\n"},
-                                                      {Format::yaml, "{}: |\n  enabled: {}\n"},
-                                                      {Format::xml, "<f><path>{}</path>\n<on>{}</on></f>\n"}};
+  const std::pair<ConfigFormat, const char*> notations[] = {{ConfigFormat::yaml, "- path: {}\n  enabled: {}\n"},
+                                                      {ConfigFormat::yaml, "{}: |\n  enabled: {}\n"},
+                                                      {ConfigFormat::xml, "<f><path>{}</path>\n<on>{}</on></f>\n"}};
   for (const auto& [format, notation] : notations) {
     const auto item = [&](const char* name, bool on) { return fmt::format(fmt::runtime(notation), name, on); };
-    const auto all = [&](const std::string& items) { return format == Format::xml ? "<r>" + items + "</r>" : items; };
+    const auto all = [&](const std::string& items) { return format == ConfigFormat::xml ? "<r>" + items + "</r>" : items; };
     EXPECT_EQ(
         map_unchanged_lines(format, all(item("pay", true)), format, all(item("search", true) + item("pay", false)))
             .at(2),
@@ -227,7 +227,7 @@ struct Sample {
 
 class SampleMaker {
  public:
-  SampleMaker(unsigned seed, Format format) : random_(seed), format_(format) {}
+  SampleMaker(unsigned seed, ConfigFormat format) : random_(seed), format_(format) {}
 
   std::size_t below(std::size_t end) { return random_() % end; }
 
@@ -259,7 +259,7 @@ class SampleMaker {
   Sample any(int depth) {
     static const std::vector<std::string> kValues{"x",     "xx",   "z",  "7",  "8",   "true",
                                                   "\"7\"", "\"\"", "[]", "{}", "null"};
-    const std::size_t values = format_ == Format::properties ? 6 : format_ == Format::toml ? 10 : 11;
+    const std::size_t values = format_ == ConfigFormat::properties ? 6 : format_ == ConfigFormat::toml ? 10 : 11;
     if (depth <= 0 || below(3) == 0) return {.value = kValues[below(values)]};
     if (below(2) == 0) return map(depth);
     Sample list;
@@ -269,12 +269,12 @@ class SampleMaker {
   }
 
   std::mt19937 random_;
-  Format format_;
+  ConfigFormat format_;
 };
 
 // `key`: the flat key of the sample.
-std::string sample_text(const Sample& sample, Format format, const std::string& key = "") {
-  const bool is_flat = format == Format::properties;
+std::string sample_text(const Sample& sample, ConfigFormat format, const std::string& key = "") {
+  const bool is_flat = format == ConfigFormat::properties;
   if (is_flat && !sample.value.empty()) return key + "=" + sample.value + "\n";
   if (!sample.value.empty())
     return sample.value.front() == 'x' || sample.value == "z" ? '"' + sample.value + '"' : sample.value;
@@ -282,19 +282,19 @@ std::string sample_text(const Sample& sample, Format format, const std::string& 
   for (const Sample& item : sample.items)
     parts.push_back(sample_text(item, format, fmt::format("{}[{}]", key, parts.size())));
   for (const auto& [name, member] : sample.members) {
-    const std::string head = is_flat ? "" : '"' + name + (format == Format::toml ? "\" = " : "\": ");
+    const std::string head = is_flat ? "" : '"' + name + (format == ConfigFormat::toml ? "\" = " : "\": ");
     parts.push_back(head + sample_text(member, format, key.empty() ? name : key + "." + name));
   }
-  if (is_flat || (format == Format::toml && key.empty()))
+  if (is_flat || (format == ConfigFormat::toml && key.empty()))
     return fmt::format("{}", fmt::join(parts, is_flat ? "" : "\n"));
   return fmt::format(fmt::runtime(sample.items.empty() ? "{{{}}}" : "[{}]"), fmt::join(parts, ", "));
 }
 
-std::string sample_content(const Sample& documents, Format format) {
+std::string sample_content(const Sample& documents, ConfigFormat format) {
   std::vector<std::string> texts;
   for (const Sample& entry : documents.items)
     texts.push_back(sample_text(entry, format));
-  return fmt::format("{}", fmt::join(texts, format == Format::yaml ? "\n---\n" : "#---\n"));
+  return fmt::format("{}", fmt::join(texts, format == ConfigFormat::yaml ? "\n---\n" : "#---\n"));
 }
 
 // The key of a row as a path below the list of documents: "a (document 2)" is "[1].a".
@@ -378,7 +378,7 @@ class RowApplier {
     }
     std::vector<std::size_t> staying;
     for (std::size_t i = old.size(); i-- > 0;) {
-      if (const ChangedKey* const row = take(removed_, at(from, i), Kind::whole_item)) {
+      if (const ChangedKey* const row = take(removed_, at(from, i), Kind::item_added_or_removed)) {
         EXPECT_TRUE(parse_displayed_sample(*row->before) == old[i]) << *row->before;
       } else if (std::ranges::none_of(moved, [&](const auto& entry) { return entry.second == i; })) {
         staying.push_back(i);
@@ -386,7 +386,7 @@ class RowApplier {
     }
     std::vector<Sample> result;
     for (std::size_t j = 0;; ++j) {
-      if (const ChangedKey* const row = take(new_, at(to, j), Kind::whole_item)) {
+      if (const ChangedKey* const row = take(new_, at(to, j), Kind::item_added_or_removed)) {
         result.push_back(parse_displayed_sample(*row->after));
         continue;
       }
@@ -400,9 +400,9 @@ class RowApplier {
   Rows new_, removed_;
 };
 
-void check_key_rows(unsigned seed, Format format) {
+void check_key_rows(unsigned seed, ConfigFormat format) {
   SampleMaker maker(seed, format);
-  const bool has_documents = format == Format::yaml || format == Format::properties;
+  const bool has_documents = format == ConfigFormat::yaml || format == ConfigFormat::properties;
   Sample before;
   for (std::size_t i = has_documents ? maker.below(3) + 1 : 1; i > 0; --i)
     before.items.push_back(maker.map(3));
@@ -418,9 +418,9 @@ void check_key_rows(unsigned seed, Format format) {
       << fmt::format("{}\n\n{}\n\n{}", old_text, new_text, fmt::join(row_texts(old_text, new_text, format), "\n"));
 }
 
-void check_line_rows(unsigned seed, Format format) {
+void check_line_rows(unsigned seed, ConfigFormat format) {
   SampleMaker maker(seed, format);
-  const bool is_xml = format == Format::xml;
+  const bool is_xml = format == ConfigFormat::xml;
   const auto any_line = [&] {
     const std::vector<const char*> xml{"<{0}>{1}</{0}>", "<e {0}='{1}'/>", "<{0}/>", "<!-- {0} -->"};
     const std::vector<const char*> text{"{0}={1}", "{0} {1};", "[{0}]", "# {0}"};
@@ -456,9 +456,9 @@ void check_line_rows(unsigned seed, Format format) {
 }
 
 TEST(ChangedKeysTest, TurnTheOldDocumentIntoTheNewOneInTenThousandCases) {
-  const Format formats[] = {Format::yaml, Format::json, Format::toml, Format::properties, Format::xml, Format::text};
+  const ConfigFormat formats[] = {ConfigFormat::yaml, ConfigFormat::json, ConfigFormat::toml, ConfigFormat::properties, ConfigFormat::xml, ConfigFormat::text};
   for (unsigned seed = 0; seed < 10'000 && !HasFailure(); ++seed) {
-    const Format format = formats[seed % 6];
+    const ConfigFormat format = formats[seed % 6];
     can_flatten(format) ? check_key_rows(seed, format) : check_line_rows(seed, format);
   }
 }

@@ -301,7 +301,7 @@ KeyMatching::KeyMatching(const FlatDocuments& old_documents, const FlatDocuments
   builder.pair({builder.read(before, old_documents), builder.read(after, new_documents)}, 0);
 }
 
-bool is_item_identifier_key(std::string_view key) {
+bool is_list_item_id_key(std::string_view key) {
   const std::size_t end = key.rfind(']');
   return end != std::string_view::npos &&
          std::ranges::find(kIdentifierMembers, key.substr(end + 1)) != kIdentifierMembers.end();

@@ -63,6 +63,6 @@ class KeyMatching {
 };
 
 // Whether the flat key is a member that can identify a list item, such as "routes[2].id".
-bool is_item_identifier_key(std::string_view key);
+bool is_list_item_id_key(std::string_view key);
 
 }  // namespace cc

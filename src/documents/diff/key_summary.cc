@@ -24,19 +24,19 @@ std::size_t total_change_bytes(const std::vector<ChangedKey>& changes) {
 
 }  // namespace
 
-void KeySummarizer::add_config(std::string_view address, Format old_format, std::string_view before, Format new_format,
+void KeyDiffSummarizer::add_config(std::string_view address, ConfigFormat old_format, std::string_view before, ConfigFormat new_format,
                                std::string_view after) {
   const std::uint64_t limit = processed_bytes_ > kMaxSummarizedBytes ? 0 : kMaxSummarizedContentBytes;
   const std::uint64_t old_cost = estimate_parse_cost(old_format, before, limit),
                       new_cost = estimate_parse_cost(new_format, after, limit);
   if (std::max(old_cost, new_cost) > limit) {
-    add_unsummarized();
+    add_omitted_config();
     return;
   }
   auto changes = diff_keys(old_format, before, new_format, after).value_or(std::vector<ChangedKey>());
   processed_bytes_ += old_cost + new_cost + total_change_bytes(changes);
   if (changes.empty() || processed_bytes_ > kMaxSummarizedBytes) {
-    add_unsummarized();
+    add_omitted_config();
     return;
   }
   for (ChangedKey& change : changes) {
@@ -48,7 +48,7 @@ void KeySummarizer::add_config(std::string_view address, Format old_format, std:
   addresses_.emplace_back(address);
 }
 
-KeyDiffSummary KeySummarizer::summarize(std::size_t max_keys) const {
+KeyDiffSummary KeyDiffSummarizer::summarize(std::size_t max_keys) const {
   using Entry = std::pair<const Change, ChangeStats>;
   std::vector<const Entry*> ranked;
   ranked.reserve(stats_by_change_.size());

@@ -17,15 +17,15 @@ namespace cc {
 
 // To bound time and memory, it only compares contents of up to 256 KiB each and 4 MiB in total. Blocks while comparing.
 // Not thread-safe.
-class KeySummarizer {
+class KeyDiffSummarizer {
  public:
   // Adds the change of one config. Pass "" for a content that does not exist. The config is counted as unsummarized if
   // no key has changed or it is too large.
   // requires: both contents pass validate_syntax()
-  void add_config(std::string_view address, Format old_format, std::string_view before, Format new_format,
+  void add_config(std::string_view address, ConfigFormat old_format, std::string_view before, ConfigFormat new_format,
                   std::string_view after);
   // Counts a config whose contents are secret or unknown.
-  void add_unsummarized() { ++unsummarized_count_; }
+  void add_omitted_config() { ++unsummarized_count_; }
 
   KeyDiffSummary summarize(std::size_t max_keys) const;
 

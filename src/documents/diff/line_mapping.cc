@@ -22,7 +22,7 @@ namespace {
 struct KeyedLines {
   using Key = std::pair<std::size_t, std::string>;  // with its document
 
-  KeyedLines(Format format, std::string_view content)
+  KeyedLines(ConfigFormat format, std::string_view content)
       : documents(flatten_config_with_lines(format, content).value_or(FlatDocuments())) {
     for (const std::string_view line : split(content, '\n'))
       lines.push_back(line);
@@ -46,12 +46,12 @@ struct KeyedLines {
     });
   }
 
-  void add_text_values(Format format, std::string_view content) {
+  void add_text_values(ConfigFormat format, std::string_view content) {
     documents.assign(1, {});
     std::map<std::string, std::size_t> counts;
-    for (const TextValue& value : extract_text_values(format, content)) {
-      std::string key = value.indexed_scope + value.name.substr(0, kMaxKeyLength);
-      if (!is_item_identifier_key(key)) key += fmt::format("[{}]", counts[key]++);
+    for (const TextAssignment& value : extract_text_assignments(format, content)) {
+      std::string key = value.indexed_parent_path + value.name.substr(0, kMaxKeyLength);
+      if (!is_list_item_id_key(key)) key += fmt::format("[{}]", counts[key]++);
       const auto next = std::ranges::upper_bound(lines, value.raw_value.data(), {}, &std::string_view::data);
       keys[static_cast<std::size_t>(next - lines.begin())].second = key;
       documents[0].keys.push_back({std::move(key), std::string(value.value)});
@@ -72,7 +72,7 @@ std::string_view strip_trailing_comma(std::string_view line) {
 
 }  // namespace
 
-std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view before, Format new_format,
+std::vector<std::size_t> map_unchanged_lines(ConfigFormat old_format, std::string_view before, ConfigFormat new_format,
                                              std::string_view after) {
   const KeyedLines old(old_format, before), current(new_format, after);
   std::vector<std::size_t> mapping(old.keys.size());
@@ -101,7 +101,7 @@ std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view
     const auto found = other ? line_by_key.find({*matching.counterpart_document(KeyMatching::before, document), *other})
                              : line_by_key.end();
     key_line = found == line_by_key.end() ? 0 : found->second;
-    in_block = old_format == Format::yaml && (text.contains(" |") || text.contains(" >"));
+    in_block = old_format == ConfigFormat::yaml && (text.contains(" |") || text.contains(" >"));
     mapping[line] =
         key_line != 0 && strip_trailing_comma(text) == strip_trailing_comma(trim(current.lines[key_line - 1]))
             ? key_line

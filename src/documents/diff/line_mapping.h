@@ -12,7 +12,7 @@ namespace cc {
 // Maps each 1-based line number of `before` to the line of `after` with the same text and key, or to 0 if there is
 // none.
 // requires: both pass validate_syntax()
-std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view before, Format new_format,
+std::vector<std::size_t> map_unchanged_lines(ConfigFormat old_format, std::string_view before, ConfigFormat new_format,
                                              std::string_view after);
 
 }  // namespace cc

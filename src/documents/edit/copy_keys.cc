@@ -25,7 +25,7 @@ namespace {
 
 using DocumentKeyMaps = std::vector<std::map<std::string, std::string>>;
 
-Result<DocumentKeyMaps> flatten_to_maps(Format format, std::string_view content) {
+Result<DocumentKeyMaps> flatten_to_maps(ConfigFormat format, std::string_view content) {
   TRY(const FlatDocuments documents, flatten_config(format, content));
   DocumentKeyMaps out;
   for (const FlatDocument& document : documents) {
@@ -46,7 +46,7 @@ void for_each_key_or_item(const std::map<std::string, std::string>& keys, const 
   }
 }
 
-Result<DocumentKeyMaps> compute_expected_keys(Format format, std::string_view target, std::string_view source,
+Result<DocumentKeyMaps> compute_expected_keys(ConfigFormat format, std::string_view target, std::string_view source,
                                               std::span<const KeyCopySpec> copies) {
   TRY(DocumentKeyMaps expected, flatten_to_maps(format, target));
   TRY(const DocumentKeyMaps source_keys, flatten_to_maps(format, source));
@@ -70,7 +70,7 @@ std::unexpected<Error> key_not_copyable_error(std::string_view key) {
 }
 
 // Rejects changes that would also change another key, because of an anchor or a merge key.
-Result<> verify_keys(Format format, const std::string& text, DocumentKeyMaps expected) {
+Result<> verify_keys(ConfigFormat format, const std::string& text, DocumentKeyMaps expected) {
   if (auto valid = validate_syntax(format, text); !valid)
     return fail(std::move(valid).error().with_context(errors::InvalidWithCopiedKeys{}));
   TRY(DocumentKeyMaps current, flatten_to_maps(format, text));
@@ -123,10 +123,10 @@ std::string format_literal(std::string_view value) {
 }
 
 // Replaces aliases by their values, because the target text does not have their anchors.
-IndexedDocument expand_aliases(const KeyEditor& editor, Format format, std::string_view content,
+IndexedDocument expand_aliases(const KeyEditor& editor, ConfigFormat format, std::string_view content,
                                std::span<const KeyCopySpec> copies) {
   IndexedDocument text{std::string(content), editor.locate_keys(content)};
-  if (format != Format::yaml) return text;
+  if (format != ConfigFormat::yaml) return text;
   std::vector<TextEdit> edits;
   const auto values = flatten_to_maps(format, content);
   for (const KeyCopySpec& copy : copies) {
@@ -146,7 +146,7 @@ IndexedDocument expand_aliases(const KeyEditor& editor, Format format, std::stri
   return {std::move(changed), std::move(keys)};
 }
 
-Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::string_view target,
+Result<std::string> copy_in_tree(const KeyEditor& editor, ConfigFormat format, std::string_view target,
                                  std::string_view source_text, std::span<const KeyCopySpec> copies,
                                  const Deadline& deadline) {
   const IndexedDocument source = expand_aliases(editor, format, source_text, copies);
@@ -193,13 +193,13 @@ Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::st
 }
 
 // A document in which the key "v" has this value.
-std::string make_single_key_document(Format format, const std::string& literal) {
-  if (format == Format::json) return fmt::format("{{\"v\": {}}}", literal);
-  return fmt::format("v{} {}\n", format == Format::toml ? " =" : ":", literal);
+std::string make_single_key_document(ConfigFormat format, const std::string& literal) {
+  if (format == ConfigFormat::json) return fmt::format("{{\"v\": {}}}", literal);
+  return fmt::format("v{} {}\n", format == ConfigFormat::toml ? " =" : ":", literal);
 }
 
 // The notation of a new value for a key that had the value `old`.
-Result<std::string> choose_literal(Format format, const std::string& key, std::string_view old,
+Result<std::string> choose_literal(ConfigFormat format, const std::string& key, std::string_view old,
                                    std::string_view value) {
   const TreeNodePtr expected = resolve_plain_scalar(value);
   const bool is_number =
@@ -245,7 +245,7 @@ std::string make_property_lines(const DocumentKeyMaps& documents, std::size_t do
 
 }  // namespace
 
-Result<std::string> copy_keys(Format format, std::string_view target, std::string_view source,
+Result<std::string> copy_keys(ConfigFormat format, std::string_view target, std::string_view source,
                               std::span<const KeyCopySpec> keys, const Deadline& deadline) {
   if (keys.empty()) return std::string(target);
   const std::string_view bom = target.starts_with(kByteOrderMark) ? kByteOrderMark : "";
@@ -253,9 +253,9 @@ Result<std::string> copy_keys(Format format, std::string_view target, std::strin
   if (source.starts_with(kByteOrderMark)) source.remove_prefix(kByteOrderMark.size());
   TRY(DocumentKeyMaps expected, compute_expected_keys(format, target, source, keys));
   std::string changed;
-  if (format == Format::properties) {
+  if (format == ConfigFormat::properties) {
     changed = apply_edits(target, copy_property_lines(target, source, keys));
-  } else if (format == Format::env) {
+  } else if (format == ConfigFormat::env) {
     changed = apply_edits(target, copy_env_lines(target, source, keys));
   } else {
     TRY(changed, copy_in_tree(get_key_editor(format), format, target, source, keys, deadline));
@@ -264,7 +264,7 @@ Result<std::string> copy_keys(Format format, std::string_view target, std::strin
   return std::string(bom) + changed;
 }
 
-Result<std::string> remove_key(Format format, std::string_view content, const std::string& key) {
+Result<std::string> remove_key(ConfigFormat format, std::string_view content, const std::string& key) {
   if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
   TRY(const DocumentKeyMaps documents, flatten_to_maps(format, content));
   std::vector<KeyCopySpec> removed;
@@ -283,8 +283,8 @@ Result<std::string> remove_key(Format format, std::string_view content, const st
   return changed;
 }
 
-AliasTargetMap find_aliased_keys(Format format, std::string_view content) {
-  if (format != Format::yaml || !content.contains('&') || !content.contains('*')) return {};
+AliasTargetMap find_aliased_keys(ConfigFormat format, std::string_view content) {
+  if (format != ConfigFormat::yaml || !content.contains('&') || !content.contains('*')) return {};
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   const FlatDocuments documents = flatten_config_with_lines(format, content).value_or(FlatDocuments());
   const IndexedDocument text{std::string(content), get_key_editor(format).locate_keys(content)};
@@ -304,15 +304,15 @@ AliasTargetMap find_aliased_keys(Format format, std::string_view content) {
   return repeated;
 }
 
-Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index,
+Result<std::string> set_document_value(ConfigFormat format, std::string_view content, std::size_t document_index,
                                        const std::string& key, std::string_view value) {
   const std::string_view text = content.starts_with(kByteOrderMark) ? content.substr(kByteOrderMark.size()) : content;
-  if (format == Format::properties) {
+  if (format == ConfigFormat::properties) {
     TRY(const DocumentKeyMaps documents, flatten_to_maps(format, text));
     const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = key};
     return copy_keys(format, content, make_property_lines(documents, document_index, key, value), {&copies, 1});
   }
-  if (format == Format::env) {
+  if (format == ConfigFormat::env) {
     if (!is_valid_env_name(key)) return key_not_copyable_error(key);
     const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = key};
     return copy_keys(format, content, key + "=" + format_env_value(value), {&copies, 1});
@@ -338,9 +338,9 @@ Result<std::string> set_document_value(Format format, std::string_view content, 
   return std::string(content.substr(0, content.size() - text.size())) + changed;
 }
 
-Result<std::string> set_document_value_multiline(Format format, std::string_view content, std::size_t document_index,
+Result<std::string> set_document_value_multiline(ConfigFormat format, std::string_view content, std::size_t document_index,
                                                  const std::string& key, const std::string& value) {
-  if (std::string_view lines = value; format == Format::yaml && lines.ends_with('\n')) {
+  if (std::string_view lines = value; format == ConfigFormat::yaml && lines.ends_with('\n')) {
     lines.remove_suffix(1);
     std::string block = "v: |\n";
     for (const std::string_view line : split(lines, '\n'))

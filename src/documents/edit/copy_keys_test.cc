@@ -10,7 +10,7 @@ namespace cc {
 namespace {
 
 // `keys` have the same name in both texts; one that begins with '-' is removed.
-std::string copy(Format format, std::string_view target, std::string_view from, const std::vector<std::string>& keys) {
+std::string copy(ConfigFormat format, std::string_view target, std::string_view from, const std::vector<std::string>& keys) {
   std::vector<KeyCopySpec> copied;
   for (const std::string& key : keys) {
     if (key.starts_with('-')) {
@@ -24,13 +24,13 @@ std::string copy(Format format, std::string_view target, std::string_view from, 
 }
 
 TEST(RemoveKey, RemovesAValueOrAListAndKeepsTheRest) {
-  EXPECT_EQ(remove_key(Format::yaml, "a: 1 # one\nb:\n  c: [1, 2]\n", "b.c").value(), "a: 1 # one\n");
-  EXPECT_EQ(remove_key(Format::properties, "a=1\nb=2\n", "a").value(), "b=2\n");
+  EXPECT_EQ(remove_key(ConfigFormat::yaml, "a: 1 # one\nb:\n  c: [1, 2]\n", "b.c").value(), "a: 1 # one\n");
+  EXPECT_EQ(remove_key(ConfigFormat::properties, "a=1\nb=2\n", "a").value(), "b=2\n");
 }
 
 TEST(RemoveKey, RefusesMissingKeysAndThoseOfSeveralDocuments) {
-  EXPECT_EQ(remove_key(Format::yaml, "a: 1\n", "b").error().code, Code::not_found);
-  EXPECT_EQ(remove_key(Format::yaml, "a: 1\n---\na: 2\n", "a").error().code, Code::invalid_argument);
+  EXPECT_EQ(remove_key(ConfigFormat::yaml, "a: 1\n", "b").error().code, Code::not_found);
+  EXPECT_EQ(remove_key(ConfigFormat::yaml, "a: 1\n---\na: 2\n", "a").error().code, Code::invalid_argument);
 }
 
 TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
@@ -45,7 +45,7 @@ TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
       "  one\n"
       "  two\n"
       "last: 1\n";
-  EXPECT_EQ(copy(Format::yaml, kInto, "spring.datasource.url: \"jdbc:prod\"\nspring: {datasource: {password: 008}}\n",
+  EXPECT_EQ(copy(ConfigFormat::yaml, kInto, "spring.datasource.url: \"jdbc:prod\"\nspring: {datasource: {password: 008}}\n",
                  {"spring.datasource.url", "spring.datasource.password"}),
             "# shop\n"
             "spring:\n"
@@ -57,7 +57,7 @@ TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
             "  one\n"
             "  two\n"
             "last: 1\n");
-  EXPECT_EQ(copy(Format::yaml, kInto, "hosts:\n- c\n- d # new\n\ncert: x\n", {"hosts", "cert"}),
+  EXPECT_EQ(copy(ConfigFormat::yaml, kInto, "hosts:\n- c\n- d # new\n\ncert: x\n", {"hosts", "cert"}),
             "# shop\n"
             "spring:\n"
             "  datasource:\n"
@@ -69,47 +69,47 @@ TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
 }
 
 TEST(CopyKeys, AddsToYamlBesideItsNeighbours) {
-  EXPECT_EQ(copy(Format::yaml, "a:\n  b: 1\n  # of d\n  d: 1\ne: 1\n", "a:\n    b: 2\n    c: |\n      x\n        y\n",
+  EXPECT_EQ(copy(ConfigFormat::yaml, "a:\n  b: 1\n  # of d\n  d: 1\ne: 1\n", "a:\n    b: 2\n    c: |\n      x\n        y\n",
                  {"a.c"}),
             "a:\n  b: 1\n  c: |\n    x\n      y\n  # of d\n  d: 1\ne: 1\n");
-  EXPECT_EQ(copy(Format::yaml, "e: 1", "a:\n  b:\n    c: 1\n    d: [x]\n", {"a.b.c", "a.b.d"}),
+  EXPECT_EQ(copy(ConfigFormat::yaml, "e: 1", "a:\n  b:\n    c: 1\n    d: [x]\n", {"a.b.c", "a.b.d"}),
             "e: 1\na:\n  b:\n    c: 1\n    d: [x]\n");
-  EXPECT_EQ(copy(Format::yaml, "", "a: {b: 1}\n", {"a.b"}), "a:\n  b: 1\n");
-  EXPECT_EQ(copy(Format::yaml, "routes:\n- id: a\n  uri: x\n", "routes:\n- id: a\n  uri: x\n  token: t\n",
+  EXPECT_EQ(copy(ConfigFormat::yaml, "", "a: {b: 1}\n", {"a.b"}), "a:\n  b: 1\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "routes:\n- id: a\n  uri: x\n", "routes:\n- id: a\n  uri: x\n  token: t\n",
                  {"routes[0].token"}),
             "routes:\n- id: a\n  uri: x\n  token: t\n");
 }
 
 TEST(CopyKeys, RemovesFromYamlWithEmptyParents) {
-  EXPECT_EQ(copy(Format::yaml, "a:\n  b:\n    c: 1\n  d: 2\ne: 1\n", "", {"-a.b.c"}), "a:\n  d: 2\ne: 1\n");
-  EXPECT_EQ(copy(Format::yaml, "a:\n- 1\n- 2\n# of e\ne: 1\n", "", {"-a"}), "# of e\ne: 1\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "a:\n  b:\n    c: 1\n  d: 2\ne: 1\n", "", {"-a.b.c"}), "a:\n  d: 2\ne: 1\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "a:\n- 1\n- 2\n# of e\ne: 1\n", "", {"-a"}), "# of e\ne: 1\n");
 }
 
 TEST(CopyKeys, AddsAndRemovesKeysOfMapsOnOneLine) {
   constexpr auto kPool = "pool: {size: 5, min: 1}  # of threads\ne: 1\n";
-  EXPECT_EQ(copy(Format::yaml, kPool, "pool:\n  size: 6\n  max: 9\n", {"pool.max"}),
+  EXPECT_EQ(copy(ConfigFormat::yaml, kPool, "pool:\n  size: 6\n  max: 9\n", {"pool.max"}),
             "pool: {size: 5, max: 9, min: 1}  # of threads\ne: 1\n");
-  EXPECT_EQ(copy(Format::yaml, kPool, "pool:\n  tls:\n    names: a, b\n", {"pool.tls.names"}),
+  EXPECT_EQ(copy(ConfigFormat::yaml, kPool, "pool:\n  tls:\n    names: a, b\n", {"pool.tls.names"}),
             "pool: {size: 5, min: 1, tls: {names: \"a, b\"}}  # of threads\ne: 1\n");
-  EXPECT_EQ(copy(Format::yaml, kPool, "", {"-pool.size"}), "pool: {min: 1}  # of threads\ne: 1\n");
-  EXPECT_EQ(copy(Format::yaml, kPool, "", {"-pool.min"}), "pool: {size: 5}  # of threads\ne: 1\n");
-  EXPECT_EQ(copy(Format::yaml, kPool, "", {"-pool.min", "-pool.size"}), "e: 1\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, kPool, "", {"-pool.size"}), "pool: {min: 1}  # of threads\ne: 1\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, kPool, "", {"-pool.min"}), "pool: {size: 5}  # of threads\ne: 1\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, kPool, "", {"-pool.min", "-pool.size"}), "e: 1\n");
   constexpr auto kTable = "pool = {size = 5, min = 1} # of threads\ne = 1\n";
-  EXPECT_EQ(copy(Format::toml, kTable, "pool.max = 9\n", {"pool.max"}),
+  EXPECT_EQ(copy(ConfigFormat::toml, kTable, "pool.max = 9\n", {"pool.max"}),
             "pool = {size = 5, min = 1, max = 9} # of threads\ne = 1\n");
-  EXPECT_EQ(copy(Format::toml, kTable, "", {"-pool.size"}), "pool = {min = 1} # of threads\ne = 1\n");
-  EXPECT_EQ(copy(Format::toml, kTable, "", {"-pool.min", "-pool.size"}), "e = 1\n");
+  EXPECT_EQ(copy(ConfigFormat::toml, kTable, "", {"-pool.size"}), "pool = {min = 1} # of threads\ne = 1\n");
+  EXPECT_EQ(copy(ConfigFormat::toml, kTable, "", {"-pool.min", "-pool.size"}), "e = 1\n");
 }
 
 TEST(CopyKeys, ExpandsAnAliasWithoutItsAnchor) {
-  EXPECT_EQ(copy(Format::yaml, "url: x\n", "db: &db jdbc:y\nurl: *db\n", {"url"}), "url: \"jdbc:y\"\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "url: x\n", "db: &db jdbc:y\nurl: *db\n", {"url"}), "url: \"jdbc:y\"\n");
 }
 
 TEST(CopyKeys, RejectsChangesThatWouldAffectOtherKeys) {
-  EXPECT_THAT(copy(Format::yaml, "a: &x 1\nb: *x\n", "a: 2\n", {"a"}), HasReason("key_not_copyable", {{"key", "b"}}));
-  EXPECT_THAT(copy(Format::yaml, "a: {b: 1}\n", "a:\n  b: 1\n  c: |\n    x\n", {"a.c"}),
+  EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x 1\nb: *x\n", "a: 2\n", {"a"}), HasReason("key_not_copyable", {{"key", "b"}}));
+  EXPECT_THAT(copy(ConfigFormat::yaml, "a: {b: 1}\n", "a:\n  b: 1\n  c: |\n    x\n", {"a.c"}),
               HasReason("key_not_copyable", {{"key", "a.c"}}));
-  EXPECT_THAT(copy(Format::yaml, "a: &x {b: 1}\nc: *x\n", "c:\n  b: 2\n", {"c.b"}), HasReason("key_not_copyable"));
+  EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x {b: 1}\nc: *x\n", "c:\n  b: 2\n", {"c.b"}), HasReason("key_not_copyable"));
 }
 
 TEST(CopyKeys, KeepsTheLayoutOfJson) {
@@ -121,7 +121,7 @@ TEST(CopyKeys, KeepsTheLayoutOfJson) {
       "  },\n"
       "  \"name\": \"x\"\n"
       "}\n";
-  EXPECT_EQ(copy(Format::json, kInto, R"({"server": {"port": "2", "tls": {"on": true}, "hosts": []}})",
+  EXPECT_EQ(copy(ConfigFormat::json, kInto, R"({"server": {"port": "2", "tls": {"on": true}, "hosts": []}})",
                  {"server.port", "server.tls.on", "server.hosts", "-name"}),
             "{\n"
             "  \"server\": {\n"
@@ -132,8 +132,8 @@ TEST(CopyKeys, KeepsTheLayoutOfJson) {
             "    \"hosts\": []\n"
             "  }\n"
             "}\n");
-  EXPECT_EQ(copy(Format::json, R"({"a":1,"b":2})", R"({"c":3})", {"c", "-a"}), R"({"b":2,"c":3})");
-  EXPECT_EQ(copy(Format::json, "{}", R"({"a": {"b": 1}})", {"a.b"}), "{\n  \"a\": {\n    \"b\": 1\n  }\n}");
+  EXPECT_EQ(copy(ConfigFormat::json, R"({"a":1,"b":2})", R"({"c":3})", {"c", "-a"}), R"({"b":2,"c":3})");
+  EXPECT_EQ(copy(ConfigFormat::json, "{}", R"({"a": {"b": 1}})", {"a.b"}), "{\n  \"a\": {\n    \"b\": 1\n  }\n}");
 }
 
 TEST(CopyKeys, SupportsTablesOfToml) {
@@ -146,7 +146,7 @@ TEST(CopyKeys, SupportsTablesOfToml) {
       "\n"
       "[[routes]]\n"
       "uri = \"a\"\n";
-  EXPECT_EQ(copy(Format::toml, kInto,
+  EXPECT_EQ(copy(ConfigFormat::toml, kInto,
                  "name = \"y\"\nserver = {port = 2, host = \"h\"}\nroutes = [{uri = \"b\"}]\ndb.url = \"u\"\n",
                  {"name", "server.port", "server.host", "routes[0].uri", "db.url", "-server.tls.on"}),
             "name = \"y\" # é\n"
@@ -160,18 +160,18 @@ TEST(CopyKeys, SupportsTablesOfToml) {
             "\n"
             "[db]\n"
             "url = \"u\"\n");
-  EXPECT_EQ(copy(Format::toml, "", "a = 1\nb = 2\n", {"a", "b"}), "a = 1\nb = 2\n");
+  EXPECT_EQ(copy(ConfigFormat::toml, "", "a = 1\nb = 2\n", {"a", "b"}), "a = 1\nb = 2\n");
 }
 
 TEST(CopyKeys, SupportsLinesOfProperties) {
   constexpr auto kInto = "# shop\nurl = a\\\n  b\nhosts[0]=x\nhosts[1]=y\nlast:1";
-  EXPECT_EQ(copy(Format::properties, kInto, "url=http://c\nhosts[]=z\nnew=1\n", {"url", "hosts", "new", "-last"}),
+  EXPECT_EQ(copy(ConfigFormat::properties, kInto, "url=http://c\nhosts[]=z\nnew=1\n", {"url", "hosts", "new", "-last"}),
             "# shop\nurl = http://c\nhosts[]=z\nnew=1\n");
-  EXPECT_EQ(copy(Format::properties, "a=1", "b=2\nc=3\n", {"b", "c"}), "a=1\nb=2\nc=3\n");
+  EXPECT_EQ(copy(ConfigFormat::properties, "a=1", "b=2\nc=3\n", {"b", "c"}), "a=1\nb=2\nc=3\n");
 }
 
 TEST(CopyKeys, KeepsByteOrderMarksAndLineEnds) {
-  EXPECT_EQ(copy(Format::yaml,
+  EXPECT_EQ(copy(ConfigFormat::yaml,
                  "\xEF\xBB\xBF"
                  "a: 1\r\nb: 2\r\n",
                  "a: 1\nc: 3\n", {"c"}),
@@ -180,23 +180,23 @@ TEST(CopyKeys, KeepsByteOrderMarksAndLineEnds) {
 }
 
 TEST(SetKey, KeepsTheNotationOfTheOldValue) {
-  const auto set = [](Format format, std::string_view content, const std::string& key, std::string_view value,
+  const auto set = [](ConfigFormat format, std::string_view content, const std::string& key, std::string_view value,
                       std::size_t document = 0) {
     const auto changed = set_document_value(format, content, document, key, value);
     return changed ? *changed : "error: " + changed.error().message;
   };
-  EXPECT_EQ(set(Format::yaml, "a: 1 # x\n", "a", "2"), "a: 2 # x\n");
-  EXPECT_EQ(set(Format::yaml, "a: x\n", "a", "1.10"), "a: \"1.10\"\n");
-  EXPECT_EQ(set(Format::yaml, "a: 1.9\n", "a", "1.10"), "a: 1.10\n");
-  EXPECT_EQ(set(Format::yaml, "a: |\n  x\n  y\n", "a", "z"), "a: z\n");
-  EXPECT_EQ(set(Format::yaml, "a: 1\n---\na: 2\n", "a", "3", 1), "a: 1\n---\na: 3\n");
-  EXPECT_EQ(set(Format::yaml, "a:\n- x\n- y\nb: 1\n", "a", "z, 1"), "a: [\"z\", \"1\"]\nb: 1\n");
-  EXPECT_EQ(set(Format::json, R"({"a": [1, 2]})", "a", "3,4,5"), R"({"a": [3, 4, 5]})");
-  EXPECT_EQ(set(Format::json, R"({"a": "1"})", "a", "2"), R"({"a": "2"})");
-  EXPECT_EQ(set(Format::toml, "a = 1\n", "a", "x"), "a = \"x\"\n");
-  EXPECT_EQ(set(Format::properties, "a=1\nh[0]=x\n", "a", "jdbc:mysql://x?a=b"), "a=jdbc:mysql://x?a=b\nh[0]=x\n");
-  EXPECT_EQ(set(Format::properties, "a=1\nh[0]=x\n", "h", "y,z"), "a=1\nh[0]=y\nh[1]=z\n");
-  EXPECT_THAT(set(Format::yaml, "a:\n- b: 1\n", "a", "x"), HasReason("key_is_list_of_maps"));
+  EXPECT_EQ(set(ConfigFormat::yaml, "a: 1 # x\n", "a", "2"), "a: 2 # x\n");
+  EXPECT_EQ(set(ConfigFormat::yaml, "a: x\n", "a", "1.10"), "a: \"1.10\"\n");
+  EXPECT_EQ(set(ConfigFormat::yaml, "a: 1.9\n", "a", "1.10"), "a: 1.10\n");
+  EXPECT_EQ(set(ConfigFormat::yaml, "a: |\n  x\n  y\n", "a", "z"), "a: z\n");
+  EXPECT_EQ(set(ConfigFormat::yaml, "a: 1\n---\na: 2\n", "a", "3", 1), "a: 1\n---\na: 3\n");
+  EXPECT_EQ(set(ConfigFormat::yaml, "a:\n- x\n- y\nb: 1\n", "a", "z, 1"), "a: [\"z\", \"1\"]\nb: 1\n");
+  EXPECT_EQ(set(ConfigFormat::json, R"({"a": [1, 2]})", "a", "3,4,5"), R"({"a": [3, 4, 5]})");
+  EXPECT_EQ(set(ConfigFormat::json, R"({"a": "1"})", "a", "2"), R"({"a": "2"})");
+  EXPECT_EQ(set(ConfigFormat::toml, "a = 1\n", "a", "x"), "a = \"x\"\n");
+  EXPECT_EQ(set(ConfigFormat::properties, "a=1\nh[0]=x\n", "a", "jdbc:mysql://x?a=b"), "a=jdbc:mysql://x?a=b\nh[0]=x\n");
+  EXPECT_EQ(set(ConfigFormat::properties, "a=1\nh[0]=x\n", "h", "y,z"), "a=1\nh[0]=y\nh[1]=z\n");
+  EXPECT_THAT(set(ConfigFormat::yaml, "a:\n- b: 1\n", "a", "x"), HasReason("key_is_list_of_maps"));
 }
 
 }  // namespace

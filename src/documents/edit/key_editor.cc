@@ -61,7 +61,7 @@ std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target
   return point;
 }
 
-const KeyLocation& find_removal_root(const IndexedDocument& document, const KeyLocation& key) {
+const KeyLocation& find_outermost_removable_key(const IndexedDocument& document, const KeyLocation& key) {
   const KeyLocation* found = &key;
   while (found->parent_index != KeyLocation::kNoIndex && !document.keys[found->parent_index].is_list_item &&
          std::ranges::count(document.keys, found->parent_index, &KeyLocation::parent_index) == 1)
@@ -89,8 +89,8 @@ std::string join_key_path(const std::string& path, const std::string& name) {
   return path.empty() || name.starts_with('[') ? path + name : path + "." + name;
 }
 
-const KeyEditor& get_key_editor(Format format) {
-  return format == Format::json ? json_key_editor() : format == Format::toml ? toml_key_editor() : yaml_key_editor();
+const KeyEditor& get_key_editor(ConfigFormat format) {
+  return format == ConfigFormat::json ? json_key_editor() : format == ConfigFormat::toml ? toml_key_editor() : yaml_key_editor();
 }
 
 std::size_t line_start(std::string_view content, std::size_t pos) noexcept {

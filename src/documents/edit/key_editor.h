@@ -75,7 +75,7 @@ const KeyEditor& yaml_key_editor();
 const KeyEditor& json_key_editor();
 const KeyEditor& toml_key_editor();
 // requires: `format` is YAML, JSON or TOML
-const KeyEditor& get_key_editor(Format format);
+const KeyEditor& get_key_editor(ConfigFormat format);
 
 // The properties and env formats are line-based, so these functions copy all keys in one call.
 std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_view source,
@@ -97,7 +97,7 @@ std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target
                                                    const KeyLocation& source_key);
 
 // The outermost map that contains only this key, or the key itself.
-const KeyLocation& find_removal_root(const IndexedDocument& document, const KeyLocation& key);
+const KeyLocation& find_outermost_removable_key(const IndexedDocument& document, const KeyLocation& key);
 
 // Removes a key from a map in brackets, with the comma beside it.
 std::optional<TextEdit> remove_flow_entry(const IndexedDocument& document, const KeyLocation& key);

@@ -20,14 +20,14 @@ std::map<std::string_view, std::vector<EnvVariable>> env_variables_by_name(std::
 
 }  // namespace
 
-std::vector<FlatKeyValues> parse_untyped_documents(Format format, std::string_view content,
-                                                   std::vector<std::size_t>* offsets) {
-  if (format == Format::properties) return parse_properties(content, offsets);
+std::vector<FlatKeyValues> parse_key_value_documents(ConfigFormat format, std::string_view content,
+                                                   std::vector<std::size_t>* key_offsets) {
+  if (format == ConfigFormat::properties) return parse_properties(content, key_offsets);
   std::vector<FlatKeyValues> documents;
   for (EnvVariable& variable : parse_env_variables(content)) {
     documents.resize(1);
     documents.front().push_back({std::string(variable.name), std::move(variable.value)});
-    if (offsets != nullptr) offsets->push_back(variable.begin_offset);
+    if (key_offsets != nullptr) key_offsets->push_back(variable.begin_offset);
   }
   return documents;
 }

@@ -39,7 +39,7 @@ class JsonKeyEditor final : public KeyEditor {
   std::vector<KeyLocation> locate_keys(std::string_view content) const override {
     std::vector<KeyLocation> keys;
     std::vector<OpenJsonCollection> open;
-    for (std::size_t pos = find_json_token(content, 0); pos < content.size(); pos = find_json_token(content, pos)) {
+    for (std::size_t pos = find_next_json_token(content, 0); pos < content.size(); pos = find_next_json_token(content, pos)) {
       const char c = content[pos];
       if (c == '}' || c == ']') {
         if (open.empty()) return keys;
@@ -109,7 +109,7 @@ class JsonKeyEditor final : public KeyEditor {
   }
 
   std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const override {
-    return remove_flow_entry(target, find_removal_root(target, target_key));
+    return remove_flow_entry(target, find_outermost_removable_key(target, target_key));
   }
 
  private:

@@ -295,7 +295,7 @@ class YamlKeyEditor final : public KeyEditor {
   }
 
   std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const override {
-    const KeyLocation& root = find_removal_root(target, target_key);
+    const KeyLocation& root = find_outermost_removable_key(target, target_key);
     if (root.in_flow_collection) return remove_flow_entry(target, root);
     const std::size_t begin = line_start(target.content, root.name_begin);
     const bool has_line = trim(std::string_view(target.content).substr(begin, root.name_begin - begin)).empty();

@@ -66,7 +66,7 @@ std::optional<TextSpan> scalar_span(std::string_view content, const YAML::Node& 
     at = std::min(content.find_first_not_of(' ', std::min(content.find(' ', at), content.size())), content.size());
   const std::string_view rest = content.substr(at);
   if (is_quote_at(content, at)) return TextSpan{at, skip_quoted(content, at) - at};
-  if (!rest.starts_with(restore_scalar_text(node.Scalar()))) return std::nullopt;  // several lines
+  if (!rest.starts_with(postprocess_yaml_scalar(node.Scalar()))) return std::nullopt;  // several lines
   return TextSpan{at, node.Scalar().size()};
 }
 
@@ -74,7 +74,7 @@ std::optional<TextSpan> scalar_span(std::string_view content, const YAML::Node& 
 template <class Visit>
 void for_each_string(std::string_view content, const YAML::Node& node, const Visit& visit) {
   if (node.IsScalar()) {
-    visit(restore_scalar_text(node.Scalar()), [&] { return scalar_span(content, node); });
+    visit(postprocess_yaml_scalar(node.Scalar()), [&] { return scalar_span(content, node); });
   } else if (node.IsSequence()) {
     for (const auto& item : node)
       for_each_string(content, item, visit);
@@ -101,16 +101,16 @@ void for_each_string(const TomlOffsetIndex& offsets, const toml::node& node, con
 }
 
 template <class Visit>
-void for_each_string(Format format, std::string_view content, const Visit& visit) {
-  if (format == Format::properties) {
+void for_each_string(ConfigFormat format, std::string_view content, const Visit& visit) {
+  if (format == ConfigFormat::properties) {
     for_each_property_value(content, [&](std::string_view, std::string_view text, TextSpan at) {
       visit(text, [&] { return std::optional(at); });
     });
-  } else if (format == Format::env) {
+  } else if (format == ConfigFormat::env) {
     for (const EnvVariable& variable : parse_env_variables(content))
       visit(variable.value,
             [&] { return std::optional(TextSpan{variable.value_begin, variable.value_end - variable.value_begin}); });
-  } else if (format == Format::toml) {
+  } else if (format == ConfigFormat::toml) {
     if (const toml::parse_result parsed = toml::parse(content))
       for_each_string(TomlOffsetIndex(content), parsed.table(), visit);
   } else {
@@ -123,12 +123,12 @@ void for_each_string(Format format, std::string_view content, const Visit& visit
   }
 }
 
-std::string format_string_literal(Format format, std::string_view text) {
-  if (format == Format::properties) {
+std::string format_string_literal(ConfigFormat format, std::string_view text) {
+  if (format == ConfigFormat::properties) {
     const std::string line = format_properties({{.key = "k", .value = std::string(text)}});
     return line.substr(2, line.size() - 3);
   }
-  if (format == Format::env) return format_env_value(text);
+  if (format == ConfigFormat::env) return format_env_value(text);
   std::string quoted = boost::json::serialize(boost::json::string(text));
   // Parsers disagree about which characters end a line, or reject them.
   constexpr std::pair<std::string_view, std::string_view> kEscapes[] = {
@@ -142,8 +142,8 @@ std::string format_string_literal(Format format, std::string_view text) {
 
 // --- all formats ---
 
-std::optional<TextSpan> find_value(Format format, std::string_view content, std::string_view key) {
-  if (format == Format::properties) return find_in_properties(content, key);
+std::optional<TextSpan> find_value(ConfigFormat format, std::string_view content, std::string_view key) {
+  if (format == ConfigFormat::properties) return find_in_properties(content, key);
   const std::vector<KeyLocation> keys = get_key_editor(format).locate_keys(content);
   const auto found = std::ranges::find(keys.rbegin(), keys.rend(), key, &KeyLocation::key);
   if (found == keys.rend() || found->kind != KeyLocation::Kind::scalar) return std::nullopt;
@@ -180,7 +180,7 @@ std::string_view normalize_boolean(std::string_view value) {
   return value;
 }
 
-Result<std::vector<FlatKeyValues>> parse_document_keys(Format format, std::string_view content) {
+Result<std::vector<FlatKeyValues>> parse_document_keys(ConfigFormat format, std::string_view content) {
   TRYV(validate_syntax(format, content));
   TRY(FlatDocuments documents, flatten_config(format, content));
   std::vector<FlatKeyValues> out;
@@ -213,11 +213,11 @@ std::string append_property(std::string_view content, std::string_view key, std:
 
 }  // namespace
 
-std::vector<std::string> make_literal_candidates(Format format, std::string_view old_literal, std::string_view value) {
-  if (format == Format::env && old_literal.starts_with('"')) return {quote_env_value(value)};
-  if (is_untyped_format(format)) return {format_string_literal(format, value)};
+std::vector<std::string> make_literal_candidates(ConfigFormat format, std::string_view old_literal, std::string_view value) {
+  if (format == ConfigFormat::env && old_literal.starts_with('"')) return {quote_env_value(value)};
+  if (is_key_value_format(format)) return {format_string_literal(format, value)};
   const std::string quoted = boost::json::serialize(boost::json::string(value));
-  if (format == Format::yaml && old_literal.starts_with('\'')) {
+  if (format == ConfigFormat::yaml && old_literal.starts_with('\'')) {
     std::string single = "'";
     for (const char c : value)
       single += c == '\'' ? "''" : std::string(1, c);
@@ -227,7 +227,7 @@ std::vector<std::string> make_literal_candidates(Format format, std::string_view
   return {std::string(old_literal == "true" || old_literal == "false" ? normalize_boolean(value) : value), quoted};
 }
 
-Result<std::string> set_config_value(Format format, std::string_view content, std::string_view key,
+Result<std::string> set_config_value(ConfigFormat format, std::string_view content, std::string_view key,
                                      std::string_view value, bool add_if_missing) {
   if (content.starts_with(kByteOrderMark)) {
     TRY(const std::string changed,
@@ -241,10 +241,10 @@ Result<std::string> set_config_value(Format format, std::string_view content, st
     for (FlatKeyValue& entry : document)
       if (entry.key == key) matches.push_back(&entry);
   }
-  if (format == Format::env && (matches.empty() ? add_if_missing : matches.front()->value != value))
+  if (format == ConfigFormat::env && (matches.empty() ? add_if_missing : matches.front()->value != value))
     return set_document_value(format, content, 0, std::string(key), value);
   if (matches.empty()) {
-    if (add_if_missing && format == Format::properties) return append_property(content, key, value);
+    if (add_if_missing && format == ConfigFormat::properties) return append_property(content, key, value);
     return fail(errors::KeyNotInDocument{.key = key});
   }
   const auto not_changeable_error = [&] { return fail(errors::KeyNotChangeableAlone{.key = key}); };
@@ -267,7 +267,7 @@ Result<std::string> set_config_value(Format format, std::string_view content, st
   return not_changeable_error();
 }
 
-Result<std::string> transform_string_values(Format format, std::string_view content, const StringTransform& transform) {
+Result<std::string> transform_string_values(ConfigFormat format, std::string_view content, const StringTransform& transform) {
   if (content.starts_with(kByteOrderMark)) {
     TRY(const std::string rest, transform_string_values(format, content.substr(kByteOrderMark.size()), transform));
     return std::string(kByteOrderMark) + rest;

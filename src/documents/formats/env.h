@@ -30,7 +30,7 @@ std::vector<EnvVariable> parse_env_variables(std::string_view content);
 
 // Returns the default format of a new config. This is format_from_extension(), except that an env file with another
 // syntax, such as a shell script, is treated as text.
-Format detect_format(std::string_view name, std::string_view content);
+ConfigFormat detect_format(std::string_view name, std::string_view content);
 
 // Valid names consist of ASCII letters, digits, `_`, `.` and `-`.
 bool is_valid_env_name(std::string_view name);

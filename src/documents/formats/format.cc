@@ -18,21 +18,21 @@ namespace {
 // Ordinary documents grow by a factor of 5 to 10.
 constexpr std::uint64_t kMaxFlatGrowth = 16, kMinTextBytes = 1u << 20;
 
-SyntaxCheckResult find_syntax_error(Format format, std::string_view content, FlattenedSize& flat_size) {
+SyntaxCheckResult find_syntax_error(ConfigFormat format, std::string_view content, FlattenedSize& flat_size) {
   switch (format) {
-    case Format::properties:
+    case ConfigFormat::properties:
       return check_properties_syntax(content, flat_size);
-    case Format::yaml:
+    case ConfigFormat::yaml:
       return check_yaml_syntax(content, flat_size);
-    case Format::json:
+    case ConfigFormat::json:
       return check_json_syntax(content, flat_size);
-    case Format::toml:
+    case ConfigFormat::toml:
       return check_toml_syntax(content, flat_size);
-    case Format::env:
+    case ConfigFormat::env:
       return check_env_syntax(content, flat_size);
-    case Format::xml:
+    case ConfigFormat::xml:
       return check_xml_syntax(content);
-    case Format::text:
+    case ConfigFormat::text:
       break;
   }
   return std::nullopt;
@@ -45,10 +45,10 @@ bool is_blank_text(std::string_view content) noexcept {
   return trim(content).empty();
 }
 
-std::uint64_t estimate_parse_cost(Format format, std::string_view content, std::uint64_t max_cost) {
+std::uint64_t estimate_parse_cost(ConfigFormat format, std::string_view content, std::uint64_t max_cost) {
   FlattenedSize flat_size;
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  const bool is_measured = format != Format::xml && content.size() <= max_cost &&
+  const bool is_measured = format != ConfigFormat::xml && content.size() <= max_cost &&
                            find_invalid_utf8(content) == std::string_view::npos &&
                            !find_syntax_error(format, content, flat_size);
   return std::max<std::uint64_t>(content.size(), is_measured ? flat_size.bytes / kMaxFlatGrowth : 0);
@@ -84,11 +84,11 @@ Result<> check_content(std::string_view content,
     const std::uint64_t limit = kMaxFlatGrowth * std::max<std::uint64_t>(body.size(), kMinTextBytes);
     if (!error && flat_size.bytes > limit)
       error =
-          SyntaxError{0, errors::FlatSizeTooLarge{.size = format_size(flat_size.bytes), .limit = format_size(limit)}};
+          SyntaxError{0, errors::FlatSizeTooLarge{.size = format_byte_size(flat_size.bytes), .limit = format_byte_size(limit)}};
   }
   if (!error) return {};
   const TextPosition position = offset_to_position(body, error->offset);
-  const std::string reason = format_message(error->message, ErrorLanguage::english);
+  const std::string reason = format_message(error->message, MessageLanguage::english);
   return fail(errors::SyntaxError{.line = position.line, .column = position.column, .problem = error->message},
               boost::json::serialize(
                   boost::json::object{{"line", position.line}, {"column", position.column}, {"reason", reason}}));
@@ -96,7 +96,7 @@ Result<> check_content(std::string_view content,
 
 }  // namespace
 
-Result<> validate_syntax(Format format, std::string_view content) {
+Result<> validate_syntax(ConfigFormat format, std::string_view content) {
   return check_content(content, [&](std::string_view body, FlattenedSize& flat_size) {
     return find_syntax_error(format, body, flat_size);
   });

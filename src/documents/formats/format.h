@@ -25,12 +25,12 @@ namespace cc {
 // 5: duplicate key "port" (first on line 1)` and details such as {"line":3,"column":5,"reason":"duplicate key …"}.
 // Lines and columns are 1-based. Columns count code points, excluding the byte order mark. The caller should add the
 // config's name as context.
-Result<> validate_syntax(Format format, std::string_view content);
+Result<> validate_syntax(ConfigFormat format, std::string_view content);
 
 // Estimates the time and memory needed to parse `content`, as the size in bytes of an ordinary document that costs as
 // much. All parsing budgets use this unit. The result exceeds content.size() if the content expands a lot when
 // flattened. Parses the content unless it is larger than `max_cost`.
-std::uint64_t estimate_parse_cost(Format format, std::string_view content, std::uint64_t max_cost);
+std::uint64_t estimate_parse_cost(ConfigFormat format, std::string_view content, std::uint64_t max_cost);
 // Returns true if `content` is safe to parse on an I/O thread in any format, because it is short and has no aliases.
 bool is_cheap_to_parse(std::string_view content) noexcept;
 

@@ -94,9 +94,9 @@ std::vector<EnvVariable> parse_env_variables(std::string_view content) {
   return variables;
 }
 
-Format detect_format(std::string_view name, std::string_view content) {
-  const Format format = format_from_extension(name);
-  return format == Format::env && !validate_syntax(format, content) ? Format::text : format;
+ConfigFormat detect_format(std::string_view name, std::string_view content) {
+  const ConfigFormat format = format_from_extension(name);
+  return format == ConfigFormat::env && !validate_syntax(format, content) ? ConfigFormat::text : format;
 }
 
 bool is_valid_env_name(std::string_view name) {

@@ -14,8 +14,8 @@ namespace cc {
 namespace {
 
 FlatKeyValues variables_in_env(std::string_view content) {
-  EXPECT_TRUE(validate_syntax(Format::env, content)) << content;
-  const FlatDocuments documents = flatten_config(Format::env, content).value();
+  EXPECT_TRUE(validate_syntax(ConfigFormat::env, content)) << content;
+  const FlatDocuments documents = flatten_config(ConfigFormat::env, content).value();
   return documents.empty() ? FlatKeyValues() : documents.front().keys;
 }
 
@@ -45,7 +45,7 @@ TEST(EnvFormat, RefusesWhatReadersWouldGuess) {
                                               {"A=\"ends\\", 1, 3},
                                               {"A='a'b", 1, 6},
                                               {"A='a'#b", 1, 6}}) {
-    const Result<> checked = validate_syntax(Format::env, content);
+    const Result<> checked = validate_syntax(ConfigFormat::env, content);
     ASSERT_FALSE(checked) << content;
     EXPECT_THAT(checked.error(), HasReason("syntax_error", {{"line", line}, {"column", column}})) << content;
   }
@@ -55,18 +55,18 @@ TEST(EnvFormat, WritesEachValueSoThatItIsReadBack) {
   for (const std::string value :
        {"", "plain", " blank ", "#", "a #b", "it's", "\"", "$HOME", "a\\", "a\r\nb", "`", "订单"}) {
     EXPECT_EQ(variables_in_env("A=" + format_env_value(value)), (FlatKeyValues{{"A", value}}));
-    EXPECT_EQ(variables_in_env(set_config_value(Format::env, "A= # why\nB=2", "A", value).value()),
+    EXPECT_EQ(variables_in_env(set_config_value(ConfigFormat::env, "A= # why\nB=2", "A", value).value()),
               (FlatKeyValues{{"A", value}, {"B", "2"}}));
   }
 }
 
 TEST(EnvFormat, ChangesOnlyTheLineOfAKey) {
   const std::string content = "# note\nexport A=1 # why\nB='two\nlines'\nC=3";
-  EXPECT_EQ(set_config_value(Format::env, content, "A", "a b"), "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
-  EXPECT_EQ(set_config_value(Format::env, content, "D", "4", true), content + "\nD=4\n");
-  EXPECT_EQ(remove_key(Format::env, content, "B"), "# note\nexport A=1 # why\nC=3");
-  EXPECT_FALSE(set_config_value(Format::env, content, "D", "4"));
-  EXPECT_FALSE(set_config_value(Format::env, content, "D=1\nE", "4", true));
+  EXPECT_EQ(set_config_value(ConfigFormat::env, content, "A", "a b"), "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
+  EXPECT_EQ(set_config_value(ConfigFormat::env, content, "D", "4", true), content + "\nD=4\n");
+  EXPECT_EQ(remove_key(ConfigFormat::env, content, "B"), "# note\nexport A=1 # why\nC=3");
+  EXPECT_FALSE(set_config_value(ConfigFormat::env, content, "D", "4"));
+  EXPECT_FALSE(set_config_value(ConfigFormat::env, content, "D=1\nE", "4", true));
 }
 
 }  // namespace

@@ -105,7 +105,7 @@ class JsonCheckHandler {
 std::size_t find_key_offset(std::string_view content, std::size_t number) {
   for (std::size_t pos = content.find('"'); pos != std::string_view::npos; pos = content.find('"', pos)) {
     const std::size_t start = pos;
-    pos = find_quoted_end(content, pos);
+    pos = find_quoted_string_end(content, pos);
     if (pos == std::string_view::npos) return start;
     const std::size_t after = content.find_first_not_of(" \t\r\n", pos);
     // The last key reported by the parser may be followed by something other than a colon.

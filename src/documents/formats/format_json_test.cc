@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string json(std::string_view content) {
-  return format_check_result(Format::json, content);
+  return syntax_check_message(ConfigFormat::json, content);
 }
 
 TEST(CheckJson, AcceptsEveryKindOfValueAtTheTopLevel) {

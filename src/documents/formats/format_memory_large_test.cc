@@ -59,7 +59,7 @@ std::string chunks(std::string_view chunk) {
 }
 
 struct Case {
-  Format format;
+  ConfigFormat format;
   std::string_view name;
   std::string content;
 };
@@ -67,23 +67,23 @@ struct Case {
 std::vector<Case> cases() {
   const auto number = [](std::size_t i) { return std::to_string(i); };
   return {
-      {Format::yaml, "unclosed on one line", chunks("[")},
-      {Format::yaml, "unclosed, each on a line", chunks("[\n")},
-      {Format::yaml, "unclosed mappings", chunks("{\n")},
-      {Format::yaml, "unclosed, thousands on a line", chunks(repeat("[", 9'999) + "\n")},
-      {Format::yaml, "unclosed behind comments that close", chunks("[ # ]\n")},
-      {Format::yaml, "a long list", "[" + chunks("1,") + "1]"},
-      {Format::yaml, "a long list of lists", "[" + chunks("[],") + "1]"},
-      {Format::yaml, "a long list in a list", "[[" + chunks("1,") + "1]]"},
-      {Format::yaml, "a long list in an item", "- a\n- [" + chunks("1,\n ") + "1]"},
-      {Format::yaml, "a long mapping", "{" + chunks([&](std::size_t i) { return number(i) + ","; }) + "}"},
-      {Format::yaml, "a long mapping of pairs", "{" + chunks([&](std::size_t i) { return number(i) + ": ,"; }) + "}"},
-      {Format::yaml, "tags", chunks("!a ")},
-      {Format::yaml, "anchors", chunks([&](std::size_t i) { return "- &" + number(i) + " x\n"; })},
-      {Format::json, "keys", "{" + chunks([&](std::size_t i) { return "\"" + number(i) + "\":1,"; }) + "\"\":1}"},
-      {Format::toml, "inline tables", "a=[" + chunks("{a=1},") + "]"},
-      {Format::toml, "keys", chunks([&](std::size_t i) { return number(i) + "=1\n"; })},
-      {Format::properties, "keys", chunks([&](std::size_t i) { return number(i) + "=\n"; })},
+      {ConfigFormat::yaml, "unclosed on one line", chunks("[")},
+      {ConfigFormat::yaml, "unclosed, each on a line", chunks("[\n")},
+      {ConfigFormat::yaml, "unclosed mappings", chunks("{\n")},
+      {ConfigFormat::yaml, "unclosed, thousands on a line", chunks(repeat("[", 9'999) + "\n")},
+      {ConfigFormat::yaml, "unclosed behind comments that close", chunks("[ # ]\n")},
+      {ConfigFormat::yaml, "a long list", "[" + chunks("1,") + "1]"},
+      {ConfigFormat::yaml, "a long list of lists", "[" + chunks("[],") + "1]"},
+      {ConfigFormat::yaml, "a long list in a list", "[[" + chunks("1,") + "1]]"},
+      {ConfigFormat::yaml, "a long list in an item", "- a\n- [" + chunks("1,\n ") + "1]"},
+      {ConfigFormat::yaml, "a long mapping", "{" + chunks([&](std::size_t i) { return number(i) + ","; }) + "}"},
+      {ConfigFormat::yaml, "a long mapping of pairs", "{" + chunks([&](std::size_t i) { return number(i) + ": ,"; }) + "}"},
+      {ConfigFormat::yaml, "tags", chunks("!a ")},
+      {ConfigFormat::yaml, "anchors", chunks([&](std::size_t i) { return "- &" + number(i) + " x\n"; })},
+      {ConfigFormat::json, "keys", "{" + chunks([&](std::size_t i) { return "\"" + number(i) + "\":1,"; }) + "\"\":1}"},
+      {ConfigFormat::toml, "inline tables", "a=[" + chunks("{a=1},") + "]"},
+      {ConfigFormat::toml, "keys", chunks([&](std::size_t i) { return number(i) + "=1\n"; })},
+      {ConfigFormat::properties, "keys", chunks([&](std::size_t i) { return number(i) + "=\n"; })},
   };
 }
 

@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string properties(std::string_view content) {
-  return format_check_result(Format::properties, content);
+  return syntax_check_message(ConfigFormat::properties, content);
 }
 std::string malformed(std::size_t line, std::size_t column) {
   return syntax_error_message(line, column, errors::PropertiesMalformedEscape{});

@@ -10,13 +10,13 @@
 
 namespace cc {
 
-inline std::string format_check_result(Format format, std::string_view content) {
+inline std::string syntax_check_message(ConfigFormat format, std::string_view content) {
   const Result<> result = validate_syntax(format, content);
   return result ? "accepted" : result.error().message;
 }
 
-// Returns the expected format_check_result() for a document with this problem.
-inline std::string syntax_error_message(std::size_t line, std::size_t column, const ErrorValue& problem) {
+// Returns the expected syntax_check_message() for a document with this problem.
+inline std::string syntax_error_message(std::size_t line, std::size_t column, const MessageArg& problem) {
   return english_message(errors::SyntaxError{.line = line, .column = column, .problem = problem});
 }
 

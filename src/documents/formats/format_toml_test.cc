@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string toml(std::string_view content) {
-  return format_check_result(Format::toml, content);
+  return syntax_check_message(ConfigFormat::toml, content);
 }
 
 TEST(CheckToml, AcceptsTheSyntaxOfTheSpecification) {

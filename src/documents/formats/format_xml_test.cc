@@ -7,7 +7,7 @@ namespace cc {
 namespace {
 
 std::string xml(std::string_view content) {
-  return format_check_result(Format::xml, content);
+  return syntax_check_message(ConfigFormat::xml, content);
 }
 
 std::string unexpected_in_tag(int column, const std::string& found) {

@@ -78,7 +78,7 @@ class YamlChecker : public YAML::EventHandler {
                 const std::string& text) override {
     last_scalar_ = offset(mark);
     reject_tab_indentation(last_scalar_);
-    std::string decoded = restore_scalar_text(text);
+    std::string decoded = postprocess_yaml_scalar(text);
     notify_visitor(tag == "!" ? YamlNode::Kind::quoted : YamlNode::Kind::plain, last_scalar_, decoded, tag);
     add_scalar(last_scalar_, anchor, std::move(decoded));
   }
@@ -189,7 +189,7 @@ class YamlChecker : public YAML::EventHandler {
   std::size_t after_last_scalar() const {
     const std::size_t pos = skip_anchor_and_tag(content_, last_scalar_);
     if (!is_quote_at(content_, pos)) return pos;
-    const std::size_t end = find_quoted_end(content_, pos);
+    const std::size_t end = find_quoted_string_end(content_, pos);
     if (end == std::string_view::npos) stop(pos, errors::YamlUnclosedQuote{});
     return end;
   }
@@ -321,7 +321,7 @@ class YamlInputBuffer : public std::streambuf {
     join_surrogate_pairs(chunk_, content_, pos_);
     replace_lone_carriage_returns(chunk_, pos_ + kChunkSize < content_.size() ? content_[pos_ + kChunkSize] : '\0');
     for (std::size_t i = chunk_.find('?'); i != std::string::npos; i = chunk_.find('?', i + 1)) {
-      if (is_question_mark_in_scalar(content_, pos_ + i)) chunk_[i] = kQuestionMarkPlaceholder;
+      if (is_question_mark_in_scalar(content_, pos_ + i)) chunk_[i] = kYamlQuestionMarkPlaceholder;
     }
     for (auto blank = std::ranges::lower_bound(space_offsets_, pos_);
          blank != space_offsets_.end() && *blank < pos_ + chunk_.size(); ++blank)
@@ -409,7 +409,7 @@ SyntaxCheckResult check_yaml_syntax(std::string_view content, FlattenedSize& fla
   const std::vector<std::size_t> space_offsets = find_spaces_before_block_scalars(content);
   if (space_offsets.empty()) return check_nodes(content, flat_size, visitor, space_offsets);
   // Tabs in the middle of a text do not matter to find out which of the spaces are before a node.
-  SpaceBeforeNodeFilter before_nodes(space_offsets);
+  YamlLeadingSpaceFinder before_nodes(space_offsets);
   if (auto error = check_nodes(content, flat_size, &before_nodes, space_offsets)) return error;
   return check_nodes(content, flat_size, visitor, before_nodes.matched_offsets());
 }

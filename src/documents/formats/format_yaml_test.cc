@@ -8,7 +8,7 @@ namespace cc {
 namespace {
 
 std::string yaml(std::string_view content) {
-  return format_check_result(Format::yaml, content);
+  return syntax_check_message(ConfigFormat::yaml, content);
 }
 
 TEST(CheckYaml, AcceptsOrdinaryDocuments) {

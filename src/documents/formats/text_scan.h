@@ -8,7 +8,7 @@
 namespace cc {
 
 // The position after the closing quotation mark of the string that begins at `pos`; npos if it is not closed.
-inline std::size_t find_quoted_end(std::string_view content, std::size_t pos) noexcept {
+inline std::size_t find_quoted_string_end(std::string_view content, std::size_t pos) noexcept {
   const char quote_char = content[pos];
   for (++pos; pos < content.size(); ++pos) {
     if (content[pos] == '\\' && quote_char == '"') {
@@ -21,9 +21,9 @@ inline std::size_t find_quoted_end(std::string_view content, std::size_t pos) no
   return std::string_view::npos;
 }
 
-// Like find_quoted_end(), but returns content.size() if the string is not closed.
+// Like find_quoted_string_end(), but returns content.size() if the string is not closed.
 inline std::size_t skip_quoted(std::string_view content, std::size_t pos) noexcept {
-  return std::min(find_quoted_end(content, pos), content.size());
+  return std::min(find_quoted_string_end(content, pos), content.size());
 }
 
 inline bool is_quote_at(std::string_view content, std::size_t pos) noexcept {

@@ -15,7 +15,7 @@ namespace {
 // Reverses join_surrogate_pairs(): in a text that does not support escapes, the two escapes were literal text.
 void split_surrogate_pairs(std::string& text) {
   constexpr std::size_t kJoinedLength = kEscapedSurrogatePairLength - 2;
-  for (std::size_t pos = text.find(kFillerChar); pos != std::string::npos; pos = text.find(kFillerChar, pos)) {
+  for (std::size_t pos = text.find(kYamlPaddingChar); pos != std::string::npos; pos = text.find(kYamlPaddingChar, pos)) {
     std::uint32_t code = 0;
     if (pos >= kJoinedLength && text.compare(pos - kJoinedLength, 2, "\\U") == 0)
       std::from_chars(text.data() + pos - kJoinedLength + 2, text.data() + pos, code, 16);
@@ -97,7 +97,7 @@ void join_surrogate_pairs(std::string& chunk, std::string_view content, std::siz
     if ((begin + pos - before) % 2 == 0) continue;  // the backslash itself is escaped; npos + 1 is 0
     const bool is_lowercase = part[pos + 2] == 'd';
     const std::string joined = fmt::format(fmt::runtime(is_lowercase ? "\\U{:08x}{}{}" : "\\U{:08X}{}{}"),
-                                           static_cast<std::uint32_t>(*character), kFillerChar, kFillerChar);
+                                           static_cast<std::uint32_t>(*character), kYamlPaddingChar, kYamlPaddingChar);
     for (std::size_t i = 0; i < kEscapedSurrogatePairLength; ++i) {
       const std::size_t to = begin + pos + i;
       if (to >= offset && to - offset < chunk.size()) chunk[to - offset] = joined[i];
@@ -117,7 +117,7 @@ std::vector<std::size_t> find_spaces_before_block_scalars(std::string_view conte
   return space_offsets;
 }
 
-void SpaceBeforeNodeFilter::on_node(const YamlNode& node) {
+void YamlLeadingSpaceFinder::on_node(const YamlNode& node) {
   if (node.offset > 0 && std::ranges::binary_search(space_offsets_, node.offset - 1))
     matched_offsets_.push_back(node.offset - 1);
 }
@@ -125,7 +125,7 @@ void SpaceBeforeNodeFilter::on_node(const YamlNode& node) {
 std::string preprocess_yaml(std::string_view content) {
   std::string out(content);
   if (const auto space_offsets = find_spaces_before_block_scalars(content); !space_offsets.empty()) {
-    SpaceBeforeNodeFilter nodes(space_offsets);
+    YamlLeadingSpaceFinder nodes(space_offsets);
     if (FlattenedSize unused; !check_yaml_syntax(content, unused, &nodes)) {
       for (const std::size_t pos : nodes.matched_offsets())
         out[pos] = '\t';
@@ -134,14 +134,14 @@ std::string preprocess_yaml(std::string_view content) {
   join_surrogate_pairs(out, content, 0);
   replace_lone_carriage_returns(out, 0);
   for (std::size_t pos = out.find('?'); pos != std::string::npos; pos = out.find('?', pos + 1)) {
-    if (is_question_mark_in_scalar(content, pos)) out[pos] = kQuestionMarkPlaceholder;
+    if (is_question_mark_in_scalar(content, pos)) out[pos] = kYamlQuestionMarkPlaceholder;
   }
   return out;
 }
 
-std::string restore_scalar_text(std::string text) {
-  std::ranges::replace(text, kQuestionMarkPlaceholder, '?');
-  if (text.contains(kFillerChar)) split_surrogate_pairs(text);
+std::string postprocess_yaml_scalar(std::string text) {
+  std::ranges::replace(text, kYamlQuestionMarkPlaceholder, '?');
+  if (text.contains(kYamlPaddingChar)) split_surrogate_pairs(text);
   for (std::size_t pos = find_invalid_utf8(text); pos != std::string_view::npos; pos = find_invalid_utf8(text)) {
     if (text[pos] != '\x85' && text[pos] != '\xA0') break;
     text.insert(pos, 1, '\xC2');

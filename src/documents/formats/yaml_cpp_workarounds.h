@@ -12,11 +12,11 @@
 namespace cc {
 
 // yaml-cpp treats a question mark in an unquoted string between brackets as the start of a key: [http://host/a?b=1].
-// The question mark is replaced by this character, which YAML forbids; restore_scalar_text() restores it.
-inline constexpr char kQuestionMarkPlaceholder = '\x01';
+// The question mark is replaced by this character, which YAML forbids; postprocess_yaml_scalar() restores it.
+inline constexpr char kYamlQuestionMarkPlaceholder = '\x01';
 
-// A filler character; restore_scalar_text() removes it.
-inline constexpr char kFillerChar = '\x02';
+// A filler character; postprocess_yaml_scalar() removes it.
+inline constexpr char kYamlPaddingChar = '\x02';
 
 // Whether the question mark is part of a string. At the beginning of a line, an item or a tag it is not.
 bool is_question_mark_in_scalar(std::string_view content, std::size_t offset);
@@ -41,9 +41,9 @@ void join_surrogate_pairs(std::string& chunk, std::string_view content, std::siz
 std::vector<std::size_t> find_spaces_before_block_scalars(std::string_view content);
 
 // Selects the spaces that precede a node, as opposed to those inside a scalar. `space_offsets` must outlive it.
-class SpaceBeforeNodeFilter : public YamlVisitor {
+class YamlLeadingSpaceFinder : public YamlVisitor {
  public:
-  explicit SpaceBeforeNodeFilter(const std::vector<std::size_t>& space_offsets) : space_offsets_(space_offsets) {}
+  explicit YamlLeadingSpaceFinder(const std::vector<std::size_t>& space_offsets) : space_offsets_(space_offsets) {}
   const std::vector<std::size_t>& matched_offsets() const { return matched_offsets_; }
 
   void on_document(std::size_t) override {}
@@ -61,6 +61,6 @@ std::string preprocess_yaml(std::string_view content);
 
 // Returns the real text of a scalar from the parser. yaml-cpp decodes the escapes \N and \_ to one byte each, which
 // is invalid UTF-8.
-std::string restore_scalar_text(std::string text);
+std::string postprocess_yaml_scalar(std::string text);
 
 }  // namespace cc

@@ -10,7 +10,7 @@ TEST(YamlText, EscapesQuestionMarksInsideOfATextForTheParser) {
   EXPECT_EQ(hidden,
             "a: [http://h/\x01"
             "b=1, ? c]\n? d\n: e\x01\n");
-  EXPECT_EQ(restore_scalar_text(hidden), "a: [http://h/?b=1, ? c]\n? d\n: e?\n");
+  EXPECT_EQ(postprocess_yaml_scalar(hidden), "a: [http://h/?b=1, ? c]\n? d\n: e?\n");
 }
 
 TEST(YamlText, PutsATabBeforeTheAnchorOfABlockTextButNotIntoATextThatLooksLikeIt) {
@@ -25,8 +25,8 @@ TEST(YamlText, CombinesSurrogatePairs) {
   const std::string joined = preprocess_yaml(content);
   EXPECT_EQ(joined.size(), content.size());
   EXPECT_TRUE(joined.starts_with("\"\\U0001f600\x02\x02 a\": '\\U0001F600\x02\x02', b: \"\\\\ud83d\\ude00"));
-  EXPECT_EQ(restore_scalar_text("😀\x02\x02 a"), "😀 a");
-  EXPECT_EQ(restore_scalar_text("[\\U0001f600\x02\x02]"), R"([\ud83d\ude00])");
+  EXPECT_EQ(postprocess_yaml_scalar("😀\x02\x02 a"), "😀 a");
+  EXPECT_EQ(postprocess_yaml_scalar("[\\U0001f600\x02\x02]"), R"([\ud83d\ude00])");
   // Passes the text in pieces, as the parser requests it.
   for (std::size_t size = 1; size < 20; ++size) {
     std::string all;
@@ -40,10 +40,10 @@ TEST(YamlText, CombinesSurrogatePairs) {
 }
 
 TEST(YamlText, RepairsEscapesThatTheParserMisreads) {
-  EXPECT_EQ(restore_scalar_text("a\xA0"
+  EXPECT_EQ(postprocess_yaml_scalar("a\xA0"
                                 "b\x85"),
             "a\u00a0b\u0085");
-  EXPECT_EQ(restore_scalar_text("\u00a0é"), "\u00a0é");
+  EXPECT_EQ(postprocess_yaml_scalar("\u00a0é"), "\u00a0é");
 }
 
 }  // namespace

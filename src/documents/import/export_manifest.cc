@@ -18,8 +18,8 @@ namespace json = boost::json;
 
 constexpr std::string_view kConfigsMember = "configs", kFromMember = "from";
 
-std::unexpected<Error> invalid_manifest_error(const ErrorValue& cause) {
-  return fail(errors::ExportManifestInvalid{.file = kManifestFile, .cause = cause});
+std::unexpected<Error> invalid_manifest_error(const MessageArg& cause) {
+  return fail(errors::ExportManifestInvalid{.file = kExportManifestFileName, .cause = cause});
 }
 
 std::string quote_json_string(std::string_view text) {
@@ -31,11 +31,11 @@ std::string string_member(const json::object& object, std::string_view name) {
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
 }
 
-Result<SourceRelease> read_source_release(const json::value& value) {
+Result<ThirdPartyRelease> read_source_release(const json::value& value) {
   const json::object* const object = value.if_object();
   if (object == nullptr || !std::ranges::all_of(*object, [](const auto& member) { return member.value().is_string(); }))
     return fail(errors::ManifestReleaseInvalid{});
-  SourceRelease release{.author = string_member(*object, "author"),
+  ThirdPartyRelease release{.author = string_member(*object, "author"),
                         .comment = string_member(*object, "comment"),
                         .content = string_member(*object, "content"),
                         .encrypted_data_key = string_member(*object, "encrypted_data_key")};
@@ -53,7 +53,7 @@ Result<> read_source_history(const json::object& object, ManifestEntry& entry) {
   if (earlier == nullptr) return {};
   if (!earlier->is_array()) return fail(errors::ManifestReleaseInvalid{});
   for (const json::value& element : earlier->get_array()) {
-    TRY(SourceRelease release, read_source_release(element));
+    TRY(ThirdPartyRelease release, read_source_release(element));
     // Also limits the memory that a short text can take.
     if (!element.get_object().contains("content")) return fail(errors::ManifestReleaseInvalid{});
     entry.earlier_releases.push_back(std::move(release));
@@ -61,7 +61,7 @@ Result<> read_source_history(const json::object& object, ManifestEntry& entry) {
   return {};
 }
 
-json::object source_release_json(const SourceRelease& release) {
+json::object source_release_json(const ThirdPartyRelease& release) {
   json::object object{{"author", release.author}, {"comment", release.comment}, {"content", release.content}};
   if (release.time != Timestamp{}) object["time"] = format_timestamp(release.time);
   if (!release.encrypted_data_key.empty()) object["encrypted_data_key"] = release.encrypted_data_key;
@@ -71,11 +71,11 @@ json::object source_release_json(const SourceRelease& release) {
 // Members of an object, each after a comma.
 std::string write_source_history(const ManifestEntry& config) {
   std::string out;
-  if (config.release != SourceRelease{})
+  if (config.release != ThirdPartyRelease{})
     out = R"(, "release": )" + json::serialize(source_release_json(config.release));
   json::array earlier;
   earlier.reserve(config.earlier_releases.size());
-  for (const SourceRelease& release : config.earlier_releases)
+  for (const ThirdPartyRelease& release : config.earlier_releases)
     earlier.push_back(source_release_json(release));
   return earlier.empty() ? out : out + R"(, "earlier": )" + json::serialize(earlier);
 }
@@ -135,7 +135,7 @@ bool is_hidden_path(std::string_view path) {
   return path.starts_with('.') || path.find("/.") != std::string_view::npos;
 }
 
-bool is_system_file(std::string_view name) {
+bool is_os_metadata_file(std::string_view name) {
   constexpr std::array<std::string_view, 13> kNames = {"__MACOSX",
                                                        ".DS_Store",
                                                        ".AppleDouble",
@@ -155,10 +155,10 @@ bool is_system_file(std::string_view name) {
   });
 }
 
-std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const ExportManifest& manifest) {
+std::vector<std::string> remove_os_metadata_files(std::vector<ZipEntry>& files, const ExportManifest& manifest) {
   std::vector<std::string> removed;
   std::erase_if(files, [&](ZipEntry& file) {
-    if (!is_system_file(file.name) || manifest.find(file.name) != nullptr) return false;
+    if (!is_os_metadata_file(file.name) || manifest.find(file.name) != nullptr) return false;
     removed.push_back(std::move(file.name));
     return true;
   });
@@ -177,7 +177,7 @@ ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest 
   return out;
 }
 
-ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest) {
+ExportManifest make_subdirectory_manifest(std::string_view directory, const ExportManifest& manifest) {
   ExportManifest out;
   if (!manifest.origin.cluster_id.empty()) {
     out.origin = {.cluster_id = manifest.origin.cluster_id,
@@ -227,7 +227,7 @@ Result<ExportManifest> parse_manifest(std::string_view text) {
 }
 
 Result<ExportManifest> extract_manifest(std::vector<ZipEntry>& files) {
-  const auto it = std::ranges::find(files, kManifestFile, &ZipEntry::name);
+  const auto it = std::ranges::find(files, kExportManifestFileName, &ZipEntry::name);
   if (it == files.end()) return ExportManifest{};
   const std::string text = std::move(it->content);
   files.erase(it);

@@ -15,32 +15,32 @@ namespace cc {
 
 // At the top of the tree. No config of an environment or an application can have this path: their paths include a
 // directory.
-constexpr std::string_view kManifestFile = ".config-center.json";
+constexpr std::string_view kExportManifestFileName = ".config-center.json";
 
-constexpr std::string_view kProposedDeletionMarker = "deleted";
+constexpr std::string_view kDeletionMd5Sentinel = "deleted";
 
 // A release in another product.
-struct SourceRelease {
+struct ThirdPartyRelease {
   std::string author{};
   Timestamp time{};  // the epoch if unknown
   std::string comment{};
   std::string content{}, encrypted_data_key{};  // only set in `earlier_releases`
-  bool operator==(const SourceRelease&) const = default;
+  bool operator==(const ThirdPartyRelease&) const = default;
 };
 
 struct ManifestEntry {
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   bool secret = false;
   Revision revision = 0;  // revision of the export; 0 if it is unknown or the config did not exist
   std::string md5 = {};   // MD5 of the exported content; empty if unknown
   bool removed = false;   // the file was removed, and the config must be deleted
-  // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletionMarker. Empty
+  // MD5 of newer content that was proposed in a change request or saved as a draft, or kDeletionMd5Sentinel. Empty
   // if nothing was proposed.
   std::string proposed_md5 = {};
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
   // Only in a migration: the release that has the content of the file, and those before it, oldest first.
-  SourceRelease release = {};
-  std::vector<SourceRelease> earlier_releases = {};
+  ThirdPartyRelease release = {};
+  std::vector<ThirdPartyRelease> earlier_releases = {};
   bool operator==(const ManifestEntry&) const = default;
 };
 
@@ -62,14 +62,14 @@ struct ExportManifest {
 // Whether a segment of the name begins with a dot.
 bool is_hidden_path(std::string_view path);
 // Whether it is a file of an operating system: .DS_Store, __MACOSX/…, ._name, Thumbs.db, desktop.ini.
-bool is_system_file(std::string_view name);
+bool is_os_metadata_file(std::string_view name);
 // Removes these files from a tree, except the ones in the manifest, and returns their names.
-std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const ExportManifest& manifest);
+std::vector<std::string> remove_os_metadata_files(std::vector<ZipEntry>& files, const ExportManifest& manifest);
 
 // prefix_manifest_paths() returns the manifest for a larger tree that contains this tree in `directory`.
-// slice_manifest() returns the manifest for the part of a tree in `directory`. Both adapt the scope of the origin.
+// make_subdirectory_manifest() returns the manifest for the part of a tree in `directory`. Both adapt the scope of the origin.
 ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest manifest);
-ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest);
+ExportManifest make_subdirectory_manifest(std::string_view directory, const ExportManifest& manifest);
 
 // Returns JSON such as:
 //   {"from": {"cluster_id": "…", "place": "dev/shop"},

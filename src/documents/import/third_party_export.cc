@@ -15,7 +15,7 @@
 #include "documents/formats/format.h"
 #include "documents/import/apollo_items.h"
 #include "documents/import/errors.h"
-#include "documents/import/nacos_placement.h"
+#include "documents/import/nacos_import_address.h"
 #include "model/formats.h"
 
 namespace cc {
@@ -36,15 +36,15 @@ void remove_common_directory(std::vector<ZipEntry>& files, ExportManifest& manif
   }
   for (ZipEntry& file : files)
     file.name.erase(0, first.size());
-  manifest = slice_manifest(first.substr(0, first.size() - 1), manifest);
+  manifest = make_subdirectory_manifest(first.substr(0, first.size() - 1), manifest);
 }
 
 // --- Nacos: GROUP/dataId ---
 
-Format nacos_type_to_format(const std::string& type, std::string_view name) {
-  if (const auto format = parse_format(type); format && *format != Format::env) return *format;
-  if (type == "yml") return Format::yaml;
-  return type == "html" ? Format::text : infer_enforced_format(name);
+ConfigFormat nacos_type_to_format(const std::string& type, std::string_view name) {
+  if (const auto format = parse_format(type); format && *format != ConfigFormat::env) return *format;
+  if (type == "yml") return ConfigFormat::yaml;
+  return type == "html" ? ConfigFormat::text : infer_validation_format(name);
 }
 
 // Empty for null.
@@ -53,7 +53,7 @@ std::string scalar_or_empty(const YAML::Node& node) {
 }
 
 std::optional<ExportManifest> read_nacos_metadata(const std::string& content) {
-  if (!validate_syntax(Format::yaml, content)) return std::nullopt;  // limits the input of the parser below
+  if (!validate_syntax(ConfigFormat::yaml, content)) return std::nullopt;  // limits the input of the parser below
   ExportManifest manifest;
   try {
     const YAML::Node metadata = YAML::Load(content)["metadata"];
@@ -85,7 +85,7 @@ Result<> convert_nacos_files(std::vector<ZipEntry>& files, ExportManifest& manif
     const std::size_t slash = file.name.find('/');
     if (slash == std::string::npos) continue;
     const auto [address, problem] =
-        compute_nacos_placement(mappings, target, file.name.substr(0, slash), file.name.substr(slash + 1));
+        resolve_nacos_import_address(mappings, target, file.name.substr(0, slash), file.name.substr(slash + 1));
     if (problem) return fail(*problem);
     std::string name = address.name;
     if (target.cluster.empty()) name = fmt::format("{}/{}", address.cluster, name);
@@ -152,7 +152,7 @@ Result<bool> convert_apollo_files(std::vector<ZipEntry>& files, const ImportTarg
   if (!target.application.empty()) {
     TRY(application, select_name<errors::ApolloExportSeveralApplications>(applications, target.application));
   }
-  const std::map<std::string, std::string> owners = find_public_namespace_owners(files);
+  const std::map<std::string, std::string> owners = find_apollo_public_namespace_owners(files);
   std::vector<ZipEntry> out;
   for (ZipEntry& file : files) {
     const auto config = parse_apollo_export_path(file.name);
@@ -177,7 +177,7 @@ Result<bool> convert_apollo_files(std::vector<ZipEntry>& files, const ImportTarg
 
 }  // namespace
 
-std::map<std::string, std::string> find_public_namespace_owners(const std::vector<ZipEntry>& files) {
+std::map<std::string, std::string> find_apollo_public_namespace_owners(const std::vector<ZipEntry>& files) {
   std::map<std::string, std::string> out;
   for (const ZipEntry& file : files) {
     if (!file.name.ends_with(".appnamespace.metadata")) continue;
@@ -195,7 +195,7 @@ std::map<std::string, std::string> find_public_namespace_owners(const std::vecto
   return out;
 }
 
-bool extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manifest) {
+bool try_extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manifest) {
   const auto it = std::ranges::find_if(files, [](const ZipEntry& file) { return is_third_party_metadata(file.name); });
   if (it == files.end()) return false;
   std::optional<ExportManifest> metadata = it->name == kNacosMetadata               ? read_nacos_metadata(it->content)
@@ -212,9 +212,9 @@ bool extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manife
   return true;
 }
 
-Format detect_nacos_format(const std::string& type, std::string_view name, std::string_view content) {
-  const Format format = nacos_type_to_format(type, name), by_name = infer_enforced_format(name);
-  return format == Format::text && type != "html" && validate_syntax(by_name, content) ? by_name : format;
+ConfigFormat detect_nacos_format(const std::string& type, std::string_view name, std::string_view content) {
+  const ConfigFormat format = nacos_type_to_format(type, name), by_name = infer_validation_format(name);
+  return format == ConfigFormat::text && type != "html" && validate_syntax(by_name, content) ? by_name : format;
 }
 
 bool is_encrypted_in_nacos(std::string_view data_id) {
@@ -228,17 +228,17 @@ bool is_third_party_metadata(std::string_view name) {
 Result<std::string> convert_third_party_export(std::vector<ZipEntry>& files, ExportManifest& manifest,
                                                const ImportTarget& target) {
   if (!manifest.empty()) return "";  // a config-center export, whatever the names of its configs
-  if (extract_nacos_metadata(files, manifest)) {
+  if (try_extract_nacos_metadata(files, manifest)) {
     TRYV(convert_nacos_files(files, manifest, target));
     return "Nacos";
   }
   TRY(const bool is_apollo, convert_apollo_files(files, target));
   if (!is_apollo) return "";
   for (const ZipEntry& file : files) {
-    const Format format = detect_format(file.name, file.content);
+    const ConfigFormat format = detect_format(file.name, file.content);
     manifest.configs[file.name] = {
-        .format = format == Format::json && is_json_with_comments(file.content) ? Format::text : format,
-        .declared_type = std::string(kApolloDeclaredType)};
+        .format = format == ConfigFormat::json && is_json_with_comments(file.content) ? ConfigFormat::text : format,
+        .declared_type = std::string(kApolloNamespaceConfigType)};
   }
   return "Apollo";
 }

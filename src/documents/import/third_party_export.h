@@ -25,7 +25,7 @@ struct ImportTarget {
 
 // Renames the files, removes those that only hold metadata, and records their formats in `manifest`. Returns "Nacos" or
 // "Apollo", or "" for any other tree, which is left unchanged. A tree with a manifest is never changed.
-// * Nacos: each config goes where clients read it (nacos_placement.h). Fails with invalid_argument if the target does
+// * Nacos: each config goes where clients read it (nacos_import_address.h). Fails with invalid_argument if the target does
 //   not allow that.
 // * Apollo: if there are several environments or applications, uses the one named like the target, or fails with
 //   invalid_argument. Public namespaces go to the shared application if the target names no application.
@@ -33,14 +33,14 @@ Result<std::string> convert_third_party_export(std::vector<ZipEntry>& files, Exp
                                                const ImportTarget& target);
 
 // Maps the file name of each public namespace in an Apollo export ("TEST.common.properties") to the owning application.
-std::map<std::string, std::string> find_public_namespace_owners(const std::vector<ZipEntry>& files);
+std::map<std::string, std::string> find_apollo_public_namespace_owners(const std::vector<ZipEntry>& files);
 
 // Whether the tree has the metadata file of a Nacos export. If so, removes it, and lists its formats by GROUP/dataId.
-bool extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manifest);
+bool try_extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manifest);
 
 // The format of a config whose type in Nacos is `type`. Nacos also reports `text` if the user chose no type or an
 // unsupported one, such as `yml`. In that case the file name decides, if the content is valid in that format.
-Format detect_nacos_format(const std::string& type, std::string_view name, std::string_view content);
+ConfigFormat detect_nacos_format(const std::string& type, std::string_view name, std::string_view content);
 // Whether Nacos stores the content of this config encrypted.
 bool is_encrypted_in_nacos(std::string_view data_id);
 

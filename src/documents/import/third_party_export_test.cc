@@ -25,11 +25,11 @@ const std::vector<ZipEntry> kNacos = {
      "metadata:\n- {dataId: order-service, group: DEFAULT_GROUP, type: yaml, appName: '', desc: ''}\n"
      "- {dataId: cipher-aes-pay.properties, group: DEFAULT_GROUP, type: properties}\n"}};
 
-ImportTarget mapped(ImportTarget target, const std::vector<Mapping>& mappings) {
+ImportTarget mapped(ImportTarget target, const std::vector<NameMappingEntry>& mappings) {
   target.load_mappings = [mappings] { return NameMappings(mappings); };
   return target;
 }
-const Mapping kToShop{MappingKind::nacos_group, "DEFAULT_GROUP", "shop"};
+const NameMappingEntry kToShop{NameMappingKind::nacos_group, "DEFAULT_GROUP", "shop"};
 
 TEST(ThirdPartyExport, MapsNacosGroupsToApplicationsWithFormats) {
   auto files = kNacos;
@@ -37,9 +37,9 @@ TEST(ThirdPartyExport, MapsNacosGroupsToApplicationsWithFormats) {
   EXPECT_EQ(convert_third_party_export(files, manifest, {"dev", "", ""}).value(), "Nacos");
   EXPECT_THAT(file_names(files),
               ElementsAre("DEFAULT_GROUP/default/order-service", "DEFAULT_GROUP/default/cipher-aes-pay.properties"));
-  EXPECT_EQ(*manifest.find(files[0].name), (ManifestEntry{.format = Format::yaml, .declared_type = "yaml"}));
+  EXPECT_EQ(*manifest.find(files[0].name), (ManifestEntry{.format = ConfigFormat::yaml, .declared_type = "yaml"}));
   EXPECT_EQ(*manifest.find(files[1].name),
-            (ManifestEntry{.format = Format::properties, .secret = true, .declared_type = "properties"}));
+            (ManifestEntry{.format = ConfigFormat::properties, .secret = true, .declared_type = "properties"}));
 }
 
 TEST(ThirdPartyExport, PutsConfigsOfNacosWhereClientsReadThem) {
@@ -49,14 +49,14 @@ TEST(ThirdPartyExport, PutsConfigsOfNacosWhereClientsReadThem) {
     auto files = kNacos;
     ExportManifest manifest;
     ASSERT_TRUE(convert_third_party_export(
-        files, manifest, mapped(target, {kToShop, {MappingKind::nacos_data_id, "order-service", "a.yaml"}})));
+        files, manifest, mapped(target, {kToShop, {NameMappingKind::nacos_data_id, "order-service", "a.yaml"}})));
     EXPECT_EQ(files[0].name, name);
     EXPECT_NE(manifest.find(name), nullptr);
   }
 }
 
 TEST(ThirdPartyExport, RefusesConfigsOfNacosThatNoClientWouldFind) {
-  const Mapping collision{MappingKind::nacos_data_id, "cipher-aes-pay.properties", "order-service"};
+  const NameMappingEntry collision{NameMappingKind::nacos_data_id, "cipher-aes-pay.properties", "order-service"};
   for (const auto& [target, expected] :
        {std::pair(ImportTarget{"dev", "shop", ""},
                   HasReason("nacos_export_group_not_mapped", {{"group", "DEFAULT_GROUP"}, {"application", "shop"}})),
@@ -99,7 +99,7 @@ TEST(ThirdPartyExport, SelectsTheImportedEnvironmentOfApollo) {
   EXPECT_EQ(convert_third_party_export(files, manifest, {"pro", "", ""}).value(), "Apollo");
   EXPECT_THAT(file_names(files), ElementsAre("shop/default/application.properties", "shop/beijing/routes.yml"));
   EXPECT_EQ(files[0].content, "a = pro\n");
-  EXPECT_EQ(manifest.find(files[0].name)->declared_type, kApolloDeclaredType);
+  EXPECT_EQ(manifest.find(files[0].name)->declared_type, kApolloNamespaceConfigType);
 
   files = kApollo;
   manifest = {};

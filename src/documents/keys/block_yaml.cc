@@ -98,7 +98,7 @@ class BlockYamlScanner {
     std::size_t colon = 0;
     const bool is_quoted = rest.front() == '"' || rest.front() == '\'';
     if (is_quoted) {
-      const std::size_t end = find_quoted_end(rest, 0);
+      const std::size_t end = find_quoted_string_end(rest, 0);
       if (end == std::string_view::npos) return false;
       name = rest.substr(1, end - 2);
       colon = rest.find_first_not_of(kYamlSpaces, end);
@@ -129,7 +129,7 @@ class BlockYamlScanner {
     }
     if (value.empty() || value.front() == '#') return true;
     if (value.front() == '"' || value.front() == '\'') {
-      const std::size_t end = find_quoted_end(value, 0);
+      const std::size_t end = find_quoted_string_end(value, 0);
       return end != std::string_view::npos && strip_comment(value.substr(end)).empty();
     }
     value = strip_comment(value);
@@ -200,7 +200,7 @@ class BlockYamlScanner {
 
 }  // namespace
 
-bool for_each_block_yaml_key(std::string_view content, const std::function<void(const KeyPosition&)>& visit) {
+bool try_for_each_block_yaml_key(std::string_view content, const std::function<void(const KeyPosition&)>& visit) {
   return BlockYamlScanner(content, nullptr).read() && BlockYamlScanner(content, &visit).read();
 }
 

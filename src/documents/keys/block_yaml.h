@@ -11,6 +11,6 @@ namespace cc {
 // Like for_each_key(). Returns false, before any call of `visit`, for YAML that needs a parser: flow mappings, quoted
 // strings of several lines, keys with escapes, and similar. requires: `content` passes validate_syntax() and has no
 // byte order mark.
-bool for_each_block_yaml_key(std::string_view content, const std::function<void(const KeyPosition&)>& visit);
+bool try_for_each_block_yaml_key(std::string_view content, const std::function<void(const KeyPosition&)>& visit);
 
 }  // namespace cc

@@ -14,7 +14,7 @@ using testing::ElementsAre;
 
 std::vector<std::string> scan_block_keys(std::string_view content) {
   std::vector<std::string> out;
-  const bool read = for_each_block_yaml_key(content, [&](const KeyPosition& key) {
+  const bool read = try_for_each_block_yaml_key(content, [&](const KeyPosition& key) {
     out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path));
   });
   return read ? out : std::vector<std::string>{"needs a parser"};
@@ -23,7 +23,7 @@ std::vector<std::string> scan_block_keys(std::string_view content) {
 // Reads the keys with a parser: flow mappings are not supported by the line reader.
 std::vector<std::string> keys_by_parser(const std::string& content) {
   std::vector<std::string> out;
-  for_each_key(Format::yaml, content + "\n---\nlast: {one: 1}\n", [&](const KeyPosition& key) {
+  for_each_key(ConfigFormat::yaml, content + "\n---\nlast: {one: 1}\n", [&](const KeyPosition& key) {
     out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path));
   });
   out.resize(out.size() - std::min<std::size_t>(out.size(), 2));
@@ -101,7 +101,7 @@ TEST(BlockYaml, AgreesWithTheFullParserOrRejects) {
       indent = pick(3) == 0 ? 2 * pick(4) : pick(2) == 0 ? indent + 2 : indent;
       content += std::string(indent, ' ') + chunks[pick(chunks.size())] + (pick(20) == 0 ? "\r\n" : "\n");
     }
-    if (!validate_syntax(Format::yaml, content)) continue;
+    if (!validate_syntax(ConfigFormat::yaml, content)) continue;
     ++compared;
     const auto read = scan_block_keys(content);
     if (read == std::vector<std::string>{"needs a parser"}) continue;

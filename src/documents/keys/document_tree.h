@@ -14,13 +14,13 @@ namespace cc {
 
 struct DocumentTree {
   std::vector<TreeNodePtr> documents;  // without empty documents of YAML
-  bool is_untyped = false;             // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
+  bool has_only_string_values = false;             // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
 };
 // Returns no documents for text and xml. `resolve_scalar` is for YAML. requires: `content` passes validate_syntax()
-DocumentTree parse_document_tree(Format format, std::string_view content,
+DocumentTree parse_document_tree(ConfigFormat format, std::string_view content,
                                  const ScalarResolver& resolve_scalar = resolve_plain_scalar);
 
 // The offset in `content` at which a node of its tree begins.
-std::size_t node_offset(Format format, std::string_view content, std::uint64_t node_position);
+std::size_t source_position_to_offset(ConfigFormat format, std::string_view content, std::uint64_t node_position);
 
 }  // namespace cc

@@ -10,9 +10,9 @@ namespace cc {
 namespace {
 
 // Lists each key and each item with the text at its position: "port@port", "port=80@80".
-void list_nodes(Format format, std::string_view content, const TreeNode& node, std::vector<std::string>& out) {
+void list_nodes(ConfigFormat format, std::string_view content, const TreeNode& node, std::vector<std::string>& out) {
   const auto at = [&](const TreeNode& entry) {
-    const std::string_view rest = content.substr(node_offset(format, content, entry.position));
+    const std::string_view rest = content.substr(source_position_to_offset(format, content, entry.source_position));
     return rest.substr(0, rest.find_first_of(" :=,\n]}"));
   };
   for (const auto& [key, value] : node.children) {
@@ -23,7 +23,7 @@ void list_nodes(Format format, std::string_view content, const TreeNode& node, s
   }
 }
 
-std::vector<std::string> describe_nodes(Format format, std::string_view content) {
+std::vector<std::string> describe_nodes(ConfigFormat format, std::string_view content) {
   std::vector<std::string> out;
   for (const TreeNodePtr& root : parse_document_tree(format, content).documents)
     list_nodes(format, content, *root, out);
@@ -33,30 +33,30 @@ std::vector<std::string> describe_nodes(Format format, std::string_view content)
 using Nodes = std::vector<std::string>;
 
 TEST(DocumentTree, HasThePositionsOfItsNodes) {
-  EXPECT_EQ(describe_nodes(Format::yaml, "a: 1\nserver:\n  hosts: [x, \"y\"]\n"),
+  EXPECT_EQ(describe_nodes(ConfigFormat::yaml, "a: 1\nserver:\n  hosts: [x, \"y\"]\n"),
             (Nodes{"a@a", "=1@1", "server@server", "hosts@hosts", "=x@x", "=y@\"y\""}));
-  EXPECT_EQ(describe_nodes(Format::json, "\xEF\xBB\xBF{\"a\\n\":1, \"b\": {\"c\": [true, null, \"d\"]}, \"e\": 2}"),
+  EXPECT_EQ(describe_nodes(ConfigFormat::json, "\xEF\xBB\xBF{\"a\\n\":1, \"b\": {\"c\": [true, null, \"d\"]}, \"e\": 2}"),
             (Nodes{"a\n@\"a\\n\"", "=1@1", "b@\"b\"", "c@\"c\"", "=true@true", "=d@\"d\"", "e@\"e\"", "=2@2"}));
-  EXPECT_EQ(describe_nodes(Format::toml, "é = 1\n[b]\nc = {d = \"ü\", e = 2}\n"),
+  EXPECT_EQ(describe_nodes(ConfigFormat::toml, "é = 1\n[b]\nc = {d = \"ü\", e = 2}\n"),
             (Nodes{"é@é", "=1@1", "b@b", "c@c", "d@d", "=ü@\"ü\"", "e@e", "=2@2"}));
 }
 
 TEST(DocumentTree, NestsProperties) {
   const std::string_view content = "a.b=1\na.c[0]=x\na.c[1]=y\na.b=2\n";
-  EXPECT_EQ(describe_nodes(Format::properties, content),
+  EXPECT_EQ(describe_nodes(ConfigFormat::properties, content),
             (Nodes{"a@a.c[0", "c@a.c[0", "=x@a.c[0", "=y@a.c[1", "b@a.b", "=2@a.b"}));
-  const DocumentTree tree = parse_document_tree(Format::properties, content);
-  EXPECT_TRUE(tree.is_untyped);
+  const DocumentTree tree = parse_document_tree(ConfigFormat::properties, content);
+  EXPECT_TRUE(tree.has_only_string_values);
   EXPECT_EQ(
-      node_offset(Format::properties, content, tree.documents[0]->children[0].second->children[1].first->position),
+      source_position_to_offset(ConfigFormat::properties, content, tree.documents[0]->children[0].second->children[1].first->source_position),
       content.rfind("a.b"));
 }
 
 TEST(DocumentTree, HasOneRootForEachDocument) {
-  EXPECT_EQ(parse_document_tree(Format::yaml, "a: 1\n---\n---\nb: 2\n").documents.size(), 2);
-  EXPECT_EQ(parse_document_tree(Format::properties, "a=1\n#---\nb=2\n").documents.size(), 2);
-  EXPECT_TRUE(parse_document_tree(Format::text, "a").documents.empty());
-  EXPECT_TRUE(parse_document_tree(Format::yaml, "# nothing\n").documents.empty());
+  EXPECT_EQ(parse_document_tree(ConfigFormat::yaml, "a: 1\n---\n---\nb: 2\n").documents.size(), 2);
+  EXPECT_EQ(parse_document_tree(ConfigFormat::properties, "a=1\n#---\nb=2\n").documents.size(), 2);
+  EXPECT_TRUE(parse_document_tree(ConfigFormat::text, "a").documents.empty());
+  EXPECT_TRUE(parse_document_tree(ConfigFormat::yaml, "# nothing\n").documents.empty());
 }
 
 }  // namespace

@@ -8,11 +8,11 @@ namespace cc {
 
 KeyNames collect_env_file_keys(std::span<const FlatDocumentRef> documents) {
   KeyNames found;
-  if (std::ranges::count(documents, Format::env, &FlatDocumentRef::format) == 0) return found;
+  if (std::ranges::count(documents, ConfigFormat::env, &FlatDocumentRef::format) == 0) return found;
   std::set<std::string_view> seen;
   for (const auto& [format, document] : documents) {
     for (const FlatKeyValue& entry : document->keys)
-      if (seen.insert(entry.key).second && format == Format::env) found.insert(entry.key);
+      if (seen.insert(entry.key).second && format == ConfigFormat::env) found.insert(entry.key);
   }
   return found;
 }

@@ -11,7 +11,7 @@
 namespace cc {
 
 struct FlatDocumentRef {
-  Format format = Format::yaml;
+  ConfigFormat format = ConfigFormat::yaml;
   const FlatDocument* document = nullptr;
 };
 using KeyNames = std::set<std::string, std::less<>>;

@@ -57,7 +57,7 @@ FlatValueType node_value_type(const TreeNode& node) {
 class Flattener {
  public:
   // With `paths`, it works for flatten_verbatim(), and adds those of each document.
-  explicit Flattener(std::vector<VerbatimPaths>* paths) : paths_(paths) {}
+  explicit Flattener(std::vector<QuotedPathsByKey>* paths) : paths_(paths) {}
 
   // `positions`, if not null, receives the TreeNode::position of each value.
   Result<FlatKeyValues> flatten_config(const TreeNode& root, std::vector<std::size_t>* positions) {
@@ -66,8 +66,8 @@ class Flattener {
     verbatim_path_.clear();
     if (paths_ != nullptr) paths_->emplace_back();
     if (root.kind == TreeNodeKind::map) {
-      if (paths_ != nullptr && !root.literal.empty())
-        empty_maps_.push_back({"(tag)", root.literal, FlatValueType::number});
+      if (paths_ != nullptr && !root.source_text.empty())
+        empty_maps_.push_back({"(tag)", root.source_text, FlatValueType::number});
       add_items(root);
     } else {
       verbatim_path_ = path_ = "document";
@@ -102,17 +102,17 @@ class Flattener {
 
   std::string verbatim_name(const TreeNode& key) const {
     const bool needs_quotes = key.kind == TreeNodeKind::string && key.text.find_first_of(".[") != std::string::npos;
-    const std::string& name = key.literal.empty() ? key.text : key.literal;
+    const std::string& name = key.source_text.empty() ? key.text : key.source_text;
     return (verbatim_path_.empty() ? "" : ".") + (needs_quotes ? '"' + name + '"' : name);
   }
 
   FlatKeyValue make_entry(const TreeNode& node, bool is_collection) {
     FlatKeyValue flat{path_, node.text, node_value_type(node)};
     if (paths_ == nullptr) return flat;
-    size_ += verbatim_path_.size() + node.literal.size();
+    size_ += verbatim_path_.size() + node.source_text.size();
     if (verbatim_path_ != path_) paths_->back().insert_or_assign(path_, verbatim_path_);
-    if (node.literal.empty()) return flat;
-    flat.value = node.literal;
+    if (node.source_text.empty()) return flat;
+    flat.value = node.source_text;
     if (is_collection && node.children.empty()) flat.value += node.kind == TreeNodeKind::list ? " []" : " {}";
     if (flat.type != FlatValueType::boolean) flat.type = FlatValueType::number;
     return flat;
@@ -123,19 +123,19 @@ class Flattener {
     size_ += path_.size() + node.text.size() + 1;
     const bool is_collection = node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::list;
     if (is_collection && !node.children.empty()) {
-      if (paths_ != nullptr && !node.literal.empty()) empty_maps_.push_back(make_entry(node, true));
+      if (paths_ != nullptr && !node.source_text.empty()) empty_maps_.push_back(make_entry(node, true));
       add_items(node);
     } else if (node.kind != TreeNodeKind::map || in_list) {
       keys_.push_back(make_entry(node, is_collection));
       // The parser puts a missing value at the next token.
       if (positions_ != nullptr)
-        positions_->push_back(node.kind == TreeNodeKind::null && key != nullptr ? key->position : node.position);
+        positions_->push_back(node.kind == TreeNodeKind::null && key != nullptr ? key->source_position : node.source_position);
     } else {
       empty_maps_.push_back(make_entry(node, true));
     }
   }
 
-  std::vector<VerbatimPaths>* const paths_;
+  std::vector<QuotedPathsByKey>* const paths_;
   std::string path_, verbatim_path_;
   std::size_t size_ = 0;
   FlatKeyValues keys_, empty_maps_;
@@ -204,7 +204,7 @@ FlatDocument make_flat_document(FlatKeyValues keys, std::vector<std::size_t> lin
   };
   for (const FlatKeyValue& entry : document.keys) {
     if (is_directive(entry.key)) document.import_directives.push_back(entry);
-    if (is_legacy_profile_key(entry.key)) add_expressions(by_old_key, entry.value);
+    if (is_legacy_spring_profile_key(entry.key)) add_expressions(by_old_key, entry.value);
     if (!entry.key.starts_with(kActivatePrefix)) continue;
     const std::string name = to_spring_binding_name(std::string_view(entry.key).substr(kActivatePrefix.size()));
     if (name == "oncloudplatform") document.requires_cloud_platform = true;
@@ -277,15 +277,15 @@ class ProfileExpression {
 };
 
 // `with_positions`: FlatDocument::line_numbers gets the TreeNode::position of each value. `paths`: see Flattener.
-Result<FlatDocuments> flatten_documents(Format format, std::string_view content, bool with_positions,
-                                        std::vector<VerbatimPaths>* paths) {
+Result<FlatDocuments> flatten_documents(ConfigFormat format, std::string_view content, bool with_positions,
+                                        std::vector<QuotedPathsByKey>* paths) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   FlatDocuments documents;
   std::vector<std::size_t> positions;
   std::vector<std::size_t>* const positions_out = with_positions ? &positions : nullptr;
-  if (is_untyped_format(format)) {
+  if (is_key_value_format(format)) {
     std::size_t size = 0, first = 0;
-    for (FlatKeyValues& keys : parse_untyped_documents(format, content, positions_out)) {
+    for (FlatKeyValues& keys : parse_key_value_documents(format, content, positions_out)) {
       for (const FlatKeyValue& entry : keys)
         size += entry.key.size() + entry.value.size();
       if (size > kMaxFlattenedBytes) return fail(flattened_too_large_error());
@@ -297,9 +297,9 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
     return documents;
   }
   std::vector<TreeNodePtr> trees;
-  if (format == Format::yaml) trees = parse_yaml_trees(content);
-  if (format == Format::json) trees.push_back(parse_json_tree(content, with_positions));
-  if (format == Format::toml) trees.push_back(parse_toml_tree(content));
+  if (format == ConfigFormat::yaml) trees = parse_yaml_trees(content);
+  if (format == ConfigFormat::json) trees.push_back(parse_json_tree(content, with_positions));
+  if (format == ConfigFormat::toml) trees.push_back(parse_toml_tree(content));
   Flattener flattener(paths);
   for (const TreeNodePtr& tree : trees) {
     if (!tree || tree->kind == TreeNodeKind::null) continue;
@@ -310,8 +310,8 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
   return documents;
 }
 
-Result<FlatDocuments> flatten_and_number_lines(Format format, std::string_view content,
-                                               std::vector<VerbatimPaths>* paths) {
+Result<FlatDocuments> flatten_and_number_lines(ConfigFormat format, std::string_view content,
+                                               std::vector<QuotedPathsByKey>* paths) {
   TRY(FlatDocuments documents, flatten_documents(format, content, true, paths));
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   std::vector<std::size_t> starts{0};
@@ -319,7 +319,7 @@ Result<FlatDocuments> flatten_and_number_lines(Format format, std::string_view c
     starts.push_back(at + 1);
   for (FlatDocument& document : documents) {
     for (std::size_t& position : document.line_numbers) {
-      position = format == Format::toml
+      position = format == ConfigFormat::toml
                      ? std::max<std::size_t>(position >> 32, 1)
                      : static_cast<std::size_t>(std::ranges::upper_bound(starts, position) - starts.begin());
     }
@@ -334,22 +334,22 @@ std::string format_key_segment(const TreeNode& key) {
   return "[" + (key.kind == TreeNodeKind::null ? std::string("null") : to_java_string(key)) + "]";
 }
 
-Result<FlatDocuments> flatten_config(Format format, std::string_view content) {
+Result<FlatDocuments> flatten_config(ConfigFormat format, std::string_view content) {
   return flatten_documents(format, content, false, nullptr);
 }
 
-Result<FlatDocuments> flatten_config_with_lines(Format format, std::string_view content) {
+Result<FlatDocuments> flatten_config_with_lines(ConfigFormat format, std::string_view content) {
   return flatten_and_number_lines(format, content, nullptr);
 }
 
-Result<VerbatimKeys> flatten_verbatim(Format format, std::string_view content) {
-  VerbatimKeys written;
-  TRY(written.documents, flatten_and_number_lines(format, content, &written.paths));
-  written.paths.resize(written.documents.size());
+Result<VerbatimFlatConfig> flatten_verbatim(ConfigFormat format, std::string_view content) {
+  VerbatimFlatConfig written;
+  TRY(written.documents, flatten_and_number_lines(format, content, &written.quoted_paths));
+  written.quoted_paths.resize(written.documents.size());
   return written;
 }
 
-bool is_legacy_profile_key(std::string_view key) {
+bool is_legacy_spring_profile_key(std::string_view key) {
   constexpr std::string_view kItem = "spring.profiles[";
   if (!key.starts_with(kItem)) return key == "spring.profiles";
   return key.ends_with(']') && key.find_first_not_of("0123456789", kItem.size()) == key.size() - 1;
@@ -375,7 +375,7 @@ bool should_merge_document(const FlatDocument& document, std::span<const std::st
   return document.has_legacy_profile_key || matches_profiles(document, profiles);
 }
 
-void merge_keys(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles) {
+void merge_documents_into(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles) {
   const bool is_first = keys.empty();
   std::size_t merged = 0;
   for (const FlatDocument& document : documents) {

@@ -56,21 +56,21 @@ using FlatDocuments = std::vector<FlatDocument>;
 // Maximum size of all keys and values of a config in bytes. Repeated aliases and long keys can exceed it.
 constexpr std::size_t kMaxFlattenedBytes = 32u << 20;
 
-constexpr bool can_flatten(Format format) noexcept {
-  return format != Format::xml && format != Format::text;
+constexpr bool can_flatten(ConfigFormat format) noexcept {
+  return format != ConfigFormat::xml && format != ConfigFormat::text;
 }
 // Returns true if the format is a plain list of names and string values.
-constexpr bool is_untyped_format(Format format) noexcept {
-  return format == Format::properties || format == Format::env;
+constexpr bool is_key_value_format(ConfigFormat format) noexcept {
+  return format == ConfigFormat::properties || format == ConfigFormat::env;
 }
 // Parses `content` and returns the keys of each document. Fails with exhausted if they exceed kMaxFlattenedBytes.
 // requires: `content` passes validate_syntax()
-Result<FlatDocuments> flatten_config(Format format, std::string_view content);
+Result<FlatDocuments> flatten_config(ConfigFormat format, std::string_view content);
 // Like flatten_config(), but also fills in `line_numbers`. A YAML alias gets the line of its anchor.
-Result<FlatDocuments> flatten_config_with_lines(Format format, std::string_view content);
+Result<FlatDocuments> flatten_config_with_lines(ConfigFormat format, std::string_view content);
 
 // Returns true for `spring.profiles` and the items of that list.
-bool is_legacy_profile_key(std::string_view key);
+bool is_legacy_spring_profile_key(std::string_view key);
 // Fails with invalid_argument if one of `profile_expressions` is not a valid expression.
 Result<> check_profile_expressions(const FlatDocument& document);
 // Returns true if the document applies to the active `profiles`. Pass {"default"} if the application sets none.
@@ -79,6 +79,6 @@ bool matches_profiles(const FlatDocument& document, std::span<const std::string>
 bool should_merge_document(const FlatDocument& document, std::span<const std::string> profiles);
 // Adds the keys of the documents for which should_merge_document() is true. The value added last wins; a key keeps its
 // position.
-void merge_keys(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
+void merge_documents_into(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
 
 }  // namespace cc

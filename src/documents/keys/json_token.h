@@ -13,7 +13,7 @@
 namespace cc {
 
 // The position of the next key, value or bracket at or after `pos`; the end of the text if there is none.
-inline std::size_t find_json_token(std::string_view content, std::size_t pos) {
+inline std::size_t find_next_json_token(std::string_view content, std::size_t pos) {
   return std::min(content.find_first_not_of(" \t\r\n,:", pos), content.size());
 }
 

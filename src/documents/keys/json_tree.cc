@@ -56,7 +56,7 @@ class JsonTreeBuilder {
   // The parser reports tokens in the order of the text, but without positions.
   std::uint64_t consume_token() {
     if (content.empty()) return 0;
-    const std::size_t begin = find_json_token(content, pos_);
+    const std::size_t begin = find_next_json_token(content, pos_);
     pos_ = skip_json_token(content, begin);
     return begin;
   }
@@ -69,7 +69,7 @@ class JsonTreeBuilder {
     return add(resolve_plain_scalar(std::exchange(text_, {}), consume_token()));
   }
   bool begin(TreeNodeKind kind) {
-    open_.push_back({.node = {.kind = kind, .position = consume_token()}});
+    open_.push_back({.node = {.kind = kind, .source_position = consume_token()}});
     return true;
   }
   bool end() {

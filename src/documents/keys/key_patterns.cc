@@ -62,7 +62,7 @@ bool KeyPatterns::matches(std::string_view key) const {
   return last_match_verdict(key).value_or(false);
 }
 
-std::optional<bool> KeyPatterns::match_verdict(std::string_view key) const {
+std::optional<bool> KeyPatterns::try_match(std::string_view key) const {
   std::optional<bool> list_match;
   for (const std::size_t at : find_list_index_offsets(key)) {
     if (const auto match = last_match_verdict(key.substr(0, at))) list_match = match;
@@ -72,8 +72,8 @@ std::optional<bool> KeyPatterns::match_verdict(std::string_view key) const {
   return key_match ? key_match : list_match;
 }
 
-bool KeyPatterns::matches_key_or_list(std::string_view key) const {
-  return match_verdict(key).value_or(false);
+bool KeyPatterns::matches_key_or_parent_list(std::string_view key) const {
+  return try_match(key).value_or(false);
 }
 
 Result<> validate_key_patterns(std::span<const std::string> patterns) {

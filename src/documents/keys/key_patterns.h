@@ -22,9 +22,9 @@ class KeyPatterns {
   // `key` is named as by flatten_config().
   bool matches(std::string_view key) const;
   // Whether the key or a list that contains it is selected: "hosts" selects "hosts[0]".
-  bool matches_key_or_list(std::string_view key) const;
-  // Like matches_key_or_list(), but returns nullopt if no pattern matches.
-  std::optional<bool> match_verdict(std::string_view key) const;
+  bool matches_key_or_parent_list(std::string_view key) const;
+  // Like matches_key_or_parent_list(), but returns nullopt if no pattern matches.
+  std::optional<bool> try_match(std::string_view key) const;
 
  private:
   struct Pattern {

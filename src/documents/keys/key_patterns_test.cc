@@ -38,9 +38,9 @@ TEST(PropertyPatterns, UseTheLastMatch) {
 TEST(PropertyPatterns, SelectAListWithItsItems) {
   const KeyPatterns hosts = patterns({"*hosts"});
   EXPECT_FALSE(hosts.matches("redis.hosts[0]"));
-  EXPECT_TRUE(hosts.matches_key_or_list("redis.hosts[0]"));
-  EXPECT_TRUE(hosts.matches_key_or_list("hosts[3].port"));
-  EXPECT_FALSE(hosts.matches_key_or_list("hosts.port"));
+  EXPECT_TRUE(hosts.matches_key_or_parent_list("redis.hosts[0]"));
+  EXPECT_TRUE(hosts.matches_key_or_parent_list("hosts[3].port"));
+  EXPECT_FALSE(hosts.matches_key_or_parent_list("hosts.port"));
   EXPECT_EQ(find_list_index_offset("a[x][12].b"), 4u);
   EXPECT_EQ(find_list_index_offset("a[]b[1"), std::string_view::npos);
   EXPECT_EQ(find_list_index_offsets("hosts[0][1].name"), (std::vector<std::size_t>{5, 8}));
@@ -59,9 +59,9 @@ TEST(PropertyPatterns, RejectInvalidPatterns) {
 
 TEST(PropertyPatterns, DecideOnlyAboutKeysThatTheyMatch) {
   const KeyPatterns keys = patterns({"*.region", "!mirrors"});
-  EXPECT_EQ(keys.match_verdict("s3.region"), std::optional(true));
-  EXPECT_EQ(keys.match_verdict("mirrors[0]"), std::optional(false));
-  EXPECT_FALSE(keys.match_verdict("pool").has_value());
+  EXPECT_EQ(keys.try_match("s3.region"), std::optional(true));
+  EXPECT_EQ(keys.try_match("mirrors[0]"), std::optional(false));
+  EXPECT_FALSE(keys.try_match("pool").has_value());
 }
 
 }  // namespace

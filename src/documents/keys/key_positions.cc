@@ -80,7 +80,7 @@ class YamlKeyHandler : public YAML::EventHandler {
                 const std::string& parsed_text) override {
     if (inside_key_ != 0) return;
     if (!path_.at_key()) return path_.value(line_number(mark));
-    const std::string text = restore_scalar_text(parsed_text);
+    const std::string text = postprocess_yaml_scalar(parsed_text);
     const bool is_text = tag != "?" || resolve_plain_scalar(text)->kind == TreeNodeKind::string;
     path_.key(is_text ? text : "[" + text + "]", line_number(mark));
   }
@@ -140,7 +140,7 @@ void for_each_json_key(std::string_view content, const KeyVisitor& visit) {
   KeyPathTracker path(visit);
   LineCounter lines(content);
   std::size_t end = 0;
-  for (std::size_t begin = find_json_token(content, 0); begin < content.size(); begin = find_json_token(content, end)) {
+  for (std::size_t begin = find_next_json_token(content, 0); begin < content.size(); begin = find_next_json_token(content, end)) {
     const char c = content[begin];
     end = skip_json_token(content, begin);
     if (c == '}' || c == ']') {
@@ -175,10 +175,10 @@ void for_each_toml_key(const toml::node& node, KeyPathTracker& path) {
   }
 }
 
-void for_each_property(Format format, std::string_view content, const KeyVisitor& visit) {
+void for_each_property(ConfigFormat format, std::string_view content, const KeyVisitor& visit) {
   std::vector<std::size_t> offsets;
   LineCounter lines(content);
-  const std::vector<FlatKeyValues> documents = parse_untyped_documents(format, content, &offsets);
+  const std::vector<FlatKeyValues> documents = parse_key_value_documents(format, content, &offsets);
   auto offset = offsets.begin();
   for (const FlatKeyValues& keys : documents) {
     for (const FlatKeyValue& entry : keys)
@@ -188,12 +188,12 @@ void for_each_property(Format format, std::string_view content, const KeyVisitor
 
 }  // namespace
 
-void for_each_key(Format format, std::string_view content, const KeyVisitor& visit) {
+void for_each_key(ConfigFormat format, std::string_view content, const KeyVisitor& visit) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  if (format == Format::yaml && !for_each_block_yaml_key(content, visit)) for_each_parsed_yaml_key(content, visit);
-  if (format == Format::json) for_each_json_key(content, visit);
-  if (is_untyped_format(format)) for_each_property(format, content, visit);
-  if (format != Format::toml) return;
+  if (format == ConfigFormat::yaml && !try_for_each_block_yaml_key(content, visit)) for_each_parsed_yaml_key(content, visit);
+  if (format == ConfigFormat::json) for_each_json_key(content, visit);
+  if (is_key_value_format(format)) for_each_property(format, content, visit);
+  if (format != ConfigFormat::toml) return;
   const toml::parse_result parsed = toml::parse(content);
   KeyPathTracker path(visit);
   if (parsed) for_each_toml_key(parsed.table(), path);

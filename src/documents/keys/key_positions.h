@@ -19,6 +19,6 @@ struct KeyPosition {
 
 // Calls `visit` for each key and each item of a list, in the order of the document. The contents of an alias are not
 // repeated. Makes no calls for text and xml. requires: `content` passes validate_syntax()
-void for_each_key(Format format, std::string_view content, const std::function<void(const KeyPosition&)>& visit);
+void for_each_key(ConfigFormat format, std::string_view content, const std::function<void(const KeyPosition&)>& visit);
 
 }  // namespace cc

@@ -199,7 +199,7 @@ NestedNode nest_keys(const FlatKeyValues& keys) {
 
 TreeNodePtr nested_to_tree(const NestedNode& node) {
   if (node.value) return make_string_node(std::string(*node.value), node.position);
-  TreeNode out{.kind = node.is_list ? TreeNodeKind::list : TreeNodeKind::map, .position = node.position};
+  TreeNode out{.kind = node.is_list ? TreeNodeKind::list : TreeNodeKind::map, .source_position = node.position};
   for (const auto& [name, item] : node.items)
     out.children.emplace_back(node.is_list ? nullptr : make_string_node(name, item->position), nested_to_tree(*item));
   return std::make_shared<const TreeNode>(std::move(out));
@@ -260,20 +260,20 @@ Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLo
   PlaceholderResolver resolver(lookup, max_bytes);
   std::string out = resolver.resolve(text);
   if (!resolver.is_too_large()) return out;
-  return fail(errors::ResolvedTextTooLarge{.limit = format_size(max_bytes)});
+  return fail(errors::ResolvedTextTooLarge{.limit = format_byte_size(max_bytes)});
 }
 
 Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeyValues& keys) {
   return resolve_text_placeholders(text, make_key_lookup(keys));
 }
 
-TreeNodePtr build_nested_tree(const FlatKeyValues& keys, std::span<const std::size_t> offsets) {
+TreeNodePtr build_nested_tree(const FlatKeyValues& keys, std::span<const std::size_t> key_offsets) {
   std::unordered_map<std::string_view, std::size_t> last;
   for (std::size_t i = 0; i < keys.size(); ++i)
     last[keys[i].key] = i;
   NestedNode root;
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (last[keys[i].key] == i) add_nested(root, keys[i], offsets[i]);
+    if (last[keys[i].key] == i) add_nested(root, keys[i], key_offsets[i]);
   }
   return nested_to_tree(root);
 }

@@ -16,7 +16,7 @@ TEST(NestedKeysTest, NestsFlatKeys) {
   EXPECT_EQ(to_nested_yaml(keys),
             "server:\n  port: 8080\n  hosts:\n    - a\n    -\n      name: \"b c\"\n\"on\": true\ncode: \"0123\"\n"
             "m:\n  \"[a.b/c]\": x\n");
-  EXPECT_EQ(flatten_config(Format::yaml, to_nested_yaml(keys)).value().at(0).keys.size(), keys.size());
+  EXPECT_EQ(flatten_config(ConfigFormat::yaml, to_nested_yaml(keys)).value().at(0).keys.size(), keys.size());
   EXPECT_EQ(to_nested_json({{"a", "1"}}), R"({"a":"1"})");
   EXPECT_EQ(to_nested_yaml({{"a", "true"}}), "a: \"true\"\n");
   EXPECT_EQ(to_nested_yaml({}), "{}\n");
@@ -53,7 +53,7 @@ TEST(NestedKeysTest, KeepsPlaceholdersThatAreNestedTooDeeply) {
 
 TEST(PropertiesTextTest, RoundTrips) {
   const FlatKeyValues keys{{"a b=c", " x:\ty\n"}, {"中", "文 \\"}, {"#k", ""}};
-  EXPECT_EQ(flatten_config(Format::properties, format_properties(keys)).value().at(0).keys, keys);
+  EXPECT_EQ(flatten_config(ConfigFormat::properties, format_properties(keys)).value().at(0).keys, keys);
 }
 
 }  // namespace

@@ -162,8 +162,8 @@ class PropertiesParser {
 
 }  // namespace
 
-std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vector<std::size_t>* offsets) {
-  return PropertiesParser(content, offsets).read();
+std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vector<std::size_t>* key_offsets) {
+  return PropertiesParser(content, key_offsets).read();
 }
 
 }  // namespace cc

@@ -197,41 +197,41 @@ std::optional<std::string> normalize_yaml_float(std::string_view text) {
   return format_java_double(sign * value);
 }
 
-TreeNodePtr make_string_node(std::string text, std::uint64_t position, std::string_view literal) {
+TreeNodePtr make_string_node(std::string text, std::uint64_t source_position, std::string_view source_text) {
   return std::make_shared<const TreeNode>(TreeNode{
-      .kind = TreeNodeKind::string, .text = std::move(text), .position = position, .literal = std::string(literal)});
+      .kind = TreeNodeKind::string, .text = std::move(text), .source_position = source_position, .source_text = std::string(source_text)});
 }
 
-TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t position, std::string_view literal) {
+TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t source_position, std::string_view source_text) {
   return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::number_or_bool,
                                                    .text = std::move(text),
-                                                   .position = position,
-                                                   .literal = std::string(literal)});
+                                                   .source_position = source_position,
+                                                   .source_text = std::string(source_text)});
 }
 
-TreeNodePtr make_null_node(std::uint64_t position) {
-  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::null, .position = position});
+TreeNodePtr make_null_node(std::uint64_t source_position) {
+  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::null, .source_position = source_position});
 }
 
-TreeNodePtr resolve_plain_scalar(std::string_view text, std::uint64_t position) {
+TreeNodePtr resolve_plain_scalar(std::string_view text, std::uint64_t source_position) {
   constexpr std::array<std::string_view, 5> kNull{"", "~", "null", "Null", "NULL"};
   constexpr std::array<std::string_view, 9> kTrue{"yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"};
   constexpr std::array<std::string_view, 9> kFalse{"no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"};
   const auto is_one_of = [text](const auto& words) { return std::ranges::find(words, text) != words.end(); };
-  if (is_one_of(kNull)) return make_null_node(position);
-  if (is_one_of(kTrue)) return make_number_or_bool_node("true", position, text);
-  if (is_one_of(kFalse)) return make_number_or_bool_node("false", position, text);
-  if (auto number = normalize_yaml_int(text)) return make_number_or_bool_node(*std::move(number), position, text);
-  if (is_float(text)) return make_number_or_bool_node(*normalize_yaml_float(text), position, text);
-  return make_string_node(std::string(text), position, is_ambiguous_scalar(text) ? text : "");
+  if (is_one_of(kNull)) return make_null_node(source_position);
+  if (is_one_of(kTrue)) return make_number_or_bool_node("true", source_position, text);
+  if (is_one_of(kFalse)) return make_number_or_bool_node("false", source_position, text);
+  if (auto number = normalize_yaml_int(text)) return make_number_or_bool_node(*std::move(number), source_position, text);
+  if (is_float(text)) return make_number_or_bool_node(*normalize_yaml_float(text), source_position, text);
+  return make_string_node(std::string(text), source_position, is_ambiguous_scalar(text) ? text : "");
 }
 
 bool is_safe_unquoted_string(std::string_view text) {
   const TreeNodePtr node = resolve_plain_scalar(text);
-  return node->kind == TreeNodeKind::string && node->literal.empty() && !text.starts_with('!');
+  return node->kind == TreeNodeKind::string && node->source_text.empty() && !text.starts_with('!');
 }
 
-std::string normalize_literal(std::string_view literal) {
+std::string normalize_scalar_literal(std::string_view literal) {
   return resolve_plain_scalar(literal)->text;
 }
 

@@ -23,7 +23,7 @@ std::string inner_scope(const std::string& outer, std::string_view name) {
   return name.empty() || outer.size() + name.size() > kMaxScopeLength ? outer : outer + std::string(name) + ".";
 }
 
-// Makes TextValue::indexed_scope. Only elements with values are counted, so that the indexes have no gaps.
+// Makes TextAssignment::indexed_parent_path. Only elements with values are counted, so that the indexes have no gaps.
 class BlockStack {
  public:
   void open(std::string_view name) { names_.emplace_back(name); }
@@ -59,31 +59,31 @@ std::string_view bare_value(std::string_view raw) {
 }
 
 // A line without a name, such as "10.0.0.1 db", is all value.
-TextValue parse_value_line(std::string_view line) {
+TextAssignment parse_value_line(std::string_view line) {
   std::string_view rest = line;
   for (const std::string_view keyword : {"export ", "const ", "define(", "- "})
     if (rest.starts_with(keyword)) rest.remove_prefix(keyword.size());
   rest = skip_any(rest, " $\"'");
-  if (const std::string_view directive = parse_directive_prefix(rest); !directive.empty()) {
+  if (const std::string_view directive = directive_text_before_value(rest); !directive.empty()) {
     std::string name;
     for (const char c : directive)
       if (c != '"' && c != '\'' && !(kTextWhitespace.contains(c) && name.ends_with(' ')))
         name += kTextWhitespace.contains(c) ? ' ' : c;
     const std::string_view raw = skip_any(rest.substr(directive.size()), " \t=");
-    return {.scope = {}, .name = std::move(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
+    return {.parent_path = {}, .name = std::move(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
   }
   const std::string_view name = rest.substr(0, rest.find_first_not_of(kTextNameChars));
   const std::string_view after = skip_any(rest.substr(name.size()), "\"'"), sign = skip_any(after, " \t");
   const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||
                         (sign.starts_with(':') && after.size() < rest.size() - name.size());
   if (name.empty() || (!has_sign && sign.size() == after.size()) || classify_value("", name) != ValueKind::ordinary)
-    return {.scope = {}, .name = std::string(kUnnamedLineKey), .raw_value = line, .value = line, .entry_text = {}};
+    return {.parent_path = {}, .name = std::string(kValueOnlyLineKey), .raw_value = line, .value = line, .entry_text = {}};
   const std::string_view raw = has_sign ? skip_any(sign.substr(sign.starts_with("=>") ? 2 : 1), " \t") : sign;
-  return {.scope = {}, .name = std::string(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
+  return {.parent_path = {}, .name = std::string(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
 }
 
-std::vector<TextValue> extract_line_values(std::string_view content) {
-  std::vector<TextValue> values;
+std::vector<TextAssignment> extract_line_values(std::string_view content) {
+  std::vector<TextAssignment> values;
   std::vector<std::string> scopes{""};
   BlockStack blocks;
   for (std::size_t begin = 0, end = 0; begin < content.size(); begin = end + 1) {
@@ -110,9 +110,9 @@ std::vector<TextValue> extract_line_values(std::string_view content) {
       scopes.pop_back();
       blocks.close();
     } else {
-      TextValue& value = values.emplace_back(parse_value_line(line));
-      value.scope = scopes.back();
-      value.indexed_scope = blocks.path();
+      TextAssignment& value = values.emplace_back(parse_value_line(line));
+      value.parent_path = scopes.back();
+      value.indexed_parent_path = blocks.path();
       const std::size_t line_end = begin > 1 && content[begin - 2] == '\r' ? 2 : std::min<std::size_t>(begin, 1);
       value.entry_text = {content.data() + begin - line_end, line.data() + line.size()};
     }
@@ -124,7 +124,7 @@ class XmlValueScanner {
  public:
   explicit XmlValueScanner(std::string_view content) : content_(content) {}
 
-  std::vector<TextValue> read() {
+  std::vector<TextAssignment> read() {
     while ((pos_ = content_.find('<', pos_)) != std::string_view::npos) {
       const std::string_view rest = content_.substr(pos_);
       if (rest.starts_with("<!--")) {
@@ -181,8 +181,8 @@ class XmlValueScanner {
     element.text = pos_;
     blocks_.open(element.name);
     for (std::size_t i = element.first_value; i < values_.size(); ++i) {
-      values_[i].scope = element.scope + "@";
-      values_[i].indexed_scope = blocks_.path() + "@";
+      values_[i].parent_path = element.scope + "@";
+      values_[i].indexed_parent_path = blocks_.path() + "@";
     }
     open_.back().has_children = true;
     open_.push_back(std::move(element));
@@ -213,20 +213,20 @@ class XmlValueScanner {
   std::size_t pos_ = 0;
   std::vector<Element> open_{Element{}};
   BlockStack blocks_;
-  std::vector<TextValue> values_;
+  std::vector<TextAssignment> values_;
 };
 
 }  // namespace
 
-std::vector<TextValue> extract_text_values(Format format, std::string_view content) {
+std::vector<TextAssignment> extract_text_assignments(ConfigFormat format, std::string_view content) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  return format == Format::xml ? XmlValueScanner(content).read() : extract_line_values(content);
+  return format == ConfigFormat::xml ? XmlValueScanner(content).read() : extract_line_values(content);
 }
 
-std::string format_replacement_value(Format format, const TextValue& original, std::string_view value) {
+std::string format_replacement_value(ConfigFormat format, const TextAssignment& original, std::string_view value) {
   std::string out(original.raw_value.begin(), original.value.begin());
   for (const char c : value) {
-    if (format == Format::xml && std::string_view("&<>\"'").contains(c)) {
+    if (format == ConfigFormat::xml && std::string_view("&<>\"'").contains(c)) {
       out += "&#" + std::to_string(static_cast<int>(c)) + ";";
     } else {
       out += c;

@@ -12,22 +12,22 @@
 namespace cc {
 
 // The name given to a line that has only a value.
-inline constexpr std::string_view kUnnamedLineKey = "(line)";
+inline constexpr std::string_view kValueOnlyLineKey = "(line)";
 
-struct TextValue {
-  std::string scope;            // the elements, blocks or section around it: "server.location /api."
+struct TextAssignment {
+  std::string parent_path;            // the elements, blocks or section around it: "server.location /api."
   std::string name;             // scope + name is its key, which can occur several times
   std::string_view raw_value;   // the part of the text to replace, in a line with its quotes and comment
   std::string_view value;  // without quotes and comment
   std::string_view entry_text;  // the whole line, attribute or element, with the line end or whitespace before it
-  std::string indexed_scope{};  // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
+  std::string indexed_parent_path{};  // like `parent_path`, but as a flat key that tells equal elements apart: "server[1].db[0]."
 };
 
 // Returns the values in document order. The result points into `content`.
 // requires: `content` passes validate_syntax()
-std::vector<TextValue> extract_text_values(Format format, std::string_view content);
+std::vector<TextAssignment> extract_text_assignments(ConfigFormat format, std::string_view content);
 
 // Returns the text that must replace `original.raw_value` to change it to `value`.
-std::string format_replacement_value(Format format, const TextValue& original, std::string_view value);
+std::string format_replacement_value(ConfigFormat format, const TextAssignment& original, std::string_view value);
 
 }  // namespace cc

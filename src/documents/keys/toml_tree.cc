@@ -35,14 +35,14 @@ std::uint64_t pack_toml_position(const toml::source_region& region) {
 TreeNodePtr convert_toml_node(const toml::node& node);
 
 TreeNode convert_toml_array(const toml::array& array) {
-  TreeNode out{.kind = TreeNodeKind::list, .position = pack_toml_position(array.source())};
+  TreeNode out{.kind = TreeNodeKind::list, .source_position = pack_toml_position(array.source())};
   for (const toml::node& item : array)
     out.children.emplace_back(nullptr, convert_toml_node(item));
   return out;
 }
 
 TreeNode convert_toml_table(const toml::table& table) {
-  TreeNode out{.kind = TreeNodeKind::map, .position = pack_toml_position(table.source())};
+  TreeNode out{.kind = TreeNodeKind::map, .source_position = pack_toml_position(table.source())};
   for (const auto& [key, value] : members_in_source_order(table))
     out.children.emplace_back(make_string_node(std::string(key->str()), pack_toml_position(key->source())),
                               convert_toml_node(*value));

@@ -24,16 +24,16 @@ struct TreeNode {
   TreeNodeKind kind = TreeNodeKind::null;
   std::string text{};
   std::vector<std::pair<TreeNodePtr, TreeNodePtr>> children{};  // key, value; the keys of a list are null
-  std::uint64_t position = 0;  // position in the text, for node_offset() in document_tree.h
+  std::uint64_t source_position = 0;  // position in the text, for source_position_to_offset() in document_tree.h
   // A scalar's source text if parsers can disagree about it, or the tag of a list or map. Used by verbatim_keys.h.
-  std::string literal{};
+  std::string source_text{};
 };
 
-TreeNodePtr make_string_node(std::string text, std::uint64_t position = 0, std::string_view literal = {});
-TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t position = 0, std::string_view literal = {});
-TreeNodePtr make_null_node(std::uint64_t position = 0);
+TreeNodePtr make_string_node(std::string text, std::uint64_t source_position = 0, std::string_view source_text = {});
+TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t source_position = 0, std::string_view source_text = {});
+TreeNodePtr make_null_node(std::uint64_t source_position = 0);
 // An unquoted scalar of YAML 1.1: a number, true, false, null or text.
-TreeNodePtr resolve_plain_scalar(std::string_view text, std::uint64_t position = 0);
+TreeNodePtr resolve_plain_scalar(std::string_view text, std::uint64_t source_position = 0);
 // A function like resolve_plain_scalar(), for the rules of another parser.
 using ScalarResolver = std::function<TreeNodePtr(std::string_view text, std::uint64_t position)>;
 // Convert the values of !!int and !!float. nullopt if the text is not such a number.
@@ -52,16 +52,16 @@ std::vector<TreeNodePtr> parse_yaml_trees(
 TreeNodePtr parse_json_tree(std::string_view content,
                             bool with_positions = false);  // positions need a second pass over the text
 TreeNodePtr parse_toml_tree(std::string_view content);
-// `offsets`, if not null, receives the start of the line of each key, in the order of the keys. Once the keys
+// `key_offsets`, if not null, receives the start of the line of each key, in the order of the keys. Once the keys
 // of lists exceed kMaxFlattenedBytes, the rest of each list is one item.
-std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vector<std::size_t>* offsets = nullptr);
+std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vector<std::size_t>* key_offsets = nullptr);
 
-// Like parse_properties(), but for any format that satisfies is_untyped_format().
-std::vector<FlatKeyValues> parse_untyped_documents(Format format, std::string_view content,
-                                                   std::vector<std::size_t>* offsets);
+// Like parse_properties(), but for any format that satisfies is_key_value_format().
+std::vector<FlatKeyValues> parse_key_value_documents(ConfigFormat format, std::string_view content,
+                                                   std::vector<std::size_t>* key_offsets);
 
-// Converts flat keys to nested ones, as nested_keys.h does; the last of equal keys is used. `offsets`: the position
+// Converts flat keys to nested ones, as nested_keys.h does; the last of equal keys is used. `key_offsets`: the position
 // of each key.
-TreeNodePtr build_nested_tree(const FlatKeyValues& keys, std::span<const std::size_t> offsets);
+TreeNodePtr build_nested_tree(const FlatKeyValues& keys, std::span<const std::size_t> key_offsets);
 
 }  // namespace cc

@@ -190,7 +190,7 @@ bool is_listen_address(std::string_view text) {
 ValueKind classify_part(std::string_view part) {
   constexpr std::size_t kMinToken = 20;
   if (is_listen_address(part)) return ValueKind::ordinary;
-  if (is_uuid_value(part)) return ValueKind::account;
+  if (is_uuid_value(part)) return ValueKind::account_name;
   const auto begins = [&](std::string_view beginning) { return part.starts_with(beginning); };
   if (looks_generated(part, kMinToken) || (part.size() >= kMinToken && any_part(kTokenPrefixes, " ", begins)))
     return ValueKind::secret;
@@ -300,7 +300,7 @@ ValueKind classify_by_name(std::string_view key, std::string_view value) {
   const KeySuffix suffix = parse_key_suffix(key);
   if (is_in_word_list(suffix.before, "level") || key.starts_with("logging.level.")) return ValueKind::ordinary;
   if (is_secret_key(suffix, value)) return ValueKind::secret;
-  if (is_account_key(suffix, value)) return ValueKind::account;
+  if (is_account_key(suffix, value)) return ValueKind::account_name;
   return is_address_key(suffix, value) ? ValueKind::network_address : ValueKind::ordinary;
 }
 
@@ -340,7 +340,7 @@ bool has_password_entry(std::string_view text) {
     // Within a line only JSON counts, and not a label as in up{secret="a"}.
     const bool begins_line = entry.data() == text.data() || *(entry.data() - 1) == '\n';
     entry = trim(entry);
-    const std::string_view directive = begins_line ? parse_directive_prefix(entry) : std::string_view();
+    const std::string_view directive = begins_line ? directive_text_before_value(entry) : std::string_view();
     const std::size_t sign = directive.empty() ? entry.find_first_of(":=") : directive.size();
     if (sign == std::string_view::npos || !(begins_line || entry.starts_with('"'))) return false;
     const std::string_view name = bare(entry.substr(0, sign)), value = bare(entry.substr(sign + 1));
@@ -446,7 +446,7 @@ ValuesByKey index_by_key(const FlatKeyValues& keys) {
   return values;
 }
 
-std::string resolve_classification_key(const ValuesByKey& values, const std::string& key) {
+std::string effective_key_name(const ValuesByKey& values, const std::string& key) {
   constexpr std::size_t kMaxName = 200;
   const auto lookup = [&](const std::string& lookup_key) {
     const auto found = values.find(lookup_key);
@@ -481,7 +481,7 @@ std::string_view find_preceding_cli_option(const ValuesByKey& values, std::strin
   return before->second.starts_with('-') && !before->second.contains('=') ? before->second : std::string_view();
 }
 
-std::string_view parse_directive_prefix(std::string_view line) {
+std::string_view directive_text_before_value(std::string_view line) {
   constexpr std::size_t kMaxWords = 4;
   bool name_follows = false;
   std::string_view rest = line;
@@ -515,7 +515,7 @@ bool have_different_network_addresses(std::string_view a, std::string_view b) {
   return !std::ranges::includes(first, second) && !std::ranges::includes(second, first);
 }
 
-std::string_view enclosing_rule_key(std::string_view key) {
+std::string_view enclosing_targeting_rule_key(std::string_view key) {
   bool is_evaluator = false;  // flagd names its shared rules below "$evaluators"
   std::string_view rule;
   any_part(key, ".[", [&](std::string_view name) {
@@ -564,13 +564,13 @@ std::vector<std::string> split_key_words(std::string_view key) {
   return words;
 }
 
-bool is_in_word_list(std::string_view word, std::string_view list) {
-  if (word.empty() || word.size() > list.size() || word.contains(' ')) return false;
+bool is_in_word_list(std::string_view word, std::string_view space_separated_words) {
+  if (word.empty() || word.size() > space_separated_words.size() || word.contains(' ')) return false;
   std::string lowercase(word);
   std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
-  for (std::size_t at = list.find(lowercase); at != std::string_view::npos; at = list.find(lowercase, at + 1)) {
+  for (std::size_t at = space_separated_words.find(lowercase); at != std::string_view::npos; at = space_separated_words.find(lowercase, at + 1)) {
     const std::size_t end = at + lowercase.size();
-    if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
+    if ((at == 0 || space_separated_words[at - 1] == ' ') && (end == space_separated_words.size() || space_separated_words[end] == ' ')) return true;
   }
   return false;
 }

@@ -16,7 +16,7 @@ inline constexpr std::string_view kBooleanWords = "true false on off yes no enab
 enum class ValueKind {
   ordinary,
   network_address,  // a host, a URL, the port of another service, the name of a database or a bucket
-  account,          // a user name, or the id of a client
+  account_name,          // a user name, or the id of a client
   secret,           // a password, a token or a key, also encrypted or as a part of an address
 };
 
@@ -29,12 +29,12 @@ ValuesByKey index_by_key(const FlatKeyValues& keys);  // the result points into 
 
 // Returns the key to pass to classify_value() when neighboring values determine the meaning: "env[0].DB_HOST" for the
 // value in {name: DB_HOST, value: db}. Also handles x in [--password, x], and the data of a Kubernetes Secret.
-std::string resolve_classification_key(const ValuesByKey& values, const std::string& key);
+std::string effective_key_name(const ValuesByKey& values, const std::string& key);
 // Returns "--host" for the key of db in the list [--host, db], or "" if no option precedes the value.
 std::string_view find_preceding_cli_option(const ValuesByKey& values, std::string_view key);
 
 // Returns the words before the value in a directive: "SetEnv DB_HOST" for `SetEnv DB_HOST db`, or "" for other lines.
-std::string_view parse_directive_prefix(std::string_view line);
+std::string_view directive_text_before_value(std::string_view line);
 
 // Returns true if both strings contain network addresses and these differ. Unless this holds, a sentence, expression or
 // embedded file counts as an ordinary value.
@@ -42,7 +42,7 @@ bool have_different_network_addresses(std::string_view a, std::string_view b);
 
 // Returns the key of the enclosing rule, or "" if there is none: "flags.a.targeting" for "flags.a.targeting.if[1]". The
 // parts of a rule are only meaningful together.
-std::string_view enclosing_rule_key(std::string_view key);
+std::string_view enclosing_targeting_rule_key(std::string_view key);
 
 // Returns true if the value has an encrypted part, such as SEALED(…) or ENC(…).
 bool is_encrypted_value(std::string_view value);
@@ -59,7 +59,7 @@ bool is_credential_file(std::string_view name, std::string_view content);
 // Splits `key` into lowercase words of ASCII letters: "pool.maxIdleMS" yields pool, max, idle and ms.
 std::vector<std::string> split_key_words(std::string_view key);
 
-// Returns true if the space-separated `list` contains `word`, ignoring case.
-bool is_in_word_list(std::string_view word, std::string_view list);
+// Returns true if the space-separated `space_separated_words` contains `word`, ignoring case.
+bool is_in_word_list(std::string_view word, std::string_view space_separated_words);
 
 }  // namespace cc

@@ -33,7 +33,7 @@ TEST(KindOfValue, RecognisesAddressesByNameOrByValue) {
 }
 
 TEST(KindOfValue, RecognisesAccounts) {
-  expect_kind(ValueKind::account, {{"db.user", "shop"}, {"oss.accessKeyId", "id"}, {"OIDC_CLIENT_ID", "shop"}});
+  expect_kind(ValueKind::account_name, {{"db.user", "shop"}, {"oss.accessKeyId", "id"}, {"OIDC_CLIENT_ID", "shop"}});
 }
 
 TEST(KindOfValue, RecognisesSecretsByNameOrByValue) {
@@ -80,7 +80,7 @@ TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
 TEST(KindOfValue, ThePortOfAListenAddressIsOrdinary) {
   const auto kind_beside = [](std::string_view host) {
     const ValuesByKey values{{"Prometheus.Host", host}, {"Prometheus.Port", "9091"}};
-    return classify_value(resolve_classification_key(values, "Prometheus.Port"), "9091");
+    return classify_value(effective_key_name(values, "Prometheus.Port"), "9091");
   };
   EXPECT_EQ(kind_beside("0.0.0.0"), ValueKind::ordinary);
   EXPECT_EQ(kind_beside("metrics.example.com"), ValueKind::network_address);

@@ -56,7 +56,7 @@ class YamlTreeBuilder : public YAML::EventHandler {
   }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& parsed_text) override {
-    const std::string text = restore_scalar_text(parsed_text);
+    const std::string text = postprocess_yaml_scalar(parsed_text);
     const bool merges = text == "<<" && (tag == "?" || tag == std::string(kYamlTag) + "merge") && !open_.empty() &&
                         open_.back().is_key_next();
     if (merges) open_.back().merge = true;
@@ -68,12 +68,12 @@ class YamlTreeBuilder : public YAML::EventHandler {
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeNodeKind::list, .position = mark_offset(mark), .literal = explicit_tag(tag)},
+    open_.push_back({.node = {.kind = TreeNodeKind::list, .source_position = mark_offset(mark), .source_text = explicit_tag(tag)},
                      .anchor = anchor});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeNodeKind::map, .position = mark_offset(mark), .literal = explicit_tag(tag)},
+    open_.push_back({.node = {.kind = TreeNodeKind::map, .source_position = mark_offset(mark), .source_text = explicit_tag(tag)},
                      .anchor = anchor,
                      .is_set = tag == std::string(kYamlTag) + "set"});
   }

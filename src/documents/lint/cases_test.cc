@@ -24,7 +24,7 @@ constexpr std::array kOtherwise = {
 
 struct Case {
   std::string name, content, center;
-  Format format;
+  ConfigFormat format;
   std::set<std::string> named;  // parsers that merge or drop keys of it
 };
 
@@ -71,7 +71,7 @@ TEST(LintCases, WarnInChineseToo) {
   for (const Case& test_case : all_cases()) {
     for (const Problem& problem : lint_content(test_case.format, test_case.content)) {
       if (problem.code == kSyntaxErrorCode) continue;
-      const std::string chinese = format_message(to_error_value(problem), ErrorLanguage::chinese);
+      const std::string chinese = format_message(to_error_value(problem), MessageLanguage::chinese);
       EXPECT_THAT(chinese, testing::HasSubstr("请")) << test_case.name;
       EXPECT_THAT(chinese, testing::Not(testing::ContainsRegex(" [a-z]+ [a-z]+|refused"))) << test_case.name;
     }

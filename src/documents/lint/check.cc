@@ -47,7 +47,7 @@ Problem error_to_problem(const Error& error) {
   problem.line = error.values.at("line").to_number<std::size_t>();
   problem.column = error.values.at("column").to_number<std::size_t>();
   const boost::json::value& named = error.values.at("problem");
-  Error cause = restore_error(error.code, named.at("reason").as_string(), named.at("values").as_object());
+  Error cause = error_from_fields(error.code, named.at("reason").as_string(), named.at("values").as_object());
   problem.message = std::move(cause.message);
   problem.localized_message = LocalizedMessage{.reason = cause.reason, .values = std::move(cause.values)};
   return problem;
@@ -60,7 +60,7 @@ std::optional<Problem> find_git_artifact(std::string_view content) {
     return Problem{.severity = Severity::error,
                    .code = kSyntaxErrorCode,
                    .offset = offset,
-                   .message = format_message(reason, ErrorLanguage::english),
+                   .message = format_message(reason, MessageLanguage::english),
                    .localized_message = reason};
   };
   if (content.starts_with("version https://git-lfs.github.com/spec/")) return problem(0, errors::GitLfsPointer{});
@@ -83,8 +83,8 @@ std::optional<Problem> find_git_artifact(std::string_view content) {
   return std::nullopt;
 }
 
-Result<> lint_format(Format format, ProblemCollector& problems) {
-  if (format == Format::yaml) {
+Result<> lint_format(ConfigFormat format, ProblemCollector& problems) {
+  if (format == ConfigFormat::yaml) {
     TRYV(lint_yaml(problems));
     lint_key_case(format, problems);
     lint_spring_profiles(format, problems);
@@ -93,24 +93,24 @@ Result<> lint_format(Format format, ProblemCollector& problems) {
   }
   TRYV(validate_syntax(format, problems.content()));
   switch (format) {
-    case Format::properties:
+    case ConfigFormat::properties:
       lint_properties(problems);
       lint_spring_profiles(format, problems);
       break;
-    case Format::json:
+    case ConfigFormat::json:
       lint_json(problems);
       lint_flagd(format, problems);
       break;
-    case Format::toml:
+    case ConfigFormat::toml:
       lint_toml(problems);
       lint_key_case(format, problems);
       break;
-    case Format::xml:
+    case ConfigFormat::xml:
       lint_xml(problems);
       break;
-    case Format::yaml:
-    case Format::env:
-    case Format::text:
+    case ConfigFormat::yaml:
+    case ConfigFormat::env:
+    case ConfigFormat::text:
       break;
   }
   return {};
@@ -191,7 +191,7 @@ void fill_line_info(std::string_view content, std::vector<Problem>& problems) {
   }
 }
 
-std::vector<Problem> lint_content(Format format, std::string_view content, const Parsers& parsers) {
+std::vector<Problem> lint_content(ConfigFormat format, std::string_view content, const ParserSpecs& parsers) {
   const std::size_t bom_size = content.starts_with(kLeadingBom) ? kLeadingBom.size() : 0;
   if (auto leftover = find_git_artifact(content.substr(bom_size))) {
     std::vector<Problem> only{*std::move(leftover)};
@@ -207,8 +207,8 @@ std::vector<Problem> lint_content(Format format, std::string_view content, const
     problem.offset += bom_size;
     if (problem.fix) problem.fix->offset += bom_size;
   }
-  const bool is_yaml = format == Format::yaml;
-  if (bom_size != 0 && format != Format::xml && format != Format::text &&
+  const bool is_yaml = format == ConfigFormat::yaml;
+  if (bom_size != 0 && format != ConfigFormat::xml && format != ConfigFormat::text &&
       (!is_yaml || is_indented_by_bom(problems.content()))) {
     ProblemCollector first(content, filter_parsers(format, parsers));
     first.add(is_yaml ? kYamlBomRule : kByteOrderMarkRule, 0, Replacement{0, bom_size, ""});
@@ -218,21 +218,21 @@ std::vector<Problem> lint_content(Format format, std::string_view content, const
   return found;
 }
 
-std::vector<Problem> lint_passwords(Format format, std::string_view content) {
+std::vector<Problem> lint_plaintext_passwords(ConfigFormat format, std::string_view content) {
   std::vector<Problem> found;
   if (!validate_syntax(format, content)) return found;
   for (const TextMatch& match : find_plaintext_secrets(format, content)) {
     const LocalizedMessage reason =
         match.key.empty() ? LocalizedMessage(errors::PlainPassword{}) : errors::PlainPasswordOfKey{.key = match.key};
     found.push_back({.code = "plain-password",
-                     .message = format_message(reason, ErrorLanguage::english),
+                     .message = format_message(reason, MessageLanguage::english),
                      .line = match.line,
                      .localized_message = reason});
   }
   return found;
 }
 
-FixResult apply_fixes(Format format, std::string_view content, const Parsers& parsers) {
+FixResult apply_fixes(ConfigFormat format, std::string_view content, const ParserSpecs& parsers) {
   const FixResult unchanged{.content = std::string(content),
                             .remaining_problems = lint_content(format, content, parsers)};
   FixResult result = unchanged;

@@ -18,11 +18,11 @@ Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 
 // Returns the problems in `content`, sorted by position. Returns a single error if the content fails validate_syntax(),
 // has merge conflict markers or is a Git LFS pointer. Takes O(n log n) time.
-std::vector<Problem> lint_content(Format format, std::string_view content, const Parsers& parsers = default_parsers());
+std::vector<Problem> lint_content(ConfigFormat format, std::string_view content, const ParserSpecs& parsers = default_parsers());
 
 // Returns a warning for each plaintext password (../search/plaintext_secrets.h), or none if the syntax is invalid.
 // Leaves `line_text` empty, so that the warnings do not leak the passwords.
-std::vector<Problem> lint_passwords(Format format, std::string_view content);
+std::vector<Problem> lint_plaintext_passwords(ConfigFormat format, std::string_view content);
 
 // Sets `line`, `column` and `line_text` of each problem from its offset.
 // requires: `problems` is sorted by offset, and `content` has no byte order mark
@@ -34,6 +34,6 @@ struct FixResult {
   std::vector<Problem> remaining_problems;
 };
 // Applies automatic fixes until none is left. Returns the original content if fixing would worsen the verdict.
-FixResult apply_fixes(Format format, std::string_view content, const Parsers& parsers = default_parsers());
+FixResult apply_fixes(ConfigFormat format, std::string_view content, const ParserSpecs& parsers = default_parsers());
 
 }  // namespace cc::lint

@@ -125,7 +125,7 @@ bool is_flagd_document(const TreeNode& root) {
 
 class FlagdLinter {
  public:
-  FlagdLinter(Format format, ProblemCollector& problems)
+  FlagdLinter(ConfigFormat format, ProblemCollector& problems)
       : format_(format),
         problems_(problems),
         steps_left_(kMinFlagSteps + kFlagStepsPerByte * problems.content().size()) {}
@@ -143,7 +143,7 @@ class FlagdLinter {
       if (name == nullptr || name->text.empty() || (!key && name->kind != TreeNodeKind::string)) {
         reject(key ? *key : flag, errors::FlagdNoKey{});
       } else if (flag.kind != TreeNodeKind::map) {
-        reject(*name, errors::FlagdNotObject{.name = abbreviate(name->text)});
+        reject(*name, errors::FlagdNotObject{.name = truncate_for_message(name->text)});
       } else {
         check_flag(*name, flag, !key);
       }
@@ -158,7 +158,7 @@ class FlagdLinter {
     std::vector<std::string> variants_for_message() const {
       std::vector<std::string> names;
       for (const std::string_view variant : variants | std::views::take(kMaxVariantsInMessage))
-        names.push_back(abbreviate(variant));
+        names.push_back(truncate_for_message(variant));
       if (variants.size() > names.size()) names.emplace_back("…");
       return names;
     }
@@ -173,7 +173,7 @@ class FlagdLinter {
       const bool is_empty = rule->kind == TreeNodeKind::number_or_bool
                                 ? rule->text.size() < 3
                                 : rule->kind != TreeNodeKind::null && rule->text.empty() && rule->children.empty();
-      if (is_empty) reject(*name, errors::FlagdEmptyEvaluator{.name = abbreviate(name->text)});
+      if (is_empty) reject(*name, errors::FlagdEmptyEvaluator{.name = truncate_for_message(name->text)});
     }
   }
 
@@ -198,16 +198,16 @@ class FlagdLinter {
     for (const auto& [key, value] : metadata->children) {
       if (!charge(*key)) return;
       if (value->kind != TreeNodeKind::string && value->kind != TreeNodeKind::number_or_bool)
-        warn(kFlagdProviders, *key, errors::FlagdMetadataValue{.name = abbreviate(key->text)});
+        warn(kFlagdProviders, *key, errors::FlagdMetadataValue{.name = truncate_for_message(key->text)});
     }
   }
 
   void check_flag(const TreeNode& name, const TreeNode& node, bool is_in_list) {
-    Flag flag{.name = abbreviate(name.text)};
+    Flag flag{.name = truncate_for_message(name.text)};
     for (const auto& [key, value] : node.children) {
       if (contains_word(kFlagMembers, key->text) || (is_in_list && key->text == "key")) continue;
-      if (!problems_.has_reached_limit(Severity::warning, kFlagdProviders))
-        warn(kFlagdProviders, *key, errors::FlagdUnknownMember{.flag = flag.name, .name = abbreviate(key->text)});
+      if (!problems_.has_reached_problem_limit(Severity::warning, kFlagdProviders))
+        warn(kFlagdProviders, *key, errors::FlagdUnknownMember{.flag = flag.name, .name = truncate_for_message(key->text)});
     }
     check_metadata(resolve_member(node, "metadata"));
     const TreeNode* const state = resolve_member(node, "state");
@@ -234,7 +234,7 @@ class FlagdLinter {
       flag.variants.insert(name->text);
       if (have_same_type(resolve(*first), resolve(*value))) continue;
       reject(*name, errors::FlagdMixedTypes{
-                        .one = abbreviate(first_name->text), .other = abbreviate(name->text), .flag = flag.name});
+                        .one = truncate_for_message(first_name->text), .other = truncate_for_message(name->text), .flag = flag.name});
     }
     return true;
   }
@@ -246,7 +246,7 @@ class FlagdLinter {
       return;
     reject(default_variant,
            errors::FlagdUnknownDefault{
-               .name = abbreviate(default_variant.text), .flag = flag.name, .names = flag.variants_for_message()});
+               .name = truncate_for_message(default_variant.text), .flag = flag.name, .names = flag.variants_for_message()});
   }
 
   // Operators, their arguments and references. Each node is checked once.
@@ -262,11 +262,11 @@ class FlagdLinter {
     if (name->text == "$ref") {
       if (is_in_evaluator) return reject(*name, errors::FlagdNestedReference{});
       const TreeNode& evaluator = resolve(node);
-      if (&evaluator == &node) return reject(*name, errors::FlagdUnknownReference{.name = abbreviate(arguments->text)});
+      if (&evaluator == &node) return reject(*name, errors::FlagdUnknownReference{.name = truncate_for_message(arguments->text)});
       return check_rule(evaluator, true);
     }
     if (!contains_word(kConditionOperators, name->text) && !contains_word(kValueOperators, name->text))
-      return reject(*name, errors::FlagdUnknownOperator{.name = abbreviate(name->text)});
+      return reject(*name, errors::FlagdUnknownOperator{.name = truncate_for_message(name->text)});
     if (arguments->kind != TreeNodeKind::map) check_arguments(*name, *arguments);
     check_rule(*arguments, is_in_evaluator);
   }
@@ -336,10 +336,10 @@ class FlagdLinter {
   }
 
   void check_result(const TreeNode& node, std::string_view result, const Flag& flag) {
-    if (flag.variants.contains(result) || problems_.has_reached_limit(Severity::warning, kFlagdVariant)) return;
+    if (flag.variants.contains(result) || problems_.has_reached_problem_limit(Severity::warning, kFlagdVariant)) return;
     warn(kFlagdVariant, node,
          errors::FlagdUnknownResult{
-             .flag = flag.name, .name = abbreviate(result), .names = flag.variants_for_message()});
+             .flag = flag.name, .name = truncate_for_message(result), .names = flag.variants_for_message()});
   }
 
   // False if the check has stopped: the verdict is known, or the steps are used up.
@@ -360,15 +360,15 @@ class FlagdLinter {
   }
 
   void add(Severity severity, std::string_view code, const TreeNode& node, const LocalizedMessage& reason) {
-    if (problems_.has_reached_limit(severity, code)) return;
+    if (problems_.has_reached_problem_limit(severity, code)) return;
     problems_.add({.severity = severity,
                    .code = code,
-                   .offset = node_offset(format_, problems_.content(), node.position),
-                   .message = format_message(reason, ErrorLanguage::english),
+                   .offset = source_position_to_offset(format_, problems_.content(), node.source_position),
+                   .message = format_message(reason, MessageLanguage::english),
                    .localized_message = reason});
   }
 
-  const Format format_;
+  const ConfigFormat format_;
   ProblemCollector& problems_;
   std::size_t steps_left_, errors_ = 0;
   std::map<std::string_view, const TreeNode*> evaluators_;
@@ -377,12 +377,12 @@ class FlagdLinter {
 
 }  // namespace
 
-void lint_flagd(Format format, ProblemCollector& problems) {
+void lint_flagd(ConfigFormat format, ProblemCollector& problems) {
   const std::string_view content = problems.content();
   // Most configs need no tree.
   if (!content.contains("flagd.dev") && !(content.contains("variants") && content.contains("flags"))) return;
   // flagd reads the first document, with go-yaml: `on` and `off` are texts.
-  static const Parser go_yaml = *resolve_parser("go-yaml@3");
+  static const ParserSpec go_yaml = *resolve_parser("go-yaml@3");
   const DocumentTree tree = parse_document_tree(format, content, [](std::string_view text, std::uint64_t position) {
     return make_scalar_node(go_yaml, text, position);
   });

@@ -34,25 +34,25 @@ constexpr std::string_view kFlagWithReference =
 TEST(Flagd, ChecksAConditionOnceForAllFlagsThatReferToIt) {
   const std::string users = flagd_repeated(R"("user", )", 2000);
   const std::string evaluator = fmt::format(R"("e": {{"if": [{{"in": [{{"var": "id"}}, [{} "x"]]}}, "a"]}})", users);
-  EXPECT_TRUE(lint_content(Format::json, flagd_document(500, kFlagWithReference, evaluator)).empty());
+  EXPECT_TRUE(lint_content(ConfigFormat::json, flagd_document(500, kFlagWithReference, evaluator)).empty());
 }
 
 TEST(Flagd, StopsWithAWarningIfReferencesMultiplyTheWork) {
   const std::string evaluator = fmt::format(R"("e": {{"if": [{} "a"]}})", flagd_repeated(R"(false, "a", )", 2000));
-  const std::vector<Problem> problems = lint_content(Format::json, flagd_document(500, kFlagWithReference, evaluator));
+  const std::vector<Problem> problems = lint_content(ConfigFormat::json, flagd_document(500, kFlagWithReference, evaluator));
   ASSERT_EQ(problems.size(), 1U);
   EXPECT_EQ(problems[0].code, "flagd-unchecked");
   EXPECT_TRUE(std::ranges::binary_search(warning_codes(), problems[0].code));
 }
 
 TEST(Flagd, StopsAfterAHundredErrors) {
-  EXPECT_EQ(lint_content(Format::json, flagd_document(500, R"("state": "on", "variants": {"a": 1})")).size(), 100U);
+  EXPECT_EQ(lint_content(ConfigFormat::json, flagd_document(500, R"("state": "on", "variants": {"a": 1})")).size(), 100U);
 }
 
 TEST(Flagd, ManyWarningsDoNotHideAnError) {
   std::string content = flagd_document(1500, R"("state": "ENABLED", "variants": {"a": 1}, "note": "")");
   content.replace(content.rfind("ENABLED"), 7, "enabled");
-  EXPECT_EQ(compute_verdict(lint_content(Format::json, content)), Verdict::reject);
+  EXPECT_EQ(compute_verdict(lint_content(ConfigFormat::json, content)), Verdict::reject);
 }
 
 }  // namespace

@@ -15,12 +15,12 @@ void lint_xml(ProblemCollector& problems);
 
 // Keys in YAML and TOML that differ only in case. Only for Go parsers that are set for the application, because others
 // distinguish them.
-void lint_key_case(Format format, ProblemCollector& problems);
+void lint_key_case(ConfigFormat format, ProblemCollector& problems);
 
 // Checks the YAML and properties keys that restrict a document to profiles.
-void lint_spring_profiles(Format format, ProblemCollector& problems);
+void lint_spring_profiles(ConfigFormat format, ProblemCollector& problems);
 
 // Checks JSON and YAML that looks like flagd feature flags, regardless of the parsers.
-void lint_flagd(Format format, ProblemCollector& problems);
+void lint_flagd(ConfigFormat format, ProblemCollector& problems);
 
 }  // namespace cc::lint

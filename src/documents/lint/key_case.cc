@@ -32,7 +32,7 @@ class KeyCaseFinder {
     for (const auto& [key, value] : node.children) {
       // Numbers, true and null are no texts. The tree has them in one form, so `NO` beside `no` is not found.
       if (key != nullptr && key->kind == TreeNodeKind::string)
-        keys.emplace_back(to_unicode_lower(key->text), key->position);
+        keys.emplace_back(to_unicode_lower(key->text), key->source_position);
       visit(*value);
     }
     std::ranges::sort(keys);
@@ -56,9 +56,9 @@ class KeyCaseFinder {
 
 }  // namespace
 
-void lint_key_case(Format format, ProblemCollector& problems) {
-  const Rule& rule = format == Format::toml ? kTomlCase : kYamlCase;
-  if (std::ranges::none_of(problems.parsers(), &Parser::is_user_specified) || !problems.is_applicable(rule)) return;
+void lint_key_case(ConfigFormat format, ProblemCollector& problems) {
+  const Rule& rule = format == ConfigFormat::toml ? kTomlCase : kYamlCase;
+  if (std::ranges::none_of(problems.parsers(), &ParserSpec::is_user_specified) || !problems.has_matching_quirk(rule)) return;
   const DocumentTree tree = parse_document_tree(format, problems.content());
   KeyCaseFinder finder;
   for (const TreeNodePtr& document : tree.documents)
@@ -66,7 +66,7 @@ void lint_key_case(Format format, ProblemCollector& problems) {
   std::vector<std::uint64_t> positions = finder.take();
   if (positions.size() > kMaxCaseProblems) positions.resize(kMaxCaseProblems);
   for (const std::uint64_t position : positions)
-    problems.add(rule, node_offset(format, problems.content(), position));
+    problems.add(rule, source_position_to_offset(format, problems.content(), position));
 }
 
 }  // namespace cc::lint

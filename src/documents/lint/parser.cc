@@ -11,11 +11,11 @@ namespace {
 
 // With those that are checked only when they are named. Libraries that read properties as a tree lose values in many
 // files that are correct for all others.
-const Parsers& known_parsers() {
-  static const Parsers parsers = [] {
-    Parsers known = default_parsers();
-    known.push_back({"typesafe-config", "Typesafe Config", {1, 4}, {Format::properties}});
-    known.push_back({"jackson-properties", "Jackson", {2, 21}, {Format::properties}});
+const ParserSpecs& known_parsers() {
+  static const ParserSpecs parsers = [] {
+    ParserSpecs known = default_parsers();
+    known.push_back({"typesafe-config", "Typesafe Config", {1, 4}, {ConfigFormat::properties}});
+    known.push_back({"jackson-properties", "Jackson", {2, 21}, {ConfigFormat::properties}});
     return known;
   }();
   return parsers;
@@ -31,9 +31,9 @@ std::optional<int> parse_version_number(std::string_view text) {
 }  // namespace
 
 // The latest versions whose behaviour was tested.
-const Parsers& default_parsers() {
-  using enum Format;
-  static const Parsers parsers = {
+const ParserSpecs& default_parsers() {
+  using enum ConfigFormat;
+  static const ParserSpecs parsers = {
       {"spring-boot", "Spring Boot", {3, 5}, {yaml, properties}},
       {"pyyaml", "PyYAML", {6, 0}, {yaml}},
       {"go-yaml", "go-yaml", {3, 0}, {yaml}},
@@ -58,19 +58,19 @@ const Parsers& default_parsers() {
   return parsers;
 }
 
-Result<Parser> resolve_parser(std::string_view spec) {
+Result<ParserSpec> resolve_parser(std::string_view spec) {
   const std::size_t pos = spec.find('@');
   const std::string_view name = spec.substr(0, pos);
   std::set<std::string_view> names;
-  const Parser* latest = nullptr;
-  for (const Parser& parser : known_parsers()) {
+  const ParserSpec* latest = nullptr;
+  for (const ParserSpec& parser : known_parsers()) {
     names.insert(parser.name);
     if (parser.name == name) latest = &parser;
   }
   if (latest == nullptr) {
     return fail(errors::ParserUnknown{.name = name, .names = names});
   }
-  Parser parser = *latest;
+  ParserSpec parser = *latest;
   parser.is_user_specified = true;
   if (pos == std::string_view::npos) return parser;
   const std::string_view version = spec.substr(pos + 1);
@@ -82,7 +82,7 @@ Result<Parser> resolve_parser(std::string_view spec) {
   if (!major || (dot != std::string_view::npos && !minor)) {
     return fail(errors::ParserVersionInvalid{.version = version, .name = name});
   }
-  for (const Parser& candidate : known_parsers()) {
+  for (const ParserSpec& candidate : known_parsers()) {
     if (candidate.name == name && candidate.version.major == *major) {
       parser = candidate;
       parser.is_user_specified = true;
@@ -95,15 +95,15 @@ Result<Parser> resolve_parser(std::string_view spec) {
 
 int latest_major_version(std::string_view parser_name) {
   int latest = parser_name == "spring-boot" ? 4 : 0;  // 3.5 is the usual one
-  for (const Parser& parser : known_parsers()) {
+  for (const ParserSpec& parser : known_parsers()) {
     if (parser.name == parser_name) latest = std::max(latest, parser.version.major);
   }
   return latest;
 }
 
-Parsers filter_parsers(Format format, const Parsers& parsers) {
-  Parsers matching;
-  std::ranges::copy_if(parsers, std::back_inserter(matching), [&](const Parser& parser) {
+ParserSpecs filter_parsers(ConfigFormat format, const ParserSpecs& parsers) {
+  ParserSpecs matching;
+  std::ranges::copy_if(parsers, std::back_inserter(matching), [&](const ParserSpec& parser) {
     return std::ranges::find(parser.formats, format) != parser.formats.end();
   });
   return matching;

@@ -64,8 +64,8 @@ class PropertiesLinter {
   explicit PropertiesLinter(ProblemCollector& problems)
       : problems_(problems),
         content_(problems.content()),
-        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_user_specified)),
-        reads_tree_(problems.is_applicable(kParentKey)),
+        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)),
+        reads_tree_(problems.has_matching_quirk(kParentKey)),
         has_cr_(content_.contains('\r')),
         is_ascii_(std::ranges::all_of(content_, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {}
 

@@ -15,7 +15,7 @@ namespace {
 // limits memory; more than a person reads
 constexpr std::size_t kMaxProblems = 1000;
 
-bool applies_to(const ParserQuirk& quirk, const Parser& parser) {
+bool applies_to(const ParserQuirk& quirk, const ParserSpec& parser) {
   return quirk.parser_name == parser.name && parser.version >= quirk.since_version &&
          parser.version < quirk.before_version;
 }
@@ -23,7 +23,7 @@ bool applies_to(const ParserQuirk& quirk, const Parser& parser) {
 // nullopt for a literal.
 std::optional<LocalizedMessage> describe_special_value(std::string_view value) {
   if (value == kParsedAsDate) return errors::AsDate{};
-  if (value == kParsedAsOtherDate) return errors::AsOtherDate{};
+  if (value == kParsedAsDifferentDate) return errors::AsOtherDate{};
   if (value == kParsedAsLargeNumber) return errors::AsLargeNumber{};
   if (value == kParsedAsOctal) return errors::AsOctal{};
   if (value == kParsedAsEmpty) return errors::AsEmpty{};
@@ -31,23 +31,23 @@ std::optional<LocalizedMessage> describe_special_value(std::string_view value) {
   return std::nullopt;
 }
 
-ErrorValue format_parser_names(const Interpretation& interpretation) {
+MessageArg format_parser_names(const ParserInterpretation& interpretation) {
   const std::span<const std::string> names = interpretation.parser_names;
   if (names.size() == 1) return names.front();
   return errors::SeveralParsers{.others = names.first(names.size() - 1), .last = names.back()};
 }
 
-LocalizedMessage format_clause(const Interpretation& interpretation,
+LocalizedMessage format_clause(const ParserInterpretation& interpretation,
                                const std::optional<LocalizedMessage>& treated_as) {
-  const ErrorValue parsers = format_parser_names(interpretation);
+  const MessageArg parsers = format_parser_names(interpretation);
   const std::size_t count = interpretation.parser_names.size();
   if (treated_as) return errors::ParsersTreatIt{.parsers = parsers, .count = count, .what = *treated_as};
-  if (interpretation.value == kParseRejected) return errors::ParsersRejectIt{.parsers = parsers, .count = count};
-  return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = abbreviate(interpretation.value)};
+  if (interpretation.value == kParsedAsInvalid) return errors::ParsersRejectIt{.parsers = parsers, .count = count};
+  return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = truncate_for_message(interpretation.value)};
 }
 
 // `treated_as`: one for each interpretation.
-LocalizedMessage append_clauses(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations,
+LocalizedMessage append_clauses(const LocalizedMessage& summary, const std::vector<ParserInterpretation>& interpretations,
                                 const std::vector<std::optional<LocalizedMessage>>& treated_as) {
   if (interpretations.empty()) return summary;
   LocalizedMessage clauses = format_clause(interpretations[0], treated_as[0]);
@@ -70,19 +70,19 @@ std::string_view to_string(Severity severity) noexcept {
   return "error";
 }
 
-ErrorValue to_error_value(const Problem& problem) {
-  return problem.localized_message ? ErrorValue(*problem.localized_message) : ErrorValue(problem.message);
+MessageArg to_error_value(const Problem& problem) {
+  return problem.localized_message ? MessageArg(*problem.localized_message) : MessageArg(problem.message);
 }
 
-void add_remark(Problem& problem, const LocalizedMessage& remark) {
-  problem.message += fmt::format(" ({})", format_message(remark, ErrorLanguage::english));
+void append_to_message(Problem& problem, const LocalizedMessage& remark) {
+  problem.message += fmt::format(" ({})", format_message(remark, MessageLanguage::english));
   if (problem.localized_message)
     problem.localized_message = errors::ProblemWithRemark{.problem = *problem.localized_message, .remark = remark};
 }
 
 boost::json::object to_json(const Problem& problem) {
   boost::json::array interpretations;
-  for (const Interpretation& interpretation : problem.interpretations) {
+  for (const ParserInterpretation& interpretation : problem.interpretations) {
     interpretations.push_back(boost::json::object{{"parsers", boost::json::value_from(interpretation.parser_names)},
                                                   {"reads", interpretation.value}});
   }
@@ -97,41 +97,41 @@ boost::json::object to_json(const Problem& problem) {
           {"fixable", problem.fix.has_value()}};
 }
 
-std::string abbreviate(std::string_view text) {
+std::string truncate_for_message(std::string_view text) {
   constexpr std::size_t kMaxBytes = 80;
   return text.size() <= kMaxBytes ? std::string(text) : escape_unprintable(text, kMaxBytes);
 }
 
 LocalizedMessage append_interpretations(const LocalizedMessage& summary,
-                                        const std::vector<Interpretation>& interpretations) {
+                                        const std::vector<ParserInterpretation>& interpretations) {
   std::vector<std::optional<LocalizedMessage>> treated_as;
   treated_as.reserve(interpretations.size());
-  for (const Interpretation& interpretation : interpretations)
+  for (const ParserInterpretation& interpretation : interpretations)
     treated_as.push_back(describe_special_value(interpretation.value));
   return append_clauses(summary, interpretations, treated_as);
 }
 
 std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text,
-                                                                const Interpretation& interpretation) {
-  if (interpretation.value == kParseRejected || describe_special_value(interpretation.value)) return std::nullopt;
+                                                                const ParserInterpretation& interpretation) {
+  if (interpretation.value == kParsedAsInvalid || describe_special_value(interpretation.value)) return std::nullopt;
   return errors::ParsersReadText{.parsers = format_parser_names(interpretation),
                                  .count = interpretation.parser_names.size(),
-                                 .text = abbreviate(text),
-                                 .value = abbreviate(interpretation.value)};
+                                 .text = truncate_for_message(text),
+                                 .value = truncate_for_message(interpretation.value)};
 }
 
 Problem with_message(Problem problem, const LocalizedMessage& summary, const LocalizedMessage& suggestion) {
   LocalizedMessage message = errors::ProblemWithFix{.problem = summary, .fix = suggestion};
-  problem.message = format_message(message, ErrorLanguage::english);
-  problem.suggestion = format_message(suggestion, ErrorLanguage::english);
+  problem.message = format_message(message, MessageLanguage::english);
+  problem.suggestion = format_message(suggestion, MessageLanguage::english);
   problem.localized_message = std::move(message);
   return problem;
 }
 
 void ProblemCollector::add(Problem problem) {
-  if (has_reached_limit(problem.severity, problem.code)) return;
-  for (Interpretation& interpretation : problem.interpretations)
-    interpretation.value = abbreviate(interpretation.value);
+  if (has_reached_problem_limit(problem.severity, problem.code)) return;
+  for (ParserInterpretation& interpretation : problem.interpretations)
+    interpretation.value = truncate_for_message(interpretation.value);
   store(std::move(problem));
 }
 
@@ -140,25 +140,25 @@ void ProblemCollector::store(Problem problem) {
   problems_.push_back(std::move(problem));
 }
 
-bool ProblemCollector::has_reached_limit(Severity severity, std::string_view code) const {
+bool ProblemCollector::has_reached_problem_limit(Severity severity, std::string_view code) const {
   return problems_.size() >= kMaxProblems && seen_codes_.contains({severity, code});
 }
 
-bool ProblemCollector::is_applicable(const Rule& rule) const {
-  return std::ranges::any_of(parsers_, [&](const Parser& parser) {
+bool ProblemCollector::has_matching_quirk(const Rule& rule) const {
+  return std::ranges::any_of(parsers_, [&](const ParserSpec& parser) {
     return std::ranges::any_of(rule.quirks, [&](const ParserQuirk& quirk) { return applies_to(quirk, parser); });
   });
 }
 
 void ProblemCollector::add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix) {
-  if (has_reached_limit(rule.severity, rule.code)) return;
-  std::vector<Interpretation> interpretations;
+  if (has_reached_problem_limit(rule.severity, rule.code)) return;
+  std::vector<ParserInterpretation> interpretations;
   std::vector<std::optional<LocalizedMessage>> treated_as;
-  for (const Parser& parser : parsers_) {
+  for (const ParserSpec& parser : parsers_) {
     for (const ParserQuirk& quirk : rule.quirks) {
       if (!applies_to(quirk, parser)) continue;
-      std::string value = quirk.parsed_as ? format_message(*quirk.parsed_as, ErrorLanguage::english) : kParseRejected;
-      const auto it = std::ranges::find(interpretations, value, &Interpretation::value);
+      std::string value = quirk.parsed_as ? format_message(*quirk.parsed_as, MessageLanguage::english) : kParsedAsInvalid;
+      const auto it = std::ranges::find(interpretations, value, &ParserInterpretation::value);
       if (it == interpretations.end()) {
         interpretations.push_back({{std::string(parser.display_name)}, std::move(value)});
         treated_as.push_back(quirk.parsed_as);

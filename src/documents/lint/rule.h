@@ -12,7 +12,7 @@
 #include "documents/lint/errors.h"
 #include "documents/lint/parser.h"
 #include "documents/lint/problem.h"
-#include "documents/lint/tool_detector.h"
+#include "documents/lint/file_kind_detector.h"
 
 namespace cc::lint {
 
@@ -34,16 +34,16 @@ struct Rule {
 };
 
 // Shortens text of the document for a message: at most 80 bytes, with "…" at the end.
-std::string abbreviate(std::string_view text);
+std::string truncate_for_message(std::string_view text);
 
 // Returns a message such as "<summary>: PyYAML reads it as 420; serde_yaml rejects it".
 LocalizedMessage append_interpretations(const LocalizedMessage& summary,
-                                        const std::vector<Interpretation>& interpretations);
+                                        const std::vector<ParserInterpretation>& interpretations);
 
 // Returns a message such as "Spring Boot reads NO as false", or nullopt if the parsers reject the text or their result
 // has no literal form.
 std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text,
-                                                                const Interpretation& interpretation);
+                                                                const ParserInterpretation& interpretation);
 
 // Returns `problem` with its suggestion set, and "<summary>. <suggestion>" as its plain and localized message.
 Problem with_message(Problem problem, const LocalizedMessage& summary, const LocalizedMessage& suggestion);
@@ -52,29 +52,29 @@ Problem with_message(Problem problem, const LocalizedMessage& summary, const Loc
 // Not thread-safe.
 class ProblemCollector {
  public:
-  ProblemCollector(std::string_view content, Parsers parsers) : content_(content), parsers_(std::move(parsers)) {}
+  ProblemCollector(std::string_view content, ParserSpecs parsers) : content_(content), parsers_(std::move(parsers)) {}
 
   std::string_view content() const { return content_; }
-  const Parsers& parsers() const { return parsers_; }
+  const ParserSpecs& parsers() const { return parsers_; }
 
   // Reports a violation at byte `offset`, unless the rule applies to none of the parsers.
   void add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix = {});
   void add(Problem problem);
   // Returns true if further problems of this kind are ignored. The first one of each kind is always kept: it can be an
   // error, or a warning that an environment refuses.
-  bool has_reached_limit(Severity severity, std::string_view code) const;
+  bool has_reached_problem_limit(Severity severity, std::string_view code) const;
 
   // Returns true if one of the rule's quirks applies to one of the parsers.
-  bool is_applicable(const Rule& rule) const;
+  bool has_matching_quirk(const Rule& rule) const;
 
   // Groups the parsers by the result of `interpret(parser)`, skipping empty results.
   template <class Interpret>
-  std::vector<Interpretation> group_interpretations(const Interpret& interpret) const {
-    std::vector<Interpretation> groups;
-    for (const Parser& parser : parsers_) {
+  std::vector<ParserInterpretation> group_parsers_by_interpretation(const Interpret& interpret) const {
+    std::vector<ParserInterpretation> groups;
+    for (const ParserSpec& parser : parsers_) {
       std::string value = interpret(parser);
       if (value.empty()) continue;
-      const auto it = std::ranges::find(groups, value, &Interpretation::value);
+      const auto it = std::ranges::find(groups, value, &ParserInterpretation::value);
       if (it == groups.end()) {
         groups.push_back({{std::string(parser.display_name)}, std::move(value)});
       } else {
@@ -84,14 +84,14 @@ class ProblemCollector {
     return groups;
   }
 
-  void filter_for_tool(const ToolDetector& tool) { tool.remove_irrelevant_problems(problems_, parsers_.size()); }
+  void filter_for_file_kind(const FileKindDetector& detector) { detector.remove_irrelevant_problems(problems_, parsers_.size()); }
   std::vector<Problem> take_problems() { return std::move(problems_); }
 
  private:
   void store(Problem problem);
 
   std::string_view content_;
-  Parsers parsers_;
+  ParserSpecs parsers_;
   std::vector<Problem> problems_;
   std::set<std::pair<Severity, std::string_view>> seen_codes_;  // the kinds that occur in `problems_`
 };

@@ -17,7 +17,7 @@ void lint_spring_key(ProblemCollector& problems, std::string_view key, std::size
     if (c == '[' || c == ']') is_in_brackets = c == '[';
     return is_in_brackets || std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("-_.]").contains(c);
   });
-  if (!is_preserved && std::ranges::any_of(problems.parsers(), &Parser::is_user_specified))
+  if (!is_preserved && std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified))
     problems.add(kSpringKey, offset);
 }
 

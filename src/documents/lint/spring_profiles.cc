@@ -33,7 +33,7 @@ struct ProfileKey {
 std::optional<ProfileKey> find_profile_key(const TreeNode& map, std::string_view path) {
   if (map.kind != TreeNodeKind::map) return std::nullopt;
   for (const auto& [key, value] : map.children) {
-    if (key->text == path && value->kind != TreeNodeKind::map) return ProfileKey{key->position, value.get()};
+    if (key->text == path && value->kind != TreeNodeKind::map) return ProfileKey{key->source_position, value.get()};
     if (!path.starts_with(key->text) || !path.substr(key->text.size()).starts_with('.')) continue;
     if (auto found = find_profile_key(*value, path.substr(key->text.size() + 1))) return found;
   }
@@ -55,12 +55,12 @@ bool are_profile_expressions(const TreeNode& value) {
 
 }  // namespace
 
-void lint_spring_profiles(Format format, ProblemCollector& problems) {
+void lint_spring_profiles(ConfigFormat format, ProblemCollector& problems) {
   const std::string_view content = problems.content();
-  if (!content.contains("spring") || !content.contains("profile") || !problems.is_applicable(kProfileInclude)) return;
+  if (!content.contains("spring") || !content.contains("profile") || !problems.has_matching_quirk(kProfileInclude)) return;
   std::size_t count = 0;
   const auto add = [&](const Rule& rule, const ProfileKey& key) {
-    if (++count <= kMaxProfileProblems) problems.add(rule, node_offset(format, content, key.position));
+    if (++count <= kMaxProfileProblems) problems.add(rule, source_position_to_offset(format, content, key.position));
   };
   for (const TreeNodePtr& document : parse_document_tree(format, content).documents) {
     const auto old = find_profile_key(*document, "spring.profiles");

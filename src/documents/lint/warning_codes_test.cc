@@ -18,7 +18,7 @@ TEST(WarningCodes, IncludeAllCodesOfTheCases) {
   std::size_t seen = 0;
   for (const boost::json::value& item : boost::json::parse(text).as_array()) {
     const boost::json::object& test_case = item.as_object();
-    const Format format = *parse_format(std::string_view(test_case.at("format").as_string()));
+    const ConfigFormat format = *parse_format(std::string_view(test_case.at("format").as_string()));
     for (const Problem& problem : lint_content(format, std::string_view(test_case.at("content").as_string()))) {
       if (problem.severity != Severity::warning) continue;
       ++seen;
@@ -29,12 +29,12 @@ TEST(WarningCodes, IncludeAllCodesOfTheCases) {
 }
 
 TEST(WarningCodes, IncludeCodesForGivenParsers) {
-  const auto code = [](Format format, std::string_view content, std::string_view parser) {
+  const auto code = [](ConfigFormat format, std::string_view content, std::string_view parser) {
     return lint_content(format, content, {*resolve_parser(parser)}).at(0).code;
   };
   for (const std::string_view item :
-       {code(Format::yaml, "a: 1\nA: 2\n", "go-yaml"), code(Format::toml, "a = 1\nA = 2\n", "go-toml"),
-        code(Format::properties, "a=1\na.b=2\n", "typesafe-config")})
+       {code(ConfigFormat::yaml, "a: 1\nA: 2\n", "go-yaml"), code(ConfigFormat::toml, "a = 1\nA = 2\n", "go-toml"),
+        code(ConfigFormat::properties, "a=1\na.b=2\n", "typesafe-config")})
     EXPECT_TRUE(std::ranges::binary_search(warning_codes(), item)) << item;
 }
 

@@ -12,7 +12,7 @@
 #include "documents/formats/yaml_visitor.h"
 #include "documents/lint/format_rules.h"
 #include "documents/lint/spring_key.h"
-#include "documents/lint/tool_detector.h"
+#include "documents/lint/file_kind_detector.h"
 #include "documents/lint/yaml_plain_scalar.h"
 #include "documents/lint/yaml_rules.h"
 #include "documents/lint/yaml_structure.h"
@@ -48,8 +48,8 @@ class YamlLinter : public YamlVisitor {
       : problems_(problems),
         content_(problems.content()),
         has_unusual_whitespace_(has_unusual_whitespace(content_)),
-        spring_boot_(std::ranges::find(problems.parsers(), "spring-boot", &Parser::name) != problems.parsers().end()),
-        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_user_specified)) {}
+        spring_boot_(std::ranges::find(problems.parsers(), "spring-boot", &ParserSpec::name) != problems.parsers().end()),
+        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)) {}
 
   void on_document(std::size_t offset) override {
     if (++documents_ == 2) second_document_ = offset;
@@ -66,7 +66,7 @@ class YamlLinter : public YamlVisitor {
     if (other != name.end()) {
       const bool has_value = *other == ':' && other != name.begin() && std::next(other) != name.end();
       const bool is_mark = name.find_first_of(":./*&") != std::string_view::npos;
-      problems_.add(has_value ? kAnchorColon : is_mark ? kAnchorPunctuation : kAnchorName, offset);
+      problems_.add(has_value ? kColonInAnchorName : is_mark ? kPunctuationInAnchorName : kNonPortableAnchorName, offset);
     }
     const auto [anchor, is_new] = anchors_.try_emplace(std::string(name));
     if (!is_new) problems_.add(kDuplicateAnchor, offset);
@@ -104,11 +104,11 @@ class YamlLinter : public YamlVisitor {
         break;
       case Kind::alias:
         if (node.is_key && content_[std::min(content_.find_first_of(" \t\r\n", pos), content_.size()) - 1] == ':')
-          problems_.add(kAliasKey, pos);
+          problems_.add(kAliasAsKey, pos);
         break;
       case Kind::list:
       case Kind::map:
-        if (node.is_key) problems_.add(kCollectionKey, pos);
+        if (node.is_key) problems_.add(kCollectionAsKey, pos);
         if (!node.is_in_flow || (!open_.empty() && open_.back().is_flow)) break;
         check_flow_collection(pos);
         break;
@@ -128,14 +128,14 @@ class YamlLinter : public YamlVisitor {
       problems_.add(kMultipleDocuments, second_document_);
     tags_.finish();
     if (last_is_block_ && !content_.ends_with('\n') && !content_.ends_with('\r'))
-      problems_.add(kBlockWithoutFinalNewline, content_.size());
+      problems_.add(kBlockScalarWithoutFinalNewline, content_.size());
     if (content_.starts_with("%YAML") || content_.contains("\n%YAML "))
-      problems_.add(kDirective, content_.find("%YAML"));
+      problems_.add(kUnsupportedDirective, content_.find("%YAML"));
     check_directives();
     if (has_unusual_whitespace_) lint_yaml_whitespace(problems_, texts_, brackets_);
     lint_yaml_byte_order_marks(problems_);
     if (has_explicit_parsers_) return;
-    problems_.filter_for_tool(tool_);
+    problems_.filter_for_file_kind(tool_);
     if (letter_ && tool_.parses_y_n_as_boolean()) problems_.add(kSingleLetterBoolean, *letter_);
   }
 
@@ -160,7 +160,7 @@ class YamlLinter : public YamlVisitor {
 
   void check_root(const YamlNode& node, std::size_t pos) {
     if (node.kind == Kind::list && has_explicit_parsers_) problems_.add(kTopLevelList, pos);
-    if (node.kind == Kind::plain || node.kind == Kind::quoted) problems_.add(kNoMapping, pos);
+    if (node.kind == Kind::plain || node.kind == Kind::quoted) problems_.add(kColonWithoutSpace, pos);
   }
 
   // A list of mappings at the top level is intentional.
@@ -187,7 +187,7 @@ class YamlLinter : public YamlVisitor {
     } else if (kind == Kind::null) {
       return;
     }
-    if (kind != Kind::map && kind != Kind::list) problems_.add(kMergeScalar, pos);
+    if (kind != Kind::map && kind != Kind::list) problems_.add(kMergeKeyWithScalar, pos);
   }
 
   void check_plain(const YamlNode& node, std::size_t pos) {
@@ -202,17 +202,17 @@ class YamlLinter : public YamlVisitor {
       if (has_explicit_parsers_ && text == "1" && open_.back().items == 0) problems_.add(kListNotZeroBased, pos);
       if (open_.size() <= 3) tool_.on_key(text, open_.size(), !open_[0].is_map);
       is_merge_key_ = text == "<<";
-      if (is_merge_key_) problems_.add(kMergeKey, pos);
+      if (is_merge_key_) problems_.add(kUnsupportedMergeKey, pos);
     } else if (text.starts_with('-') && text.contains(" -") && text[1] != ' ' && text[1] != '-' &&
                !text.contains('=') &&  // options of a command
                content_.substr(pos, text.size()).find_first_of("\r\n") != std::string_view::npos) {
       problems_.add(kDashWithoutSpace, pos);
     }
-    if (node.is_in_flow && text.starts_with(':')) problems_.add(kFlowLeadingColon, pos);
+    if (node.is_in_flow && text.starts_with(':')) problems_.add(kFlowScalarLeadingColon, pos);
     if (!node.tag.empty()) return;
     if (text == "<<" && !node.is_key) return problems_.add(kMergeKeyAsValue, pos, values_.make_quoting_fix(text, pos));
     if (text == "=" && node.is_key) return;
-    if (is_possibly_ambiguous(text)) return values_.check_scalar(node, pos, key_offset_);
+    if (might_parsers_disagree(text)) return values_.check_scalar(node, pos, key_offset_);
     if (text.ends_with('0') && values_.looks_like_version(text, key_offset_)) problems_.add(kTrailingZero, pos);
   }
 
@@ -245,7 +245,7 @@ class YamlLinter : public YamlVisitor {
       } else if (const std::optional<char32_t> character = decode_surrogate_pair(rest)) {
         std::string utf8;
         append_utf8(utf8, *character);
-        problems_.add(kSurrogates, pos + i, Replacement{pos + i, kEscapedSurrogatePairLength, utf8});
+        problems_.add(kEscapedSurrogatePair, pos + i, Replacement{pos + i, kEscapedSurrogatePairLength, utf8});
         i += kEscapedSurrogatePairLength - 2;
       }
     }
@@ -256,15 +256,15 @@ class YamlLinter : public YamlVisitor {
     const std::size_t line_end = std::min(content_.find_first_of("\r\n", pos), content_.size());
     const std::string_view header = content_.substr(pos + 1, line_end - pos - 1);
     const std::size_t rest = header.find_first_not_of("+-0123456789 \t");
-    if (rest != std::string_view::npos && header[rest] != '#') return problems_.add(kBlockHeader, pos);
-    if (node.text.empty() && !header.empty()) return problems_.add(kEmptyBlock, pos);
+    if (rest != std::string_view::npos && header[rest] != '#') return problems_.add(kTextAfterBlockScalarHeader, pos);
+    if (node.text.empty() && !header.empty()) return problems_.add(kEmptyBlockScalar, pos);
     std::size_t max_indent = 0;
     for (std::size_t line = find_next_line(content_, pos); line < content_.size();) {
       const std::size_t first = std::min(content_.find_first_not_of(' ', line), content_.size());
       if (first < content_.size() && content_[first] != '\n' && content_[first] != '\r') {
         const bool has_indentation = header.find_first_of("123456789") != std::string_view::npos;
-        if (max_indent > first - line && !has_indentation) problems_.add(kBlockLeadingSpaces, pos);
-        if (content_[first] == '\t' && !has_indentation) problems_.add(kBlockTab, first);
+        if (max_indent > first - line && !has_indentation) problems_.add(kBlockScalarLeadingSpaces, pos);
+        if (content_[first] == '\t' && !has_indentation) problems_.add(kBlockScalarLeadingTab, first);
         break;
       }
       max_indent = std::max(max_indent, first - line);
@@ -286,27 +286,27 @@ class YamlLinter : public YamlVisitor {
       const std::size_t first = content_.find_first_not_of(" \t", line);
       if (first >= end || content_[first] == '\n' || content_[first] == '\r') continue;
       const std::size_t indent = content_.find_first_not_of(' ', line) - line;
-      if (indent <= min_column && line + indent == first) return problems_.add(kIndentation, first);
+      if (indent <= min_column && line + indent == first) return problems_.add(kInsufficientIndentation, first);
       if (indent <= min_column)  // a tab is no indentation
-        return problems_.add(kIndentation, first, Replacement{line, first - line, std::string(min_column + 2, ' ')});
+        return problems_.add(kInsufficientIndentation, first, Replacement{line, first - line, std::string(min_column + 2, ' ')});
     }
   }
 
   void check_flow_collection(std::size_t pos) {
     if (open_.empty() && !has_unusual_whitespace_) return;
-    const std::size_t end = find_flow_end(content_, pos);
+    const std::size_t end = find_flow_collection_end(content_, pos);
     if (has_unusual_whitespace_) brackets_.push_back({pos, end});
     if (!open_.empty()) check_continuation_lines(pos, end);
   }
 
   void check_null(const YamlNode& node, bool has_anchor) {
-    if (std::exchange(is_merge_key_, false)) return problems_.add(kMergeNull, key_offset_);
+    if (std::exchange(is_merge_key_, false)) return problems_.add(kMergeKeyWithNull, key_offset_);
     if (has_anchor) return problems_.add(kAnchorWithoutValue, node.offset);
     if (open_.empty() || !open_.back().is_map) return;
     if (node.is_in_flow) {
-      if (std::exchange(has_tight_colon_, false)) return problems_.add(kFlowKey, key_offset_);
+      if (std::exchange(has_tight_colon_, false)) return problems_.add(kFlowColonWithoutSpace, key_offset_);
       if (node.offset > 0 && node.offset < content_.size() && content_[node.offset - 1] == ':')
-        problems_.add(kFlowColon, node.offset - 1);
+        problems_.add(kFlowColonWithoutValue, node.offset - 1);
       return;
     }
     // The value begins after the colon of the key.
@@ -372,37 +372,37 @@ class YamlLinter : public YamlVisitor {
   }
 
   void check_list_key(std::string_view text, std::size_t pos) {
-    static const Parser boot = *resolve_parser("spring-boot");
+    static const ParserSpec boot = *resolve_parser("spring-boot");
     if (is_boolean_literal(text) || !interpret_plain_scalar(boot, text).starts_with('"'))
       problems_.add(kNonStringListKey, pos);
   }
 
   // 1 and 0x1, true and True; for Spring Boot also yes and true.
   void check_equivalent_keys(const YamlNode& node, std::size_t pos) {
-    static const Parser boot = *resolve_parser("spring-boot");
+    static const ParserSpec boot = *resolve_parser("spring-boot");
     const std::string_view text = node.text;
     if (text.empty() || !(std::string_view("0123456789-+.").contains(text[0]) ||
-                          (text.size() <= 5 && (is_possibly_ambiguous(text) || is_boolean_literal(text)))))
+                          (text.size() <= 5 && (might_parsers_disagree(text) || is_boolean_literal(text)))))
       return;
     const std::string value = interpret_key(boot, text);
     if (value.starts_with('"')) return;
     const auto [same, is_new] = same_values_.try_emplace(fmt::format("{} {}", open_.back().offset, value), text);
     if (is_new) return;
     const std::string& first = same->second;
-    std::vector<Interpretation> interpretations =
-        problems_.group_interpretations([&](const Parser& parser) -> std::string {
+    std::vector<ParserInterpretation> interpretations =
+        problems_.group_parsers_by_interpretation([&](const ParserSpec& parser) -> std::string {
           if (!are_equivalent_keys(parser, first, text)) return "";
-          return parser.name == "pyyaml" ? kParsedAsDuplicateKey : kParseRejected;
+          return parser.name == "pyyaml" ? kParsedAsDuplicateKey : kParsedAsInvalid;
         });
     if (interpretations.empty()) return;
-    static const Parser script = *resolve_parser("js-yaml");
+    static const ParserSpec script = *resolve_parser("js-yaml");
     const Severity severity = are_equivalent_keys(boot, first, text) && are_equivalent_keys(script, first, text)
                                   ? Severity::error
                                   : Severity::warning;
     constexpr std::string_view kCode = "yaml-same-key";
-    if (problems_.has_reached_limit(severity, kCode)) return;
+    if (problems_.has_reached_problem_limit(severity, kCode)) return;
     const LocalizedMessage summary = append_interpretations(
-        errors::LintSameKey{.text = abbreviate(text), .first = abbreviate(first)}, interpretations);
+        errors::LintSameKey{.text = truncate_for_message(text), .first = truncate_for_message(first)}, interpretations);
     problems_.add(with_message(
         {.severity = severity, .code = kCode, .offset = pos, .interpretations = std::move(interpretations)}, summary,
         errors::FixQuoteString{}));
@@ -416,14 +416,14 @@ class YamlLinter : public YamlVisitor {
   bool has_unusual_whitespace_;  // whitespace that parsers treat differently, such as tabs
   bool spring_boot_, has_explicit_parsers_;
   std::vector<OpenCollection> open_;
-  std::vector<TextRange> texts_, brackets_;  // only with such whitespace
+  std::vector<YamlNodeRange> texts_, brackets_;  // only with such whitespace
   std::size_t documents_ = 0;
   std::map<std::string, Kind, std::less<>> anchors_;          // each with the kind of its node
   Kind* anchored_ = nullptr;                                  // kind of the last anchor
   std::vector<std::pair<std::uint64_t, std::size_t>> names_;  // hash of the value's path, its offset
   std::unordered_map<std::string, std::string> same_values_;  // canonical key → the first key with it
   std::size_t key_offset_ = 0;
-  ToolDetector tool_;
+  FileKindDetector tool_;
   std::size_t second_document_ = 0;
   std::optional<std::size_t> letter_;  // the first y or n
   bool has_anchor_ = false, is_merge_key_ = false, has_tight_colon_ = false, last_is_block_ = false;

@@ -52,7 +52,7 @@ constexpr std::array kScalarRules = {
 // clang-format on
 
 // Null for a parser of another format.
-const ScalarRules* find_scalar_rules(const Parser& parser) {
+const ScalarRules* find_scalar_rules(const ParserSpec& parser) {
   const ScalarRules* rules = nullptr;
   for (const ScalarRules& line : kScalarRules) {
     if (line.parser == parser.name && parser.version >= line.since) rules = &line;
@@ -90,7 +90,7 @@ std::string as_integer(const ScalarRules& rules, bool is_negative, std::string_v
   const std::string_view sign = is_negative ? "-" : "";
   std::uint64_t value = 0;
   const bool fits = std::from_chars(digits.data(), digits.data() + digits.size(), value).ec == std::errc();
-  if (!fits && rules.integers == Integers::refused_above_64) return kParseRejected;
+  if (!fits && rules.integers == Integers::refused_above_64) return kParsedAsInvalid;
   if (rules.integers == Integers::double_only || (!fits && rules.integers == Integers::float_above_64)) {
     return fmt::format("{}{}", sign, as_double(to_double(digits)));
   }
@@ -244,8 +244,8 @@ std::optional<std::string> interpret_date(const ScalarRules& rules, std::string_
   const std::chrono::year_month_day whole{std::chrono::year(year_number), std::chrono::month(month_number),
                                           std::chrono::day(day_number)};
   if (whole.ok()) return kParsedAsDate;
-  if (rules.parser == "pyyaml") return kParseRejected;
-  if (rules.parser == "js-yaml") return kParsedAsOtherDate;
+  if (rules.parser == "pyyaml") return kParsedAsInvalid;
+  if (rules.parser == "js-yaml") return kParsedAsDifferentDate;
   return std::nullopt;
 }
 
@@ -261,7 +261,7 @@ bool is_yes_or_no(std::string_view text) {
 
 }  // namespace
 
-bool is_possibly_ambiguous(std::string_view text) noexcept {
+bool might_parsers_disagree(std::string_view text) noexcept {
   if (text.empty()) return false;
   const char first = text.front();
   if (first >= '0' && first <= '9') {
@@ -277,14 +277,14 @@ bool is_possibly_ambiguous(std::string_view text) noexcept {
   return text.size() <= 3 && (is_yes_or_no(text) || is_letter(text));
 }
 
-bool have_same_scalar_rules(const Parser& a, const Parser& b) {
+bool have_same_scalar_rules(const ParserSpec& a, const ParserSpec& b) {
   return find_scalar_rules(a) == find_scalar_rules(b);
 }
 
-std::string interpret_plain_scalar(const Parser& parser, std::string_view text) {
+std::string interpret_plain_scalar(const ParserSpec& parser, std::string_view text) {
   const ScalarRules* const rules = find_scalar_rules(parser);
   if (rules == nullptr) return as_text(text);
-  if (text == "=") return parser.name == "pyyaml" ? kParseRejected : as_text(text);
+  if (text == "=") return parser.name == "pyyaml" ? kParsedAsInvalid : as_text(text);
   if (is_letter(text) && rules->letters) return to_ascii_lower(text[0]) == 'y' ? "true" : "false";
   if (is_yes_or_no(text)) {
     if (!rules->yes_no) return as_text(text);
@@ -294,9 +294,9 @@ std::string interpret_plain_scalar(const Parser& parser, std::string_view text) 
   return interpret_number(*rules, text);
 }
 
-TreeNodePtr make_scalar_node(const Parser& parser, std::string_view text, std::uint64_t position) {
-  static const Parser boot = *resolve_parser("spring-boot");
-  if (!is_possibly_ambiguous(text)) return resolve_plain_scalar(text, position);
+TreeNodePtr make_scalar_node(const ParserSpec& parser, std::string_view text, std::uint64_t position) {
+  static const ParserSpec boot = *resolve_parser("spring-boot");
+  if (!might_parsers_disagree(text)) return resolve_plain_scalar(text, position);
   std::string value = interpret_plain_scalar(parser, text);
   if (value == interpret_plain_scalar(boot, text)) return resolve_plain_scalar(text, position);
   const bool is_number = value.find_first_not_of("0123456789+-.e") == std::string::npos;

@@ -6,7 +6,7 @@
 namespace cc::lint {
 
 inline const Rule kTrailingZero{"yaml-trailing-zero", errors::LintTrailingZero{}, errors::FixQuoteVersion{}};
-inline const Rule kNoMapping{"yaml-no-mapping", errors::LintNoMapping{}, errors::FixSpaceAfterColon{}};
+inline const Rule kColonWithoutSpace{"yaml-no-mapping", errors::LintNoMapping{}, errors::FixSpaceAfterColon{}};
 inline const Rule kSingleLetterBoolean{"yaml-letter", errors::LintLetter{}, errors::FixQuote{}};
 inline const Rule kNonStringListKey{"spring-list-key", errors::LintListKey{}, errors::FixQuote{}, {{"spring-boot"}}};
 inline const Rule kListNotZeroBased{
@@ -17,7 +17,7 @@ inline const Rule kMultipleDocuments{"yaml-documents",
                                      errors::LintDocuments{},
                                      errors::FixSplitDocuments{},
                                      {{"pyyaml"}, {"js-yaml"}, {"serde_yaml"}, {"go-yaml", errors::AsFirstDocument{}}}};
-inline const Rule kDirective{"yaml-directive",
+inline const Rule kUnsupportedDirective{"yaml-directive",
                              errors::LintDirective{},
                              errors::FixRemoveDirective{},
                              {{"go-yaml", errors::AsErrorOrOtherValues{}},
@@ -25,25 +25,25 @@ inline const Rule kDirective{"yaml-directive",
                               {"spring-boot", errors::AsOldYaml{}}}};
 inline const Rule kUnknownDirective{
     "yaml-directive", errors::LintUnknownDirective{}, errors::FixRemove{}, {{"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kMergeKey{"yaml-merge-key",
+inline const Rule kUnsupportedMergeKey{"yaml-merge-key",
                             errors::LintMergeKey{},
                             errors::FixWriteKeysOut{},
                             {{"js-yaml", errors::AsOrdinaryKey{}, {5, 0}},
                              {"serde_yaml", errors::AsOrdinaryKey{}},
                              {"go-yaml", errors::AsOverride{}, {}, {3, 0}}}};
-inline const Rule kMergeNull{"yaml-merge-nothing",
+inline const Rule kMergeKeyWithNull{"yaml-merge-nothing",
                              errors::LintMergeNothing{},
                              errors::FixRemove{},
                              {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
                              Severity::error};
-inline const Rule kMergeScalar{"yaml-merge-scalar",
+inline const Rule kMergeKeyWithScalar{"yaml-merge-scalar",
                                errors::LintMergeScalar{},
                                errors::FixReferToMapping{},
                                {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
                                Severity::error};
 inline const Rule kMergeKeyAsValue{
     "yaml-merge-text", errors::LintMergeText{}, errors::FixQuote{}, {{"spring-boot"}, {"pyyaml"}}};
-inline const Rule kCollectionKey{"yaml-collection-key",
+inline const Rule kCollectionAsKey{"yaml-collection-key",
                                  errors::LintCollectionKey{},
                                  errors::FixQuote{},
                                  {{"pyyaml"},
@@ -51,13 +51,13 @@ inline const Rule kCollectionKey{"yaml-collection-key",
                                   {"js-yaml", errors::AsObjectString{}, {}, {5, 0}},
                                   {"js-yaml", kRejectedByParser, {5, 0}},
                                   {"spring-boot", errors::AsBracketedKey{}}}};
-inline const Rule kAnchorName{
+inline const Rule kNonPortableAnchorName{
     "yaml-anchor-name", errors::LintAnchorName{}, errors::FixRename{}, {{"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kAnchorPunctuation{"yaml-anchor-name",
+inline const Rule kPunctuationInAnchorName{"yaml-anchor-name",
                                      errors::LintAnchorName{},
                                      errors::FixRename{},
                                      {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kAnchorColon{"yaml-anchor-name",
+inline const Rule kColonInAnchorName{"yaml-anchor-name",
                                errors::LintAnchorColon{},
                                errors::FixRename{},
                                {{"spring-boot", errors::AsStartOfValue{}},
@@ -66,7 +66,7 @@ inline const Rule kAnchorColon{"yaml-anchor-name",
                                 {"serde_yaml", errors::AsStartOfValue{}}}};
 inline const Rule kDuplicateAnchor{
     "yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
-inline const Rule kAliasKey{
+inline const Rule kAliasAsKey{
     "yaml-alias-key", errors::LintAliasKey{}, errors::FixSpaceBeforeColon{}, {{"js-yaml"}}, Severity::error};
 inline const Rule kLongKey{"yaml-long-key", errors::LintLongKey{}, errors::FixShorten{}, {}, Severity::error};
 inline const Rule kAnchorWithoutValue{"yaml-only-anchor", errors::LintOnlyAnchor{}, errors::FixQuote{}};
@@ -75,31 +75,31 @@ inline const Rule kCommentedOutMapping{"yaml-only-comments",
                                        errors::LintOnlyComments{},
                                        errors::FixEmptyMapping{},
                                        {{"spring-boot", errors::AsInvalidMap{}}}};
-inline const Rule kEmptyBlock{"yaml-empty-block", errors::LintEmptyBlock{}, errors::FixQuote{}};
-inline const Rule kBlockHeader{
+inline const Rule kEmptyBlockScalar{"yaml-empty-block", errors::LintEmptyBlock{}, errors::FixQuote{}};
+inline const Rule kTextAfterBlockScalarHeader{
     "yaml-block-header", errors::LintBlockHeader{}, errors::FixNextLine{}, {}, Severity::error};
-inline const Rule kBlockLeadingSpaces{
+inline const Rule kBlockScalarLeadingSpaces{
     "yaml-block-blanks", errors::LintBlockBlanks{}, errors::FixClearLine{}, {}, Severity::error};
-inline const Rule kBlockTab{
+inline const Rule kBlockScalarLeadingTab{
     "yaml-block-tab", errors::LintBlockTab{}, errors::FixStateIndentation{}, {{"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kBlockWithoutFinalNewline{
+inline const Rule kBlockScalarWithoutFinalNewline{
     "yaml-block-end", errors::LintBlockEnd{}, errors::FixFinalNewline{}, {{"js-yaml", errors::AsFinalNewline{}}}};
-inline const Rule kFlowKey{"yaml-flow-key", errors::LintFlowKey{}, errors::FixSpaceAfterColon{}};
-inline const Rule kFlowColon{"yaml-flow-colon",
+inline const Rule kFlowColonWithoutSpace{"yaml-flow-key", errors::LintFlowKey{}, errors::FixSpaceAfterColon{}};
+inline const Rule kFlowColonWithoutValue{"yaml-flow-colon",
                              errors::LintFlowColon{},
                              errors::FixAddNull{},
                              {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
-inline const Rule kFlowLeadingColon{"yaml-flow-text",
+inline const Rule kFlowScalarLeadingColon{"yaml-flow-text",
                                     errors::LintFlowText{},
                                     errors::FixQuote{},
                                     {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kIndentation{
+inline const Rule kInsufficientIndentation{
     "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kEscapedSlash{
     "yaml-escaped-slash", errors::LintEscapedSlash{}, errors::FixRemoveBackslash{}, {{"spring-boot"}, {"go-yaml"}}};
 inline const Rule kEscapedApostrophe{
     "yaml-escape", errors::LintEscapedApostrophe{}, errors::FixRemoveBackslash{}, {}, Severity::error};
-inline const Rule kSurrogates{
+inline const Rule kEscapedSurrogatePair{
     "yaml-surrogates", errors::LintSurrogates{}, errors::FixWriteCharacter{}, {{"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kCommentWithoutSpace{"yaml-tight-comment",
                                        errors::LintTightComment{},

@@ -39,34 +39,34 @@ bool is_decimal(std::string_view text) {
          text.find_first_not_of("0123456789.eE+-") == std::string_view::npos;
 }
 
-std::string interpret_integer(const Parser& parser, std::string_view text) {
+std::string interpret_integer(const ParserSpec& parser, std::string_view text) {
   const bool is_hexadecimal = text.contains("0x");
-  if (!is_hexadecimal && text.find_first_of(".eE") != std::string_view::npos) return kParseRejected;
+  if (!is_hexadecimal && text.find_first_of(".eE") != std::string_view::npos) return kParsedAsInvalid;
   if (text.starts_with("0o") && parser.name == "pyyaml") return kParsedAsOctal;
   std::string value = interpret_plain_scalar(parser, text);
-  return !value.empty() && value.find_first_not_of("-0123456789") == std::string::npos ? value : kParseRejected;
+  return !value.empty() && value.find_first_not_of("-0123456789") == std::string::npos ? value : kParsedAsInvalid;
 }
 
 }  // namespace
 
-std::string interpret_tagged_scalar(const Parser& parser, std::string_view tag, std::string_view text) {
+std::string interpret_tagged_scalar(const ParserSpec& parser, std::string_view tag, std::string_view text) {
   std::string word = text.size() <= 5 && !text.empty() ? normalize_keyword(text) : std::string();
   if (tag == "str") return std::string(text);
   if (tag == "null") {
     if (text.empty() || is_any_of(word, {"~", "null"})) return "null";
-    return is_any_of(parser.name, {"spring-boot", "pyyaml"}) ? "null" : kParseRejected;
+    return is_any_of(parser.name, {"spring-boot", "pyyaml"}) ? "null" : kParsedAsInvalid;
   }
   if (tag == "bool") {
     if (is_any_of(word, {"true", "false"})) return word;
     if (is_any_of(word, {"yes", "no", "on", "off"}) && is_any_of(parser.name, {"spring-boot", "pyyaml"}))
       return interpret_plain_scalar(parser, text);
-    return parser.name == "spring-boot" ? kParsedAsEmpty : kParseRejected;
+    return parser.name == "spring-boot" ? kParsedAsEmpty : kParsedAsInvalid;
   }
-  if (text.empty()) return kParseRejected;
+  if (text.empty()) return kParsedAsInvalid;
   if (tag == "int") return interpret_integer(parser, text);
   if (is_decimal(text) || word.ends_with(".inf") || word.ends_with(".nan")) return std::string(text);
   const std::string value = interpret_plain_scalar(parser, text);
-  return value.find_first_of("0123456789") == 0 || value.starts_with('-') ? value : kParseRejected;
+  return value.find_first_of("0123456789") == 0 || value.starts_with('-') ? value : kParsedAsInvalid;
 }
 
 bool is_boolean_literal(std::string_view text) noexcept {
@@ -74,7 +74,7 @@ bool is_boolean_literal(std::string_view text) noexcept {
   return std::ranges::find(words, text) != words.end();
 }
 
-std::string interpret_key(const Parser& parser, std::string_view text) {
+std::string interpret_key(const ParserSpec& parser, std::string_view text) {
   if (text.size() <= 5 && !text.empty()) {
     std::string word = is_boolean_literal(text) || text.contains('.') ? normalize_keyword(text) : std::string();
     if (is_any_of(word, {"true", "false", ".inf", "-.inf", "+.inf", ".nan"})) return word;
@@ -82,7 +82,7 @@ std::string interpret_key(const Parser& parser, std::string_view text) {
   return interpret_plain_scalar(parser, text);
 }
 
-bool are_equivalent_keys(const Parser& parser, std::string_view a, std::string_view b) {
+bool are_equivalent_keys(const ParserSpec& parser, std::string_view a, std::string_view b) {
   if (parser.name == "go-yaml") return false;
   const std::string value = interpret_key(parser, a);
   if (value.starts_with('"') || value != interpret_key(parser, b)) return false;

@@ -8,13 +8,13 @@
 
 namespace cc::lint {
 
-// Returns an Interpretation::value. `tag` is a short name such as "int".
-std::string interpret_tagged_scalar(const Parser& parser, std::string_view tag, std::string_view text);
+// Returns an ParserInterpretation::value. `tag` is a short name such as "int".
+std::string interpret_tagged_scalar(const ParserSpec& parser, std::string_view tag, std::string_view text);
 
 // Like interpret_plain_scalar(), with one spelling of `true`, `infinity` and similar values.
-std::string interpret_key(const Parser& parser, std::string_view text);
+std::string interpret_key(const ParserSpec& parser, std::string_view text);
 bool is_boolean_literal(std::string_view text) noexcept;
 // Whether a parser considers two plain keys with different texts equal.
-bool are_equivalent_keys(const Parser& parser, std::string_view a, std::string_view b);
+bool are_equivalent_keys(const ParserSpec& parser, std::string_view a, std::string_view b);
 
 }  // namespace cc::lint

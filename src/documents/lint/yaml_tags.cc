@@ -46,7 +46,7 @@ const Rule kTaggedNumber{"yaml-tagged-number",
 YamlTagLinter::YamlTagLinter(ProblemCollector& problems)
     : problems_(problems),
       content_(problems.content()),
-      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_user_specified)) {}
+      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)) {}
 
 void YamlTagLinter::on_document(std::size_t offset) {
   // Only comments can be between a directive and its document.
@@ -87,21 +87,21 @@ bool YamlTagLinter::report_if_invalid_name(const YamlNode& node) {
 }
 
 void YamlTagLinter::check_value(const YamlNode& node, std::string_view tag_name) {
-  const auto count_rejections = [&](const Parsers& parsers) {
-    return std::ranges::count_if(parsers, [&](const Parser& parser) {
-      return interpret_tagged_scalar(parser, tag_name, node.text) == kParseRejected;
+  const auto count_rejections = [&](const ParserSpecs& parsers) {
+    return std::ranges::count_if(parsers, [&](const ParserSpec& parser) {
+      return interpret_tagged_scalar(parser, tag_name, node.text) == kParsedAsInvalid;
     });
   };
   if (count_rejections(problems_.parsers()) == 0) return;
-  static const Parsers defaults = filter_parsers(Format::yaml, default_parsers());
+  static const ParserSpecs defaults = filter_parsers(ConfigFormat::yaml, default_parsers());
   const Severity severity =
       count_rejections(defaults) + 1 >= std::ssize(defaults) ? Severity::error : Severity::warning;
   constexpr std::string_view kCode = "yaml-tag-value";
-  if (problems_.has_reached_limit(severity, kCode)) return;
-  std::vector<Interpretation> interpretations = problems_.group_interpretations(
-      [&](const Parser& parser) { return interpret_tagged_scalar(parser, tag_name, node.text); });
+  if (problems_.has_reached_problem_limit(severity, kCode)) return;
+  std::vector<ParserInterpretation> interpretations = problems_.group_parsers_by_interpretation(
+      [&](const ParserSpec& parser) { return interpret_tagged_scalar(parser, tag_name, node.text); });
   const LocalizedMessage summary =
-      append_interpretations(errors::LintTagValue{.text = abbreviate(node.text), .tag = tag_name}, interpretations);
+      append_interpretations(errors::LintTagValue{.text = truncate_for_message(node.text), .tag = tag_name}, interpretations);
   problems_.add(with_message(
       {.severity = severity, .code = kCode, .offset = node.offset, .interpretations = std::move(interpretations)},
       summary, errors::FixValueOrTag{}));

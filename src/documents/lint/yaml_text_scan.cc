@@ -26,7 +26,7 @@ std::size_t skip_block_scalar(std::string_view content, std::size_t pos, std::si
   return pos;
 }
 
-std::size_t find_flow_end(std::string_view content, std::size_t pos) {
+std::size_t find_flow_collection_end(std::string_view content, std::size_t pos) {
   std::size_t open = 0;
   for (; pos < content.size(); ++pos) {
     const char c = content[pos];

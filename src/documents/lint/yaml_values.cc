@@ -38,8 +38,8 @@ std::optional<std::string> octal_number(std::string_view text) {
   return fmt::format("{}", value);
 }
 
-LocalizedMessage describe_ambiguity(const YamlNode& node, const std::vector<Interpretation>& interpretations) {
-  const std::string text = abbreviate(node.text);
+LocalizedMessage describe_ambiguity(const YamlNode& node, const std::vector<ParserInterpretation>& interpretations) {
+  const std::string text = truncate_for_message(node.text);
   if (node.is_key) return append_interpretations(errors::LintAmbiguousKey{.text = text}, interpretations);
   return append_interpretations(errors::LintAmbiguousValue{.text = text}, interpretations);
 }
@@ -49,7 +49,7 @@ LocalizedMessage describe_ambiguity(const YamlNode& node, const std::vector<Inte
 YamlValueLinter::YamlValueLinter(ProblemCollector& problems)
     : problems_(problems),
       content_(problems.content()),
-      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_user_specified)) {}
+      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)) {}
 
 bool YamlValueLinter::looks_like_version(std::string_view text, std::size_t key_offset) const {
   const std::size_t dot = text.find('.');
@@ -82,9 +82,9 @@ std::optional<Replacement> YamlValueLinter::make_quoting_fix(std::string_view te
 
 void YamlValueLinter::check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset) {
   const std::string_view code = ambiguity_code(node.text);
-  if (problems_.has_reached_limit(Severity::warning, code)) return;
-  std::vector<Interpretation> interpretations =
-      problems_.group_interpretations([&](const Parser& parser) { return interpret_plain_scalar(parser, node.text); });
+  if (problems_.has_reached_problem_limit(Severity::warning, code)) return;
+  std::vector<ParserInterpretation> interpretations =
+      problems_.group_parsers_by_interpretation([&](const ParserSpec& parser) { return interpret_plain_scalar(parser, node.text); });
   if (interpretations.size() < 2) return check_coercion(node, pos, std::move(interpretations));
   if (code == "yaml-date" && !has_explicit_parsers_ && is_date_intended(interpretations, key_offset)) return;
   const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";
@@ -100,17 +100,17 @@ void YamlValueLinter::check_scalar(const YamlNode& node, std::size_t pos, std::s
 }
 
 // date: 2026-12-18 and created_at: are correct as a date and as a string.
-bool YamlValueLinter::is_date_intended(const std::vector<Interpretation>& interpretations,
+bool YamlValueLinter::is_date_intended(const std::vector<ParserInterpretation>& interpretations,
                                        std::size_t key_offset) const {
   return key_contains_any(key_offset, {"date", "time", "created", "modified"}) &&
-         std::ranges::all_of(interpretations, [](const Interpretation& interpretation) {
+         std::ranges::all_of(interpretations, [](const ParserInterpretation& interpretation) {
            return interpretation.value == kParsedAsDate || interpretation.value.starts_with('"');
          });
 }
 
 // A text that all parsers of the application read as another value: 0644 as 420, 12:30 as 750.
 void YamlValueLinter::check_coercion(const YamlNode& node, std::size_t pos,
-                                     std::vector<Interpretation> interpretations) {
+                                     std::vector<ParserInterpretation> interpretations) {
   if (!has_explicit_parsers_ || interpretations.empty() || interpretations[0].value.starts_with('"')) return;
   const std::string_view text = node.text, code = ambiguity_code(text);
   const bool is_octal = code == "yaml-leading-zero" && text.find_first_of("xbo") == std::string_view::npos;

@@ -16,7 +16,7 @@ class YamlValueLinter {
  public:
   explicit YamlValueLinter(ProblemCollector& problems);
 
-  // `key_offset`: the position of its key, or of itself. requires: is_possibly_ambiguous(node.text)
+  // `key_offset`: the position of its key, or of itself. requires: might_parsers_disagree(node.text)
   void check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset);
   // 1.10 may be a version or a number, depending on its key. 1.0 and 0.50 are the same as both.
   bool looks_like_version(std::string_view text, std::size_t key_offset) const;
@@ -25,8 +25,8 @@ class YamlValueLinter {
 
  private:
   bool key_contains_any(std::size_t key_offset, std::initializer_list<std::string_view> words) const;
-  bool is_date_intended(const std::vector<Interpretation>& interpretations, std::size_t key_offset) const;
-  void check_coercion(const YamlNode& node, std::size_t pos, std::vector<Interpretation> interpretations);
+  bool is_date_intended(const std::vector<ParserInterpretation>& interpretations, std::size_t key_offset) const;
+  void check_coercion(const YamlNode& node, std::size_t pos, std::vector<ParserInterpretation> interpretations);
 
   ProblemCollector& problems_;
   std::string_view content_;

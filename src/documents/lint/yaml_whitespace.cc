@@ -91,14 +91,14 @@ void add_tab(ProblemCollector& problems, std::size_t tab, bool is_in_brackets) {
   }
 }
 
-bool is_in_ranges(const std::vector<TextRange>& ranges, std::size_t& next, std::size_t pos) {
+bool is_in_ranges(const std::vector<YamlNodeRange>& ranges, std::size_t& next, std::size_t pos) {
   while (next < ranges.size() && ranges[next].end <= pos)
     ++next;
   return next < ranges.size() && ranges[next].begin <= pos;
 }
 
 // The start of the line's comment, or its end.
-std::size_t find_comment_start(std::string_view content, const std::vector<TextRange>& scalars, std::size_t text,
+std::size_t find_comment_start(std::string_view content, const std::vector<YamlNodeRange>& scalars, std::size_t text,
                                std::size_t line, std::size_t line_end) {
   content = content.substr(0, line_end);
   for (std::size_t hash = content.find('#', line); hash < line_end; hash = content.find('#', hash + 1)) {
@@ -108,8 +108,8 @@ std::size_t find_comment_start(std::string_view content, const std::vector<TextR
   return line_end;
 }
 
-void lint_tabs(ProblemCollector& problems, const std::vector<TextRange>& scalars,
-               const std::vector<TextRange>& flow_collections) {
+void lint_tabs(ProblemCollector& problems, const std::vector<YamlNodeRange>& scalars,
+               const std::vector<YamlNodeRange>& flow_collections) {
   const std::string_view content = problems.content();
   std::size_t text = 0, bracket = 0;
   std::size_t line = 0, line_end = 0, comment = 0;  // positions on the line of the previous tab
@@ -133,7 +133,7 @@ void lint_tabs(ProblemCollector& problems, const std::vector<TextRange>& scalars
   }
 }
 
-void lint_line_ends(ProblemCollector& problems, std::string_view character, const std::vector<TextRange>& scalars) {
+void lint_line_ends(ProblemCollector& problems, std::string_view character, const std::vector<YamlNodeRange>& scalars) {
   const std::string_view content = problems.content();
   std::size_t text = 0;
   for (std::size_t pos = content.find(character); pos != std::string_view::npos;
@@ -142,7 +142,7 @@ void lint_line_ends(ProblemCollector& problems, std::string_view character, cons
     if (is_quoted && character != kNextLine) continue;  // all parsers keep it
     const std::size_t after = pos + character.size();
     const std::size_t line = pos - column_at(content, pos);
-    const auto first = std::ranges::upper_bound(scalars, line, {}, &TextRange::end) - scalars.begin();
+    const auto first = std::ranges::upper_bound(scalars, line, {}, &YamlNodeRange::end) - scalars.begin();
     if (is_line_end(content, after) &&
         find_comment_start(content, scalars, static_cast<std::size_t>(first), line, find_next_line(content, pos)) < pos)
       continue;  // it is in a comment
@@ -159,8 +159,8 @@ bool has_unusual_whitespace(std::string_view content) noexcept {
          content.contains(kParagraph);
 }
 
-void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<TextRange>& scalars,
-                          const std::vector<TextRange>& flow_collections) {
+void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<YamlNodeRange>& scalars,
+                          const std::vector<YamlNodeRange>& flow_collections) {
   lint_tabs(problems, scalars, flow_collections);
   for (const std::string_view character : {kNextLine, kSeparator, kParagraph})
     lint_line_ends(problems, character, scalars);

@@ -8,7 +8,7 @@
 
 namespace cc::lint {
 
-struct TextRange {
+struct YamlNodeRange {
   std::size_t begin = 0, end = 0;
   bool is_quoted = false;
 };
@@ -16,8 +16,8 @@ struct TextRange {
 // Tabs, and U+0085, U+2028 and U+2029, which some parsers treat as line ends.
 bool has_unusual_whitespace(std::string_view content) noexcept;
 // `scalars`: quoted and block scalars, in order. `flow_collections`: the outermost [...] and {...}.
-void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<TextRange>& scalars,
-                          const std::vector<TextRange>& flow_collections);
+void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<YamlNodeRange>& scalars,
+                          const std::vector<YamlNodeRange>& flow_collections);
 // Byte order marks within the document.
 void lint_yaml_byte_order_marks(ProblemCollector& problems);
 

@@ -43,7 +43,7 @@ class DataMerger {
     // The documents of a config usually follow each other.
     if (document.content.data() != content_.data()) {
       content_ = document.content;
-      has_placeholders_ = document.format != Format::env;
+      has_placeholders_ = document.format != ConfigFormat::env;
       unquoted_.clear();
       tree_ = parse_document_tree(document.format, content_, [this](std::string_view text, std::uint64_t position) {
         return unquoted_.emplace(resolve_plain_scalar(text, position), text).first->first;
@@ -83,7 +83,7 @@ class DataMerger {
     if (node.kind != TreeNodeKind::string) return;
     const auto replaced = has_placeholders_ ? replacements_.find(node.value.text) : replacements_.end();
     const bool is_replaced = replaced != replacements_.end();
-    const bool has_no_type = tree_.is_untyped || (is_replaced && node.value.unquoted);
+    const bool has_no_type = tree_.has_only_string_values || (is_replaced && node.value.unquoted);
     if (is_replaced) replaced_bytes_ += replaced->second.size();
     if (is_replaced && !is_too_large()) node.value = {.text = std::string(replaced->second)};
     if (has_no_type && !was_string && is_number_or_boolean(node.value.text)) node.kind = TreeNodeKind::number_or_bool;
@@ -95,7 +95,7 @@ class DataMerger {
     if (name->kind == TreeNodeKind::map || name->kind == TreeNodeKind::list) written.text = format_key_segment(*name);
     if (in_list) return set(map.items.emplace_back(DataNode{.name = std::move(written)}), from, true);
     std::string key = &map == &root_ ? written.text : fmt::format("{}.{}", map.flat_key, written.text);
-    if (from->kind != TreeNodeKind::map && is_legacy_profile_key(key)) return;
+    if (from->kind != TreeNodeKind::map && is_legacy_spring_profile_key(key)) return;
     // In one document, "a.b" and "a": {"b"} are different members.
     const auto known = by_key_.find(key);
     if (known != by_key_.end() && known->second->document != document_) return set(*known->second, from, false);
@@ -191,14 +191,14 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
 
 }  // namespace
 
-Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format,
-                                           const FlatKeyValues& keys, const FlatKeyValues& resolved_keys) {
-  DataMerger merger(keys, resolved_keys);
+Result<std::string> render_merged_document(std::span<const MergeInput> documents, ConfigFormat output_format,
+                                           const FlatKeyValues& unresolved_values, const FlatKeyValues& resolved_values) {
+  DataMerger merger(unresolved_values, resolved_values);
   for (const MergeInput& document : std::views::reverse(documents))
     merger.add(document, documents.size() == 1);
   if (merger.is_too_large()) return fail(errors::MergedValuesTooLarge{});
   std::string out;
-  if (output_format == Format::json) {
+  if (output_format == ConfigFormat::json) {
     append_data_json(out, merger.root());
     return out + "\n";
   }

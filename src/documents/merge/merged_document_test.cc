@@ -10,7 +10,7 @@ namespace cc {
 namespace {
 
 std::string merge_to_json(const std::vector<MergeInput>& documents) {
-  std::string text = render_merged_document(documents, Format::json).value();
+  std::string text = render_merged_document(documents, ConfigFormat::json).value();
   text.pop_back();
   return text;
 }
@@ -19,42 +19,42 @@ TEST(MergedDocument, KeepsTheDataOfOneDocument) {
   for (const std::string_view json :
        {R"({"pin":"1234","on":"false","n":-0.5,"b":false,"l":[],"m":{},"p":null,"hosts":{"a.example.com":5}})",
         R"({"a.b":1,"a":{"b":2},"":{"":3},"x[0]":4})", R"([{"a":{}},[],[[1]]])", R"("text")"}) {
-    EXPECT_EQ(merge_to_json({{Format::json, json}}), json);
+    EXPECT_EQ(merge_to_json({{ConfigFormat::json, json}}), json);
     const std::string yaml =
-        render_merged_document(std::vector<MergeInput>{{Format::json, json}}, Format::yaml).value();
-    EXPECT_EQ(merge_to_json({{Format::yaml, yaml}}), json) << yaml;
+        render_merged_document(std::vector<MergeInput>{{ConfigFormat::json, json}}, ConfigFormat::yaml).value();
+    EXPECT_EQ(merge_to_json({{ConfigFormat::yaml, yaml}}), json) << yaml;
   }
 }
 
 TEST(MergedDocument, MergesMapsAndReplacesOtherValues) {
-  EXPECT_EQ(merge_to_json({{Format::yaml, "{db: {port: 2}, hosts: [c], proxy: null, tls: {on: true}}"},
-                           {Format::yaml, "{db: {host: h, port: 1}, hosts: [a, b], proxy: {host: p}, tls: null}"}}),
+  EXPECT_EQ(merge_to_json({{ConfigFormat::yaml, "{db: {port: 2}, hosts: [c], proxy: null, tls: {on: true}}"},
+                           {ConfigFormat::yaml, "{db: {host: h, port: 1}, hosts: [a, b], proxy: {host: p}, tls: null}"}}),
             R"({"db":{"host":"h","port":2},"hosts":["c"],"proxy":null,"tls":{"on":true}})");
 }
 
 TEST(MergedDocument, ReplacesAValueThatIsWrittenInAnotherWay) {
-  EXPECT_EQ(merge_to_json({{Format::properties, "limits.a.com=6\npin=42\nnew.size=7"},
-                           {Format::yaml, "db.port: 2"},
-                           {Format::json, R"({"limits":{"a.com":5},"pin":"1","db":{"port":1}})"}}),
+  EXPECT_EQ(merge_to_json({{ConfigFormat::properties, "limits.a.com=6\npin=42\nnew.size=7"},
+                           {ConfigFormat::yaml, "db.port: 2"},
+                           {ConfigFormat::json, R"({"limits":{"a.com":5},"pin":"1","db":{"port":1}})"}}),
             R"({"limits":{"a.com":6},"pin":"42","db":{"port":2},"new":{"size":7}})");
 }
 
 TEST(MergedDocument, KeepsTheSpellingOfUnquotedYaml) {
   const std::string yaml = "on: off\n404: 0o17\nday: 2026-01-31\ntext: \"off\"\nshort: \"n\"\n";
-  EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{Format::yaml, yaml}}, Format::yaml).value(), yaml);
+  EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{ConfigFormat::yaml, yaml}}, ConfigFormat::yaml).value(), yaml);
 }
 
 TEST(MergedDocument, GivesOnlyUnquotedPlaceholdersTheTypeOfTheirValue) {
   const std::string yaml = "debug: ${DEBUG:false}\npin: '${PIN:1234}'\n";
-  const FlatKeyValues keys = flatten_config(Format::yaml, yaml).value().at(0).keys;
-  EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{Format::yaml, yaml}}, Format::json, keys,
+  const FlatKeyValues keys = flatten_config(ConfigFormat::yaml, yaml).value().at(0).keys;
+  EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{ConfigFormat::yaml, yaml}}, ConfigFormat::json, keys,
                                    resolve_placeholders(keys).value())
                 .value(),
             "{\"debug\":false,\"pin\":\"1234\"}\n");
 }
 
 TEST(MergedDocument, KeepsTheOtherDocumentsBesideAList) {
-  EXPECT_EQ(merge_to_json({{Format::json, "[1]"}, {Format::yaml, "a: 2"}}), R"({"a":2,"document":[1]})");
+  EXPECT_EQ(merge_to_json({{ConfigFormat::json, "[1]"}, {ConfigFormat::yaml, "a: 2"}}), R"({"a":2,"document":[1]})");
 }
 
 TEST(MergedDocument, LimitsThePlaceholdersOfValuesThatAreReplaced) {
@@ -62,7 +62,7 @@ TEST(MergedDocument, LimitsThePlaceholdersOfValuesThatAreReplaced) {
   for (int i = 0; i < 100; ++i)
     many += R"("${big}",)";
   many.back() = ']';
-  const auto merged = render_merged_document(std::vector<MergeInput>{{Format::json, many}}, Format::json,
+  const auto merged = render_merged_document(std::vector<MergeInput>{{ConfigFormat::json, many}}, ConfigFormat::json,
                                              {{"x", "${big}"}}, {{"x", std::string(1 << 20, 'x')}});
   ASSERT_FALSE(merged);
   EXPECT_EQ(merged.error().code, Code::exhausted);

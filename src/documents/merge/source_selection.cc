@@ -38,7 +38,7 @@ constexpr std::string_view kImportKey = "spring.config.import";
 
 // A config that is searched for: in all formats if `extension` is empty.
 struct SourceLocation {
-  const ConfigPrefixes* prefixes = nullptr;
+  const ConfigAddressPrefixes* prefixes = nullptr;
   std::string stem, extension{};
   bool is_exact_name = false;  // only `extension`, whatever it is
 };
@@ -67,7 +67,7 @@ std::size_t find_dash(std::string_view text, const std::function<bool(std::size_
 // A document with what it imports, or a marker for a config's position, after its documents. The root is neither.
 struct SourceNode {
   SelectedDocument selected{};  // the document is null for a marker
-  const ConfigPrefixes* prefixes = nullptr;
+  const ConfigAddressPrefixes* prefixes = nullptr;
   std::string directory{};   // of the config below its directory: "" or "db/"
   bool for_profile = false;  // found by a name with a profile
   bool moved_up = false;
@@ -138,21 +138,21 @@ Result<std::vector<SourceLocation>> resolve_import_locations(std::string_view lo
 // profiles, and then reads the configs for these profiles.
 class SourceSelector {
  public:
-  SourceSelector(const SourceQuery& query, const DocumentLookup& lookup, const ContinuePredicate& should_continue)
+  SourceSelector(const PropertySourceQuery& query, const DocumentLookup& lookup, const ContinuePredicate& should_continue)
       : query_(query), lookup_(lookup), should_continue_(should_continue) {}
 
   bool is_aborted() const { return aborted_; }  // the result of select() then has no meaning
 
-  Result<SourceSelection> select() {
+  Result<PropertySourceSelection> select() {
     TRYV(import_all(root_, 0));
     TRY(profiles_, active_profiles());
     profiles_known_ = true;
     TRYV(import_all(root_, 0));
-    SourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
+    PropertySourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
         selection.searched_configs.push_back(
-            {.address = node.selected.address, .document_end_index = selection.documents.size()});
+            {.address = node.selected.address, .cumulative_document_count = selection.documents.size()});
       } else if (is_active(node)) {
         selection.documents.push_back(node.selected);
       }
@@ -189,7 +189,7 @@ class SourceSelector {
 
   static Error source_error(const SourceNode& node, Error error) {
     error.code = Code::invalid_argument;
-    return std::move(error).with_context(format_source_name(node.selected));
+    return std::move(error).with_context(format_property_source_name(node.selected));
   }
 
   // --- values of directives ---
@@ -336,9 +336,9 @@ class SourceSelector {
     const std::string_view exact_extension = location.extension;
     const auto extensions =
         location.is_exact_name ? std::span(&exact_extension, 1) : std::span<const std::string_view>(kSourceExtensions);
-    std::vector<const ConfigPrefixes*> applications{location.prefixes};
+    std::vector<const ConfigAddressPrefixes*> applications{location.prefixes};
     if (include_shared && location.prefixes != &query_.shared_prefixes) applications.push_back(&query_.shared_prefixes);
-    for (const ConfigPrefixes* prefixes : applications) {
+    for (const ConfigAddressPrefixes* prefixes : applications) {
       for (const std::string& prefix : *prefixes) {
         for (const std::string_view extension : extensions) {
           if (!location.extension.empty() && extension != location.extension) continue;
@@ -370,9 +370,9 @@ class SourceSelector {
 
   Result<> load_requested(std::vector<SourceNode>& out) {
     std::vector<SourceLocation> locations;
-    for (const std::string& config : query_.config_stems) {
+    for (const std::string& config : query_.config_base_names) {
       locations.push_back({.prefixes = &query_.shared_prefixes, .stem = config});
-      for (const ConfigPrefixes& prefixes : query_.application_prefixes)
+      for (const ConfigAddressPrefixes& prefixes : query_.application_prefixes)
         locations.push_back({.prefixes = &prefixes, .stem = config});
     }
     if (!query_.extra_config_names.empty()) {
@@ -381,7 +381,7 @@ class SourceSelector {
         const auto [stem, extension] = split_extension(name);
         SourceLocation location{&query_.shared_prefixes, std::string(stem), std::string(extension), true};
         named.push_back(location);
-        for (const ConfigPrefixes& prefixes : query_.application_prefixes) {
+        for (const ConfigAddressPrefixes& prefixes : query_.application_prefixes) {
           location.prefixes = &prefixes;
           named.push_back(location);
         }
@@ -442,7 +442,7 @@ class SourceSelector {
     return {};
   }
 
-  const SourceQuery& query_;
+  const PropertySourceQuery& query_;
   const DocumentLookup& lookup_;
   const ContinuePredicate& should_continue_;
   SourceNode root_;
@@ -462,18 +462,18 @@ std::optional<std::string_view> config_name_stem(std::string_view name) {
   return std::nullopt;
 }
 
-bool is_main_config(std::string_view name) {
+bool is_spring_application_config(std::string_view name) {
   const std::optional<std::string_view> stem = config_name_stem(name);
   return stem && is_main_stem(*stem);
 }
 
-std::vector<std::string> select_extra_config_names(std::span<const std::string> configs,
+std::vector<std::string> select_extra_config_names(std::span<const std::string> config_names,
                                                    std::span<const std::string> profiles) {
   const std::set<std::string_view> active(profiles.begin(), profiles.end());
   std::set<std::string> names, main_names;
   std::set<std::string_view> stems;
-  for (const std::string& name : configs) {
-    if (is_main_config(name)) continue;
+  for (const std::string& name : config_names) {
+    if (is_spring_application_config(name)) continue;
     auto [stem, extension] = split_extension(name);
     if (is_main_stem(stem)) {
       main_names.insert(fmt::format("{}{}", kMainStem, extension));
@@ -493,20 +493,20 @@ std::vector<std::string> select_extra_config_names(std::span<const std::string> 
   return merged;
 }
 
-std::string format_source_name(const SelectedDocument& selected) {
+std::string format_property_source_name(const SelectedDocument& selected) {
   return selected.document_count == 1 ? selected.address
                                       : fmt::format("{} (document #{})", selected.address, selected.document_index);
 }
 
-Result<SourceSelection> select_sources(const SourceQuery& query, const DocumentLookup& lookup) {
-  return *select_sources_interruptible([](std::size_t) { return true; }, query, lookup);
+Result<PropertySourceSelection> select_property_sources(const PropertySourceQuery& query, const DocumentLookup& lookup) {
+  return *select_property_sources_interruptible([](std::size_t) { return true; }, query, lookup);
 }
 
-std::optional<Result<SourceSelection>> select_sources_interruptible(const ContinuePredicate& should_continue,
-                                                                    const SourceQuery& query,
+std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(const ContinuePredicate& should_continue,
+                                                                    const PropertySourceQuery& query,
                                                                     const DocumentLookup& lookup) {
   SourceSelector selector(query, lookup, should_continue);
-  Result<SourceSelection> selection = selector.select();
+  Result<PropertySourceSelection> selection = selector.select();
   if (selector.is_aborted()) return std::nullopt;
   return selection;
 }
@@ -518,7 +518,7 @@ FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents) {
     FlatKeyValues& part = parts.emplace_back();
     std::vector<std::string_view> new_lists;
     for (const FlatKeyValue& entry : document->keys) {
-      if (is_legacy_profile_key(entry.key)) continue;
+      if (is_legacy_spring_profile_key(entry.key)) continue;
       const std::string_view list = enclosing_list_key(entry.key);
       const bool hidden = list.empty() ? lists.contains(entry.key) : lists.contains(list) || known.contains(list);
       if (hidden || !known.insert(entry.key).second) continue;

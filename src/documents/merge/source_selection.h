@@ -22,30 +22,30 @@ namespace cc {
 
 // The prefixes of the configs of one application: {"prod/shop/north/", "prod/shop/default/"}. A config hides those with
 // the same name in later directories.
-using ConfigPrefixes = std::vector<std::string>;
+using ConfigAddressPrefixes = std::vector<std::string>;
 
-struct SourceQuery {
-  std::vector<ConfigPrefixes> application_prefixes{};    // the last one wins
-  ConfigPrefixes shared_prefixes{};  // the shared application has the lowest precedence
+struct PropertySourceQuery {
+  std::vector<ConfigAddressPrefixes> application_prefixes{};    // the last one wins
+  ConfigAddressPrefixes shared_prefixes{};  // the shared application has the lowest precedence
   std::vector<std::string> profiles{"default"};          // the last one wins
-  std::vector<std::string> config_stems{"application"};  // without profile and extension; the last one wins
-  // Whole names in any format, with a lower precedence than `config_stems`; the last one wins. "db.env" also stands for
+  std::vector<std::string> config_base_names{"application"};  // without profile and extension; the last one wins
+  // Whole names in any format, with a lower precedence than `config_base_names`; the last one wins. "db.env" also stands for
   // "db-PROFILE.env". If any are given, all configs of the shared application rank below those of the others.
   std::vector<std::string> extra_config_names{};
 };
 
-// Whether the default of SourceQuery::config_stems covers this name: application.yaml, or application-dev.yaml.
-bool is_main_config(std::string_view name);
-// Returns the SourceQuery::extra_config_names for an application: all `configs` but the main ones, sorted by name. With
+// Whether the default of PropertySourceQuery::config_base_names covers this name: application.yaml, or application-dev.yaml.
+bool is_spring_application_config(std::string_view name);
+// Returns the PropertySourceQuery::extra_config_names for an application: all `config_names` but the main ones, sorted by name. With
 // `profiles`, db-dev.yaml counts as a profile variant if a config db exists, plain or for an active profile.
-std::vector<std::string> select_extra_config_names(std::span<const std::string> configs,
+std::vector<std::string> select_extra_config_names(std::span<const std::string> config_names,
                                                    std::span<const std::string> profiles);
 
 // Returns the documents of the config at `address`, or null if there is no such config, or if its format has no keys.
 // They must outlive the selection.
 using DocumentLookup = std::function<const FlatDocuments*(const std::string& address)>;
 
-// "db/pool" for "db/pool.yml"; nullopt for a name with an extension that select_sources() does not search for.
+// "db/pool" for "db/pool.yml"; nullopt for a name with an extension that select_property_sources() does not search for.
 std::optional<std::string_view> config_name_stem(std::string_view name);
 
 struct SelectedDocument {
@@ -54,29 +54,29 @@ struct SelectedDocument {
   std::size_t document_index = 0, document_count = 1;  // its index among the documents of the config, and their count
 };
 // "prod/shop/default/application.yml", with " (document #1)" if the config has several.
-std::string format_source_name(const SelectedDocument& selected);
+std::string format_property_source_name(const SelectedDocument& selected);
 
 // Where a config is, or would be, in the order of precedence.
-struct ConfigPrecedence {
+struct SearchedConfig {
   std::string address;
-  std::size_t document_end_index = 0;  // number of selected documents from this config and higher-ranking ones
+  std::size_t cumulative_document_count = 0;  // number of selected documents from this config and higher-ranking ones
 };
 
-struct SourceSelection {
+struct PropertySourceSelection {
   std::vector<SelectedDocument> documents;         // the first wins
-  std::vector<ConfigPrecedence> searched_configs;  // each address that was searched for, once; the first wins
+  std::vector<SearchedConfig> searched_configs;  // each address that was searched for, once; the first wins
   std::vector<std::string> profiles;               // with included ones and the members of groups; the last one wins
 };
 
 // An import names a config of the same application, or else of the shared one. Imports of missing configs and of other
 // locations, such as `classpath:`, are skipped. Returns invalid_argument for what Spring's server rejects too, such as
 // spring.profiles.include in a config for one profile, and for too many profiles or imports.
-Result<SourceSelection> select_sources(const SourceQuery& query, const DocumentLookup& lookup);
+Result<PropertySourceSelection> select_property_sources(const PropertySourceQuery& query, const DocumentLookup& lookup);
 // Called before each unit of work, with the total number of steps including that unit. A step takes about 5 ns.
 using ContinuePredicate = std::function<bool(std::size_t steps)>;
-// Like select_sources(), but returns nullopt as soon as `should_continue` returns false.
-std::optional<Result<SourceSelection>> select_sources_interruptible(const ContinuePredicate& should_continue,
-                                                                    const SourceQuery& query,
+// Like select_property_sources(), but returns nullopt as soon as `should_continue` returns false.
+std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(const ContinuePredicate& should_continue,
+                                                                    const PropertySourceQuery& query,
                                                                     const DocumentLookup& lookup);
 
 // Returns each key once, with the value of the first document that has it. A list is taken completely from the first

@@ -16,17 +16,17 @@ using testing::HasSubstr;
 
 class SourceSelectionTest : public testing::Test {
  protected:
-  void put(const std::string& key, std::string_view yaml) { configs[key] = flatten_config(Format::yaml, yaml).value(); }
-  Result<SourceSelection> select(std::vector<std::string> profiles) {
-    return select_sources(
+  void put(const std::string& key, std::string_view yaml) { configs[key] = flatten_config(ConfigFormat::yaml, yaml).value(); }
+  Result<PropertySourceSelection> select(std::vector<std::string> profiles) {
+    return select_property_sources(
         {.application_prefixes = {{"shop/"}}, .shared_prefixes = {"all/"}, .profiles = std::move(profiles)},
         [this](const std::string& key) { return configs.contains(key) ? &configs.at(key) : nullptr; });
   }
   std::vector<std::string> names(std::vector<std::string> profiles) {
-    const SourceSelection selection = select(std::move(profiles)).value();
+    const PropertySourceSelection selection = select(std::move(profiles)).value();
     std::vector<std::string> names;
     for (const SelectedDocument& entry : selection.documents)
-      names.push_back(format_source_name(entry));
+      names.push_back(format_property_source_name(entry));
     return names;
   }
 
@@ -39,7 +39,7 @@ TEST_F(SourceSelectionTest, CountsEachKindOfWork) {
     const DocumentLookup find = [this](const std::string& key) {
       return configs.contains(key) ? &configs.at(key) : nullptr;
     };
-    return select_sources_interruptible([](std::size_t steps) { return steps < 100'000; },
+    return select_property_sources_interruptible([](std::size_t steps) { return steps < 100'000; },
                                         {.application_prefixes = {{"shop/"}}}, find)
         .has_value();
   };
@@ -116,7 +116,7 @@ TEST_F(SourceSelectionTest, LimitsItsWork) {
 }
 
 TEST(FlatKeyTypes, AreThoseOfTheDocument) {
-  const FlatDocuments documents = flatten_config(Format::yaml, "[off, 010, -0.5, '7', .inf, ~, [], {}]").value();
+  const FlatDocuments documents = flatten_config(ConfigFormat::yaml, "[off, 010, -0.5, '7', .inf, ~, [], {}]").value();
   std::vector<FlatValueType> types;
   for (const FlatKeyValue& entry : documents.at(0).keys)
     types.push_back(entry.type);

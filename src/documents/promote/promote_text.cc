@@ -65,7 +65,7 @@ class EnvironmentKeyClassifier {
     std::set<std::string> names, taken_rules;
     for (const ValuesByKey* values : {&source_values, &target_values}) {
       for (const auto& [key, value] : *values) {
-        const std::string_view rule = enclosing_rule_key(key);
+        const std::string_view rule = enclosing_targeting_rule_key(key);
         if (rule.empty()) {
           if (might_be_specific(*values, key, value)) names.insert(group_name(*values, key));
         } else if (keeps_rule(rule, key, value)) {
@@ -90,7 +90,7 @@ class EnvironmentKeyClassifier {
   // Judges a candidate and its counterpart; "" if one side lacks it. "db" is a host if the other side has
   // "db.example.com".
   bool is_specific(const std::string& source_key, const std::string& target_key) const {
-    if (!enclosing_rule_key(source_key.empty() ? target_key : source_key).empty()) return true;
+    if (!enclosing_targeting_rule_key(source_key.empty() ? target_key : source_key).empty()) return true;
     const ValuesByKey source_parts = find_key_or_items(source_values_, source_key),
                       target_parts = find_key_or_items(target_values_, target_key);
     for (const auto& [key, value] : target_parts)
@@ -144,19 +144,19 @@ class EnvironmentKeyClassifier {
 
   // The same for all items of a list, and for all parts of a rule.
   static std::string group_name(const ValuesByKey& values, std::string_view key) {
-    const std::string_view rule = enclosing_rule_key(key);
-    return strip_list_indexes(rule.empty() ? resolve_classification_key(values, std::string(key)) : std::string(rule));
+    const std::string_view rule = enclosing_targeting_rule_key(key);
+    return strip_list_indexes(rule.empty() ? effective_key_name(values, std::string(key)) : std::string(rule));
   }
 
   // `display_key`: the name of the key in a preview, where list items have the indexes of the source.
   bool is_specific_value(const ValuesByKey& values, std::string_view key, std::string_view value,
                          std::string_view display_key) const {
-    std::string name = resolve_classification_key(values, std::string(key));
-    if (!rules_.environment_specific_keys.match_verdict(name).has_value() &&
-        rules_.environment_specific_keys.match_verdict(key).has_value())
+    std::string name = effective_key_name(values, std::string(key));
+    if (!rules_.environment_specific_keys.try_match(name).has_value() &&
+        rules_.environment_specific_keys.try_match(key).has_value())
       name = key;
-    return rules_.is_environment_specific(name, value) || rules_.keep_keys.matches_key_or_list(display_key) ||
-           rules_.environment_specific_keys.matches_key_or_list(key);
+    return rules_.is_environment_specific(name, value) || rules_.keep_keys.matches_key_or_parent_list(display_key) ||
+           rules_.environment_specific_keys.matches_key_or_parent_list(key);
   }
 
   bool might_be_specific(const ValuesByKey& values, std::string_view key, std::string_view value) const {
@@ -169,9 +169,9 @@ class EnvironmentKeyClassifier {
 
   // An address in a rule says who is affected, so it is no reason to keep the rule.
   bool keeps_rule(std::string_view rule, std::string_view key, std::string_view value) const {
-    return rules_.keep_keys.matches_key_or_list(rule) || rules_.keep_keys.matches_key_or_list(key) ||
-           rules_.environment_specific_keys.matches_key_or_list(rule) ||
-           rules_.environment_specific_keys.matches_key_or_list(key) ||
+    return rules_.keep_keys.matches_key_or_parent_list(rule) || rules_.keep_keys.matches_key_or_parent_list(key) ||
+           rules_.environment_specific_keys.matches_key_or_parent_list(rule) ||
+           rules_.environment_specific_keys.matches_key_or_parent_list(key) ||
            (rules_.is_environment_specific(key, value) &&
             (rules_.is_secret || (rules_.is_value_hidden && rules_.is_value_hidden(value)) ||
              classify_value(key, value) == ValueKind::secret));
@@ -189,11 +189,11 @@ std::function<bool(std::string_view)> make_rule_aware_selector(const KeyPatterns
   std::set<std::string, std::less<>> rules;
   for (const FlatKeyValues* keys : {&first, &second})
     for (const FlatKeyValue& entry : *keys)
-      if (const std::string_view rule = enclosing_rule_key(entry.key);
-          !rule.empty() && patterns.matches_key_or_list(entry.key))
+      if (const std::string_view rule = enclosing_targeting_rule_key(entry.key);
+          !rule.empty() && patterns.matches_key_or_parent_list(entry.key))
         rules.emplace(rule);
   return [&patterns, rules = std::move(rules)](std::string_view key) {
-    return patterns.matches_key_or_list(key) || rules.contains(enclosing_rule_key(key));
+    return patterns.matches_key_or_parent_list(key) || rules.contains(enclosing_targeting_rule_key(key));
   };
 }
 
@@ -201,7 +201,7 @@ std::function<bool(std::string_view)> make_rule_aware_selector(const KeyPatterns
 KeyMatching pair_documents(const FlatDocuments& target, const FlatDocuments& source, const PromotionRules& rules,
                            const Deadline& deadline) {
   const auto is_ignored = [&](const FlatKeyValue& entry) {
-    return entry.key != "metadata.name" && rules.refers_to_either_environment(entry.key, entry.value);
+    return entry.key != "metadata.name" && rules.mentions_source_or_target_environment(entry.key, entry.value);
   };
   return {target, source, is_ignored, deadline, rules.name_normalizer()};
 }
@@ -225,8 +225,8 @@ std::set<std::string> find_environment_name_members(const FlatKeyValues& source,
   std::set<std::string> members;
   for (const FlatKeyValues* keys : {&source, &target}) {
     for (const FlatKeyValue& entry : *keys)
-      if (is_item_identifier_key(entry.key) && !rules.is_environment_specific(entry.key, entry.value) &&
-          rules.refers_to_either_environment("", entry.value))
+      if (is_list_item_id_key(entry.key) && !rules.is_environment_specific(entry.key, entry.value) &&
+          rules.mentions_source_or_target_environment("", entry.value))
         members.insert(strip_list_indexes(entry.key));
   }
   return members;
@@ -240,7 +240,7 @@ struct NewValue {
 // The text of the source, with the environment-specific values of the target.
 class TextPromoter {
  public:
-  TextPromoter(Format format, const PromotionRules& rules, const Deadline& deadline)
+  TextPromoter(ConfigFormat format, const PromotionRules& rules, const Deadline& deadline)
       : format_(format), config_rules_(rules), rules_(rules), deadline_(deadline) {}
 
   Result<TextPromotionResult> merge(std::string_view source, std::string_view target) {
@@ -269,7 +269,7 @@ class TextPromoter {
 
  private:
   void select_document_patterns(std::size_t document) {
-    const std::string suffix = format_document_suffix(document);
+    const std::string suffix = format_document_number_suffix(document);
     rules_.keep_keys = config_rules_.keep_keys_by_document.contains(suffix)
                            ? config_rules_.keep_keys_by_document.at(suffix)
                            : config_rules_.keep_keys;
@@ -289,7 +289,7 @@ class TextPromoter {
     const auto is_candidate = [&](const FlatKeyValue& entry) { return specific.is_candidate(entry.key, entry.value); };
     std::set<std::string_view> target_rules;
     for (const FlatKeyValue& entry : target)
-      target_rules.insert(enclosing_rule_key(entry.key));
+      target_rules.insert(enclosing_targeting_rule_key(entry.key));
     const std::set<std::string> names = find_environment_name_members(source, target, rules_);
     const auto is_ignored = [&](const FlatKeyValue& entry) {
       return is_candidate(entry) && !names.contains(strip_list_indexes(entry.key));
@@ -297,8 +297,8 @@ class TextPromoter {
     const KeyMatching matching(target_documents, source_documents, is_ignored, deadline_, rules_.name_normalizer());
     for (const FlatKeyValues* keys : {&source, &target}) {
       for (const FlatKeyValue& entry : *keys)
-        for (const std::string_view key : {std::string_view(entry.key), enclosing_rule_key(entry.key)})
-          if (!key.empty() && rules_.keep_keys.matches_key_or_list(key)) out_.matched_keep_keys.emplace_back(key);
+        for (const std::string_view key : {std::string_view(entry.key), enclosing_targeting_rule_key(entry.key)})
+          if (!key.empty() && rules_.keep_keys.matches_key_or_parent_list(key)) out_.matched_keep_keys.emplace_back(key);
     }
     const bool is_unused =
         is_only_for_source(target.empty() ? source_documents.front() : target_documents.front(), rules_);
@@ -311,7 +311,7 @@ class TextPromoter {
       if (target_key) handled.insert(*target_key);
       if (!is_chosen(key)) continue;
       const std::string value = find_joined_value(source_values, key).value_or("");
-      const std::string_view rule = enclosing_rule_key(key);
+      const std::string_view rule = enclosing_targeting_rule_key(key);
       if (apply_override(document, key, source_values, target_values) ||
           (rule.empty() && rules_.is_force_promoted(key, value))) {
         decided.insert(key);
@@ -323,25 +323,25 @@ class TextPromoter {
                            .target_key = name,
                            .source_document_index = from ? counterpart : 0,
                            .source_key = from});
-        out_.kept_keys.push_back(name + format_document_suffix(document));
+        out_.kept_keys.push_back(name + format_document_number_suffix(document));
         unchanged.insert(name);
       };
       const bool is_named =
-          rules_.keep_keys.matches_key_or_list(key) || (!rule.empty() && rules_.keep_keys.matches_key_or_list(rule));
+          rules_.keep_keys.matches_key_or_parent_list(key) || (!rule.empty() && rules_.keep_keys.matches_key_or_parent_list(rule));
       const auto arguments = specific.specific_arguments(key, target_key.value_or(""));
       const auto anchor = aliased_keys_.find({document, key});
       if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret &&
-          !rules_.environment_specific_keys.matches_key_or_list(key)) {
+          !rules_.environment_specific_keys.matches_key_or_parent_list(key)) {
         for (const auto& [argument, from] : arguments)
           if (!rules_.is_force_promoted(argument, source_values.at(argument))) keep(argument, from);
       } else if (target_key || is_named || (!rule.empty() && target_rules.contains(rule))) {
         keep(key, target_key);
       } else if (!is_placeholder_value(value) && (anchor == aliased_keys_.end() || !decided.contains(anchor->second))) {
         const bool is_secret =
-            classify_value(resolve_classification_key(source_values, key), value) == ValueKind::secret;
+            classify_value(effective_key_name(source_values, key), value) == ValueKind::secret;
         if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_value_hidden && rules_.is_value_hidden(value)))
           continue;
-        out_.add_missing_key(key + format_document_suffix(document), is_secret ? std::string(kElidedValue) : value);
+        out_.add_missing_key(key + format_document_number_suffix(document), is_secret ? std::string(kHiddenValuePlaceholder) : value);
         decided.insert(key);
       }
     }
@@ -352,9 +352,9 @@ class TextPromoter {
           std::ranges::any_of(find_list_index_offsets(from), is_handled))
         continue;
       if (!is_chosen(key) || !specific.is_specific("", from)) continue;
-      if (is_variant_of_removed_flag(key, source_values) && !rules_.keep_keys.matches_key_or_list(key)) continue;
-      const auto value = rules_.overrides.find(key + format_document_suffix(document));
-      if (value == rules_.overrides.end() && enclosing_rule_key(key).empty() && rules_.is_force_promoted(key, ""))
+      if (is_variant_of_removed_flag(key, source_values) && !rules_.keep_keys.matches_key_or_parent_list(key)) continue;
+      const auto value = rules_.overrides.find(key + format_document_number_suffix(document));
+      if (value == rules_.overrides.end() && enclosing_targeting_rule_key(key).empty() && rules_.is_force_promoted(key, ""))
         continue;
       if (value == rules_.overrides.end() || value->second)
         copied_.push_back({.target_document_index = document,
@@ -362,7 +362,7 @@ class TextPromoter {
                            .source_document_index = counterpart,
                            .source_key = from});
       if (!apply_override(document, key, source_values, target_values))
-        out_.kept_keys.push_back(key + format_document_suffix(document));
+        out_.kept_keys.push_back(key + format_document_number_suffix(document));
     }
     for (const FlatKeyValue& entry : source) {
       const auto is_done = [&](std::size_t end) {
@@ -374,7 +374,7 @@ class TextPromoter {
     }
     // The user may also give values for other keys.
     for (const auto& [name, unused] : rules_.overrides) {
-      const std::string suffix = format_document_suffix(document);
+      const std::string suffix = format_document_number_suffix(document);
       if (out_.overridden_keys.contains(name) || !name.ends_with(suffix)) continue;
       const std::string key = name.substr(0, name.size() - suffix.size());
       if (is_chosen(key) && find_joined_value(source_values, key))
@@ -385,9 +385,9 @@ class TextPromoter {
   // For a value that is promoted. `other`: its counterpart in the document `counterpart` of the target, or null.
   void translate_names(std::size_t document, const FlatKeyValue& entry, std::size_t counterpart,
                        const FlatKeyValue* other) {
-    auto value = rules_.translate_value(entry.key, entry.value, other == nullptr ? std::string_view() : other->value);
+    auto value = rules_.rewrite_value_for_target(entry.key, entry.value, other == nullptr ? std::string_view() : other->value);
     if (value == entry.value) return;
-    std::string name = entry.key + format_document_suffix(document);
+    std::string name = entry.key + format_document_number_suffix(document);
     if (rules_.overrides.contains(name) || aliased_keys_.contains({document, entry.key})) return;
     if (!value) {
       out_.add_missing_key(std::move(name), entry.value);
@@ -405,7 +405,7 @@ class TextPromoter {
   // Uses the value that the user gave for this key. Returns false if there is none.
   bool apply_override(std::size_t document, const std::string& key, const ValuesByKey& source_values,
                       const ValuesByKey& target_values) {
-    const std::string name = key + format_document_suffix(document);
+    const std::string name = key + format_document_number_suffix(document);
     const auto override_it = rules_.overrides.find(name);
     if (override_it == rules_.overrides.end()) return false;
     out_.overridden_keys.insert(name);
@@ -430,13 +430,13 @@ class TextPromoter {
       if (!rules_.is_environment_specific(key, value) || rules_.is_force_promoted(key, "")) continue;
       return fail(errors::EnvironmentKeyInMissingDocument{
           .key = key,
-          .profile = document.profile_expressions.empty() ? ErrorValue(errors::WithoutProfile{})
-                                                          : ErrorValue(document.profile_expressions.front())});
+          .profile = document.profile_expressions.empty() ? MessageArg(errors::WithoutProfile{})
+                                                          : MessageArg(document.profile_expressions.front())});
     }
     return {};
   }
 
-  Format format_;
+  ConfigFormat format_;
   const PromotionRules& config_rules_;
   PromotionRules rules_;  // of the current document
   const Deadline& deadline_;
@@ -447,7 +447,7 @@ class TextPromoter {
 };
 
 // Copies the selected keys of `merged` into the text of the target.
-Result<std::string> copy_selected_keys(Format format, std::string_view merged, std::string_view target,
+Result<std::string> copy_selected_keys(ConfigFormat format, std::string_view merged, std::string_view target,
                                        const PromotionRules& rules, const Deadline& deadline) {
   TRY(const FlatDocuments source_documents, flatten_config(format, merged));
   TRY(const FlatDocuments target_documents, flatten_config(format, target));
@@ -484,13 +484,13 @@ Result<std::string> copy_selected_keys(Format format, std::string_view merged, s
 
 bool PromotionRules::is_environment_specific(std::string_view key, std::string_view value) const {
   if (is_value_hidden && is_value_hidden(value)) return true;
-  if (const auto decided = environment_specific_keys.match_verdict(key)) return *decided;
+  if (const auto decided = environment_specific_keys.try_match(key)) return *decided;
   return is_secret || classify_value(key, value) != ValueKind::ordinary;
 }
 
 bool PromotionRules::differs_by_environment(std::string_view key, std::string_view source_value,
                                             std::optional<std::string_view> target_value) const {
-  if (environment_specific_keys.match_verdict(key) || is_legacy_profile_key(key) || source_value == target_value)
+  if (environment_specific_keys.try_match(key) || is_legacy_spring_profile_key(key) || source_value == target_value)
     return false;
   if (!target_value && key.starts_with("spring.config.activate.")) return false;  // it says where a document applies
   if (target_value && have_different_network_addresses(source_value, *target_value)) {
@@ -503,20 +503,20 @@ bool PromotionRules::differs_by_environment(std::string_view key, std::string_vi
          (!target_value || refers_to_environment(key, *target_value, target_environment));
 }
 
-bool PromotionRules::refers_to_either_environment(std::string_view key, std::string_view value) const {
+bool PromotionRules::mentions_source_or_target_environment(std::string_view key, std::string_view value) const {
   return refers_to_environment(key, value, source_environment) || refers_to_environment(key, value, target_environment);
 }
 
 bool PromotionRules::is_force_promoted(std::string_view key, std::string_view value) const {
-  return overwrite_keys.matches_key_or_list(key) && !(is_value_hidden && is_value_hidden(value));
+  return overwrite_keys.matches_key_or_parent_list(key) && !(is_value_hidden && is_value_hidden(value));
 }
 
-std::optional<std::string> PromotionRules::translate_value(std::string_view key, std::string_view source_value,
+std::optional<std::string> PromotionRules::rewrite_value_for_target(std::string_view key, std::string_view source_value,
                                                            std::string_view target_value) const {
   // The expression of a profile says where a document applies.
-  if (is_legacy_profile_key(key) || key.starts_with("spring.config.activate.") ||
-      environment_specific_keys.match_verdict(key) || is_force_promoted(key, source_value) ||
-      !enclosing_rule_key(key).empty())
+  if (is_legacy_spring_profile_key(key) || key.starts_with("spring.config.activate.") ||
+      environment_specific_keys.try_match(key) || is_force_promoted(key, source_value) ||
+      !enclosing_targeting_rule_key(key).empty())
     return std::string(source_value);
   return translate_environment_names(source_value, target_value, source_environment, target_environment);
 }
@@ -534,19 +534,19 @@ void TextPromotionResult::add_missing_key(std::string key, std::string source_va
   missing_key_values.push_back(std::move(source_value));
 }
 
-Result<TextPromotionResult> promote_text(Format format, std::string_view name, std::string_view source,
-                                         std::optional<std::string_view> target, const PromotionRules& rules,
+Result<TextPromotionResult> promote_config_text(ConfigFormat format, std::string_view config_name, std::string_view source_content,
+                                         std::optional<std::string_view> target_content, const PromotionRules& rules,
                                          const Deadline& deadline) {
   if (!can_flatten(format)) {
     if (!rules.selected_keys.empty()) return fail(errors::FormatHasNoKeysToPromote{.format = to_string(format)});
-    TextPromotionResult promoted = promote_unstructured(format, name, source, target, rules, deadline);
+    TextPromotionResult promoted = promote_unstructured_text(format, config_name, source_content, target_content, rules, deadline);
     if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
     return promoted;
   }
-  const std::string_view empty_document = format == Format::json ? "{}" : "";
-  TRY(TextPromotionResult merged, TextPromoter(format, rules, deadline).merge(source, target.value_or(empty_document)));
+  const std::string_view empty_document = format == ConfigFormat::json ? "{}" : "";
+  TRY(TextPromotionResult merged, TextPromoter(format, rules, deadline).merge(source_content, target_content.value_or(empty_document)));
   if (rules.selected_keys.empty()) return merged;
-  TRY(merged.content, copy_selected_keys(format, merged.content, target.value_or(empty_document), rules, deadline));
+  TRY(merged.content, copy_selected_keys(format, merged.content, target_content.value_or(empty_document), rules, deadline));
   return merged;
 }
 

@@ -18,7 +18,7 @@
 namespace cc {
 
 // Stands for a value that is not shown: a secret, or the content of a config that is one value.
-inline constexpr std::string_view kElidedValue = "…";
+inline constexpr std::string_view kHiddenValuePlaceholder = "…";
 
 // Decides which keys are environment-specific. The target keeps its own values for those.
 struct PromotionRules {
@@ -34,7 +34,7 @@ struct PromotionRules {
   // Converts an override to the text that replaces `old`, for example if `old` is encrypted.
   std::function<std::string(std::string_view old, std::string value)> encode_override{};
   std::string source_environment{}, target_environment{};
-  // Per-document replacements for `keep_keys` and `overwrite_keys`, indexed by format_document_suffix().
+  // Per-document replacements for `keep_keys` and `overwrite_keys`, indexed by format_document_number_suffix().
   std::map<std::string, KeyPatterns> keep_keys_by_document{}, overwrite_keys_by_document{};
 
   // Returns true if the value is environment-specific, judging by one side alone.
@@ -43,11 +43,11 @@ struct PromotionRules {
   // key is missing in the target.
   bool differs_by_environment(std::string_view key, std::string_view source_value,
                               std::optional<std::string_view> target_value) const;
-  bool refers_to_either_environment(std::string_view key,
+  bool mentions_source_or_target_environment(std::string_view key,
                                     std::string_view value) const;
   bool is_force_promoted(std::string_view key, std::string_view value) const;
   // Returns the value to write to the target; see translate_environment_names(). `target_value` is "" if missing.
-  std::optional<std::string> translate_value(std::string_view key, std::string_view source_value,
+  std::optional<std::string> rewrite_value_for_target(std::string_view key, std::string_view source_value,
                                              std::string_view target_value) const;
   // Returns a normalizer that pairs "orders-staging" with "orders-prod". It must not outlive this object.
   KeyMatching::NameNormalizer name_normalizer() const;
@@ -62,23 +62,23 @@ struct TextPromotionResult {
   std::vector<std::string> missing_key_values{};  // the source's values for `missing_keys`
   std::set<std::string> overridden_keys{};        // the keys of `overrides` that were used
   std::vector<std::string> matched_keep_keys{};   // the keys that `keep_keys` selects
-  bool is_omitted = false;                        // the config is one value, and the user has omitted it
+  bool is_config_omitted = false;                        // the config is one value, and the user has omitted it
 
   void add_missing_key(std::string key, std::string source_value);
 };
 
 // If `rules.selected_keys` is empty, returns the source text with the target's environment-specific values. Otherwise
-// returns the target text with the selected keys set, added or removed. `target` is nullopt if the config does not
+// returns the target text with the selected keys set, added or removed. `target_content` is nullopt if the config does not
 // exist in the target environment.
 //
 // KeyMatching pairs list items and documents, ignoring environment-specific values. Each item is decided separately,
-// but a rule (enclosing_rule_key()) is promoted or kept as a whole. XML and text are split by extract_text_values(). A
-// key file or a secret text counts as a single value with the key `name`.
+// but a rule (enclosing_targeting_rule_key()) is promoted or kept as a whole. XML and text are split by extract_text_assignments(). A
+// key file or a secret text counts as a single value with the key `config_name`.
 //
 // Fails with invalid_argument if the result cannot be written; see copy_keys().
 // requires: both texts pass validate_syntax()
-Result<TextPromotionResult> promote_text(Format format, std::string_view name, std::string_view source,
-                                         std::optional<std::string_view> target, const PromotionRules& rules,
+Result<TextPromotionResult> promote_config_text(ConfigFormat format, std::string_view config_name, std::string_view source_content,
+                                         std::optional<std::string_view> target_content, const PromotionRules& rules,
                                          const Deadline& deadline = {});
 
 }  // namespace cc

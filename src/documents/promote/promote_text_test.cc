@@ -25,15 +25,15 @@ PromotionRules rules(std::vector<std::string> stays = {"*.url", "*password"},
   return {.environment_specific_keys = KeyPatterns(stays), .selected_keys = KeyPatterns(chosen)};
 }
 
-TextPromotionResult promoted(Format format, std::string_view source, std::optional<std::string_view> target,
+TextPromotionResult promoted(ConfigFormat format, std::string_view source, std::optional<std::string_view> target,
                              const PromotionRules& by = rules()) {
-  auto result = promote_text(format, "application.yaml", source, target, by);
+  auto result = promote_config_text(format, "application.yaml", source, target, by);
   if (!result) return {.content = "error: " + result.error().message, .kept_keys = {}, .missing_keys = {}};
   return *std::move(result);
 }
 
 TEST(PromoteText, KeepsEnvironmentSpecificKeysOfTheTarget) {
-  const TextPromotionResult text = promoted(Format::yaml,
+  const TextPromotionResult text = promoted(ConfigFormat::yaml,
                                             "# staging\n"
                                             "db:\n"
                                             "  pool: 20  # raised\n"
@@ -53,27 +53,27 @@ TEST(PromoteText, KeepsEnvironmentSpecificKeysOfTheTarget) {
 
 TEST(PromoteText, ReportsMissingEnvironmentSpecificKeys) {
   constexpr auto kSource = "db:\n  url: a\n  password: b\n  pool: 1\n";
-  EXPECT_THAT(promoted(Format::yaml, kSource, std::nullopt).missing_keys, ElementsAre("db.url", "db.password"));
+  EXPECT_THAT(promoted(ConfigFormat::yaml, kSource, std::nullopt).missing_keys, ElementsAre("db.url", "db.password"));
   PromotionRules by = rules();
   by.overrides = {{"db.url", "jdbc:prod"}, {"db.password", std::nullopt}, {"db.pool", "30"}};
-  const TextPromotionResult text = promoted(Format::yaml, kSource, std::nullopt, by);
+  const TextPromotionResult text = promoted(ConfigFormat::yaml, kSource, std::nullopt, by);
   EXPECT_EQ(text.content, "db:\n  url: jdbc:prod\n  pool: 30\n");
   EXPECT_THAT(text.missing_keys, IsEmpty());
   EXPECT_THAT(text.overridden_keys, ElementsAre("db.password", "db.pool", "db.url"));
 }
 
 TEST(PromoteText, ChangesOnlySelectedKeys) {
-  const TextPromotionResult text = promoted(Format::yaml, "a: 1\nb: 2\nc: {d: 3}\nx.url: s\n",
+  const TextPromotionResult text = promoted(ConfigFormat::yaml, "a: 1\nb: 2\nc: {d: 3}\nx.url: s\n",
                                             "# prod\na: 9\nold: 1\nz: 1\n", rules({"*.url"}, {"a", "c.*", "old"}));
   EXPECT_EQ(text.content, "# prod\na: 1\nc:\n  d: 3\nz: 1\n");
   EXPECT_THAT(text.missing_keys, IsEmpty()) << "x.url is not promoted";
-  EXPECT_EQ(promoted(Format::json, R"({"a": 1, "b": 2})", std::nullopt, rules({}, {"a"})).content, "{\n  \"a\": 1\n}");
-  EXPECT_THAT(promoted(Format::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing_keys,
+  EXPECT_EQ(promoted(ConfigFormat::json, R"({"a": 1, "b": 2})", std::nullopt, rules({}, {"a"})).content, "{\n  \"a\": 1\n}");
+  EXPECT_THAT(promoted(ConfigFormat::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing_keys,
               ElementsAre("x.url"));
 }
 
 TEST(PromoteText, MatchesItemsOfListsByName) {
-  const TextPromotionResult text = promoted(Format::yaml,
+  const TextPromotionResult text = promoted(ConfigFormat::yaml,
                                             "routes:\n"
                                             "- id: new\n"
                                             "  url: s0\n"
@@ -98,11 +98,11 @@ TEST(PromoteText, MatchesItemsOfListsByName) {
 }
 
 TEST(PromoteText, KeepsAnEnvironmentSpecificListCompletely) {
-  EXPECT_EQ(promoted(Format::yaml, "a: 1\nhosts: [s1, s2]\n", "hosts:\n  - p1\n", rules({"hosts"})).content,
+  EXPECT_EQ(promoted(ConfigFormat::yaml, "a: 1\nhosts: [s1, s2]\n", "hosts:\n  - p1\n", rules({"hosts"})).content,
             "a: 1\nhosts:\n  - p1\n");
   // No member of the items is the same in both environments.
   EXPECT_THAT(
-      promoted(Format::yaml, "db:\n- url: s1\n  password: x\n", "db:\n- url: p1\n  password: y\n- url: p2\n").kept_keys,
+      promoted(ConfigFormat::yaml, "db:\n- url: s1\n  password: x\n", "db:\n- url: p1\n  password: y\n- url: p2\n").kept_keys,
       ElementsAre("db"));
 }
 
@@ -111,17 +111,17 @@ TEST(PromoteText, MatchesDocumentsByProfile) {
   constexpr auto kTarget =
       "db.url: p\n---\nspring.config.activate.on-profile: us\nx: 1\n---\n"
       "spring.config.activate.on-profile: eu\ndb.url: p-eu\n";
-  const TextPromotionResult text = promoted(Format::yaml, kSource, kTarget);
+  const TextPromotionResult text = promoted(ConfigFormat::yaml, kSource, kTarget);
   EXPECT_EQ(text.content, "db.url: p\n---\nspring.config.activate.on-profile: eu\ndb.url: p-eu\nx: 2\n");
   EXPECT_THAT(text.kept_keys, ElementsAre("db.url", "db.url (document 2)"));
-  EXPECT_THAT(promoted(Format::yaml, "a: 1\n", "a: 1\n---\nspring.config.activate.on-profile: us\ndb.url: p\n").content,
+  EXPECT_THAT(promoted(ConfigFormat::yaml, "a: 1\n", "a: 1\n---\nspring.config.activate.on-profile: us\ndb.url: p\n").content,
               HasSubstr("profile us"));
 }
 
 TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
   const PromotionRules certificates = rules({"*.pem"});
   const auto result = [&](std::string_view name, std::optional<std::string_view> target) {
-    return promote_text(Format::text, name, "staging", target, certificates).value();
+    return promote_config_text(ConfigFormat::text, name, "staging", target, certificates).value();
   };
   EXPECT_EQ(result("motd.txt", "prod").content, "staging");
   EXPECT_EQ(result("tls.pem", "prod").content, "prod");
@@ -131,7 +131,7 @@ TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
 std::string to_prod(std::string_view source, std::string_view target, PromotionRules by = {}) {
   by.source_environment = "staging";
   by.target_environment = "prod";
-  return promoted(Format::yaml, source, target, by).content;
+  return promoted(ConfigFormat::yaml, source, target, by).content;
 }
 
 TEST(PromoteText, JudgesEachItemByItself) {
@@ -159,11 +159,11 @@ TEST(PromoteText, KnowsShortFormsOfEnvironments) {
 }
 
 TEST(PromoteText, PromotesAnExpressionWithTheNamesOfTheTarget) {
-  const std::pair<Format, const char*> notations[] = {{Format::yaml, "expr: up{{namespace=\"orders-{}\"}} > {}\n"},
-                                                      {Format::yaml, "expr: up{{namespace=\"orders-{}\"}}>{}\n"},
-                                                      {Format::yaml, "expr: up of shop.{}.example.com > {}\n"},
-                                                      {Format::yaml, "file: |\n  topic orders-{}\n  size {}\n"},
-                                                      {Format::text, "QUERY=up{{env=\"{}\"}} > {}\n"}};
+  const std::pair<ConfigFormat, const char*> notations[] = {{ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}} > {}\n"},
+                                                      {ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}}>{}\n"},
+                                                      {ConfigFormat::yaml, "expr: up of shop.{}.example.com > {}\n"},
+                                                      {ConfigFormat::yaml, "file: |\n  topic orders-{}\n  size {}\n"},
+                                                      {ConfigFormat::text, "QUERY=up{{env=\"{}\"}} > {}\n"}};
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const char* name, int n) { return fmt::format(fmt::runtime(notation), name, n); };
     for (const int n : {1, 2})
@@ -180,10 +180,10 @@ TEST(PromoteText, AsksForAnExpressionWhoseNamesTheTargetDoesNotShow) {
   PromotionRules by{.source_environment = "staging", .target_environment = "prod"};
   constexpr auto kSource = "e: up of carts-staging > 2\nnote: Try it in staging first\n";
   for (const char* target : {"e: up of orders-prod > 1\n", "a: 1\n"})
-    EXPECT_THAT(promoted(Format::yaml, kSource, target, by).missing_keys, ElementsAre("e"));
-  EXPECT_THAT(promoted(Format::text, kSource, "e: up of orders-prod > 1\n", by).missing_keys, ElementsAre("e"));
+    EXPECT_THAT(promoted(ConfigFormat::yaml, kSource, target, by).missing_keys, ElementsAre("e"));
+  EXPECT_THAT(promoted(ConfigFormat::text, kSource, "e: up of orders-prod > 1\n", by).missing_keys, ElementsAre("e"));
   by.overwrite_keys = KeyPatterns(std::vector<std::string>{"e"});
-  EXPECT_THAT(promoted(Format::yaml, kSource, "e: up of orders-prod > 1\n", by).missing_keys, IsEmpty());
+  EXPECT_THAT(promoted(ConfigFormat::yaml, kSource, "e: up of orders-prod > 1\n", by).missing_keys, IsEmpty());
 }
 
 TEST(PromoteText, JudgesTheValueOfADirectiveByItsName) {
@@ -193,8 +193,8 @@ TEST(PromoteText, JudgesTheValueOfADirectiveByItsName) {
         "fastcgi_param HTTP_PROXY \"\";\nadd_header Access-Control-Allow-Credentials true always;\n",
         password, variable);
   };
-  EXPECT_EQ(promoted(Format::text, text("s", "http_host"), text("p", "host"), {}).content, text("p", "http_host"));
-  EXPECT_THAT(promoted(Format::text, text("s", "host"), std::nullopt, {}).missing_keys,
+  EXPECT_EQ(promoted(ConfigFormat::text, text("s", "http_host"), text("p", "host"), {}).content, text("p", "http_host"));
+  EXPECT_THAT(promoted(ConfigFormat::text, text("s", "host"), std::nullopt, {}).missing_keys,
               ElementsAre("proxy_set_header Authorization", "fastcgi_param DB_PASSWORD"));
 }
 
@@ -239,20 +239,20 @@ TEST(PromoteText, MatchesDocumentsWhoseNamesContainTheEnvironment) {
 TEST(PromoteText, AsksOnlyForSecretsInADocumentForTheSource) {
   const std::string source = "a: 1\n---\nspring.config.activate.on-profile: staging\ndb.host: s\n";
   const PromotionRules by{.source_environment = "staging", .target_environment = "prod"};
-  EXPECT_THAT(promoted(Format::yaml, source, "a: 1\n", by).missing_keys, IsEmpty());
-  EXPECT_THAT(promoted(Format::yaml, source + "password: s\n", "a: 1\n", by).missing_keys,
+  EXPECT_THAT(promoted(ConfigFormat::yaml, source, "a: 1\n", by).missing_keys, IsEmpty());
+  EXPECT_THAT(promoted(ConfigFormat::yaml, source + "password: s\n", "a: 1\n", by).missing_keys,
               ElementsAre("password (document 2)"));
   EXPECT_THAT(
-      promoted(Format::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n", "a: 1\n", by)
+      promoted(ConfigFormat::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n", "a: 1\n", by)
           .missing_keys,
       ElementsAre("db.host (document 2)"));
 }
 
 TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
-  const std::pair<Format, const char*> notations[] = {
-      {Format::xml, "<route path='/{}' url='http://{}'/>"},
-      {Format::xml, "<route><url>http://{1}</url><name>{0}</name></route>"},
-      {Format::text, "\nserver {{\n root /{};\n proxy_pass http://{};\n}}\n"}};
+  const std::pair<ConfigFormat, const char*> notations[] = {
+      {ConfigFormat::xml, "<route path='/{}' url='http://{}'/>"},
+      {ConfigFormat::xml, "<route><url>http://{1}</url><name>{0}</name></route>"},
+      {ConfigFormat::text, "\nserver {{\n root /{};\n proxy_pass http://{};\n}}\n"}};
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const std::vector<std::pair<std::string, std::string>>& routes) {
       std::string all = "<r>";
@@ -268,9 +268,9 @@ TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
 }
 
 TEST(PromoteText, PairsElementsAndBlocksWhoseSettingsChange) {
-  const std::pair<Format, const char*> notations[] = {
-      {Format::xml, "<r><db url='jdbc:{0}1' max='{1}'/><db url='jdbc:{0}2' max='{1}'/></r>"},
-      {Format::text, "s {{\n listen 80;\n host {0};\n}}\ns {{\n listen 443;\n host {0};\n ttl {1};\n n {1};\n}}\n"}};
+  const std::pair<ConfigFormat, const char*> notations[] = {
+      {ConfigFormat::xml, "<r><db url='jdbc:{0}1' max='{1}'/><db url='jdbc:{0}2' max='{1}'/></r>"},
+      {ConfigFormat::text, "s {{\n listen 80;\n host {0};\n}}\ns {{\n listen 443;\n host {0};\n ttl {1};\n n {1};\n}}\n"}};
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const char* host, int n) { return fmt::format(fmt::runtime(notation), host, n); };
     EXPECT_EQ(promoted(format, text("s", 9), text("p", 5), {}).content, text("p", 9));
@@ -278,7 +278,7 @@ TEST(PromoteText, PairsElementsAndBlocksWhoseSettingsChange) {
 }
 
 TEST(PromoteText, AsksIfTheTargetHasMoreAddressesThatNothingTellsApart) {
-  EXPECT_THAT(promoted(Format::xml, "<r><n host='s'/></r>", "<r><n host='p'/><n host='q'/></r>", {}).missing_keys,
+  EXPECT_THAT(promoted(ConfigFormat::xml, "<r><n host='s'/></r>", "<r><n host='p'/><n host='q'/></r>", {}).missing_keys,
               ElementsAre("r.n.@host"));
 }
 
@@ -306,7 +306,7 @@ TEST(PromoteText, AsksOnceForAnAddressThatAliasesRepeat) {
   const auto source_key = [](std::string_view host) {
     return fmt::format("a: &a\n  host: {}\nb:\n  <<: *a\nc: *a\n", host);
   };
-  EXPECT_THAT(promoted(Format::yaml, source_key("s"), std::nullopt, {}).missing_keys, ElementsAre("a.host"));
+  EXPECT_THAT(promoted(ConfigFormat::yaml, source_key("s"), std::nullopt, {}).missing_keys, ElementsAre("a.host"));
   EXPECT_EQ(to_prod(source_key("s"), "", {.overrides = {{"a.host", "p"}}}), source_key("p"));
   EXPECT_EQ(to_prod(source_key("s"), source_key("p")), source_key("p"));
   EXPECT_EQ(to_prod("host: &h s\nb.host: *h\n", "", {.overrides = {{"host", "p"}}}), "host: &h p\nb.host: *h\n");
@@ -318,7 +318,7 @@ TEST(PromoteText, AcceptsAKeyWithManyListIndexes) {
   for (int i = 0; i < 30'000; ++i)
     line += "[0]";
   line += "=1\n";
-  EXPECT_EQ(promoted(Format::properties, line + "x.url=s\n", "x.url=p\n").content, line + "x.url=p\n");
+  EXPECT_EQ(promoted(ConfigFormat::properties, line + "x.url=s\n", "x.url=p\n").content, line + "x.url=p\n");
 }
 
 // --- properties of all results ---
@@ -329,7 +329,7 @@ class RandomConfigs {
 
   std::string yaml() { return map(0); }
   static FlatKeyValues yaml_keys(const std::string& yaml) {
-    const FlatDocuments documents = flatten_config(Format::yaml, yaml).value();
+    const FlatDocuments documents = flatten_config(ConfigFormat::yaml, yaml).value();
     return documents.empty() ? FlatKeyValues() : documents.front().keys;
   }
 
@@ -368,7 +368,7 @@ class RandomConfigs {
 };
 
 // Returns each key of both texts with its values.
-std::map<std::string, std::string> flat(Format format, std::string_view content) {
+std::map<std::string, std::string> flat(ConfigFormat format, std::string_view content) {
   std::map<std::string, std::string> keys;
   const FlatDocuments documents = flatten_config(format, content).value();
   for (const FlatDocument& document : documents)
@@ -378,7 +378,7 @@ std::map<std::string, std::string> flat(Format format, std::string_view content)
 }
 
 // Checks that the rows of a preview, and nothing else, turn `before` into `after`. No item of these lists moves.
-void expect_complete_rows(Format format, std::string_view before, std::string_view after) {
+void expect_complete_rows(ConfigFormat format, std::string_view before, std::string_view after) {
   const auto display_values = [&](std::string_view content) {
     std::map<std::string, std::string> values;
     const FlatDocuments documents = flatten_config(format, content).value();
@@ -403,28 +403,28 @@ void expect_complete_rows(Format format, std::string_view before, std::string_vi
   EXPECT_EQ(values, display_values(after));
 }
 
-// Checks the promises of promote_text() for two valid texts. Returns false if promoting was refused.
-bool holds(Format format, const std::string& source, const std::string& target) {
+// Checks the promises of promote_config_text() for two valid texts. Returns false if promoting was refused.
+bool holds(ConfigFormat format, const std::string& source, const std::string& target) {
   const KeyPatterns stays(std::vector<std::string>{"*url", "*password"});
   const PromotionRules by = rules({"*url", "*password"});
-  const auto result = promote_text(format, "a", source, target, by);
+  const auto result = promote_config_text(format, "a", source, target, by);
   if (!result) return false;
   SCOPED_TRACE(fmt::format("--- source\n{}\n--- target\n{}\n--- result\n{}", source, target, result->content));
   const auto from = flat(format, source), target_keys = flat(format, target), now = flat(format, result->content);
   for (const auto& [key, value] : now) {
     const auto source_value = from.find(key), target_value = target_keys.find(key);
-    if (!stays.matches_key_or_list(key)) {
+    if (!stays.matches_key_or_parent_list(key)) {
       EXPECT_TRUE(source_value != from.end() && source_value->second == value) << key;
     } else if (target_value != target_keys.end() && find_list_index_offset(key) == std::string::npos) {
       EXPECT_EQ(target_value->second, value) << key;
     }
   }
   for (const auto& [key, value] : from)
-    EXPECT_TRUE(stays.matches_key_or_list(key) || now.contains(key)) << key;
+    EXPECT_TRUE(stays.matches_key_or_parent_list(key) || now.contains(key)) << key;
   expect_complete_rows(format, target, result->content);  // what changes
   expect_complete_rows(format, result->content, source);  // what is kept
   if (!result->missing_keys.empty()) return true;
-  const auto again = promote_text(format, "a", source, result->content, by);
+  const auto again = promote_config_text(format, "a", source, result->content, by);
   EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";
   return true;
 }
@@ -436,9 +436,9 @@ TEST(PromoteText, LeavesOnlyEnvironmentSpecificDifferences) {
     RandomConfigs random(seed);
     const std::string source = random.yaml(), target = random.yaml();
     const FlatKeyValues from = random.yaml_keys(source), target_keys = random.yaml_keys(target);
-    refused += holds(Format::yaml, source, target) ? 0 : 1;
-    refused += holds(Format::json, to_nested_json(from), to_nested_json(target_keys)) ? 0 : 1;
-    refused += holds(Format::properties, format_properties(from), format_properties(target_keys)) ? 0 : 1;
+    refused += holds(ConfigFormat::yaml, source, target) ? 0 : 1;
+    refused += holds(ConfigFormat::json, to_nested_json(from), to_nested_json(target_keys)) ? 0 : 1;
+    refused += holds(ConfigFormat::properties, format_properties(from), format_properties(target_keys)) ? 0 : 1;
   }
   EXPECT_EQ(refused, 0);
 }

@@ -21,7 +21,7 @@ namespace {
 
 // Neighbouring values with the same key, such as the servers of an upstream. They are kept together.
 struct ValueRun {
-  TextValue combined;  // from the first to the last
+  TextAssignment combined;  // from the first to the last
   std::string key;
   bool is_specific = false;
   bool is_identifier = false;         // whether it helps to pair its element
@@ -33,16 +33,16 @@ std::string_view join_views(std::string_view first, std::string_view last) {
   return {first.begin(), last.end()};
 }
 
-ValueRuns find_value_runs(Format format, std::string_view content, const PromotionRules& rules) {
+ValueRuns find_value_runs(ConfigFormat format, std::string_view content, const PromotionRules& rules) {
   ValueRuns runs;
-  for (TextValue& value : extract_text_values(format, content)) {
-    std::string key = value.scope + value.name;
+  for (TextAssignment& value : extract_text_assignments(format, content)) {
+    std::string key = value.parent_path + value.name;
     const bool is_specific =
-        rules.is_environment_specific(key, value.value) || rules.keep_keys.matches_key_or_list(key);
+        rules.is_environment_specific(key, value.value) || rules.keep_keys.matches_key_or_parent_list(key);
     if (!runs.empty() && is_specific && runs.back().is_specific && runs.back().key == key &&
-        runs.back().combined.indexed_scope == value.indexed_scope &&
+        runs.back().combined.indexed_parent_path == value.indexed_parent_path &&
         runs.back().combined.entry_text.data() + runs.back().combined.entry_text.size() == value.entry_text.data()) {
-      TextValue& combined = runs.back().combined;
+      TextAssignment& combined = runs.back().combined;
       combined.raw_value = join_views(combined.raw_value, value.raw_value);
       combined.value = join_views(combined.value, value.value);
       combined.entry_text = join_views(combined.entry_text, value.entry_text);
@@ -56,7 +56,7 @@ ValueRuns find_value_runs(Format format, std::string_view content, const Promoti
 // The source's text with the target's environment-specific values.
 class UnstructuredPromoter {
  public:
-  UnstructuredPromoter(Format format, std::string_view source, std::string_view target, const PromotionRules& rules)
+  UnstructuredPromoter(ConfigFormat format, std::string_view source, std::string_view target, const PromotionRules& rules)
       : format_(format),
         rules_(rules),
         source_(source),
@@ -105,7 +105,7 @@ class UnstructuredPromoter {
     for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after}) {
       std::set<std::string> seen;
       for (const ValueRun& run : *sides[side]) {
-        if (!seen.insert(run.combined.indexed_scope + run.combined.name).second) repeated_.insert(run.key);
+        if (!seen.insert(run.combined.indexed_parent_path + run.combined.name).second) repeated_.insert(run.key);
         values[run.key][side].insert(run.combined.value);
       }
     }
@@ -115,19 +115,19 @@ class UnstructuredPromoter {
       FlatKeyValues& keys = flat[side].front().keys;
       keys.reserve(sides[side]->size());  // run_by_key_ points into it
       for (ValueRun& run : *sides[side]) {
-        std::string key = run.combined.indexed_scope + run.combined.name;
+        std::string key = run.combined.indexed_parent_path + run.combined.name;
         if (repeated_.contains(run.key)) key += fmt::format("[{}]", counts[key]++);
         // A key that each text has once identifies its element by itself. Another does if its values differ.
         const auto& [target_values, source_values] = values.at(run.key);
-        const bool is_name = is_item_identifier_key(key),
+        const bool is_name = is_list_item_id_key(key),
                    is_unique = !is_name && target_values.size() == 1 && source_values.size() == 1;
         const auto varies = [](const auto& texts) { return !texts.empty() && *texts.begin() != *texts.rbegin(); };
         run.is_identifier =
             is_unique || ((is_name || varies(target_values) || varies(source_values)) && !run.is_specific &&
-                          !rules_.refers_to_either_environment(key, run.combined.value));
+                          !rules_.mentions_source_or_target_environment(key, run.combined.value));
         keys.push_back({std::move(key), std::string(is_unique ? "" : run.combined.value)});
         run_by_key_[&keys.back()] = &run;
-        if (rules_.keep_keys.matches_key_or_list(run.key)) out_.matched_keep_keys.push_back(run.key);
+        if (rules_.keep_keys.matches_key_or_parent_list(run.key)) out_.matched_keep_keys.push_back(run.key);
       }
     }
     return flat;
@@ -146,7 +146,7 @@ class UnstructuredPromoter {
   // For a value that is promoted. If the target does not show its names, the user has to decide.
   void translate_names(ValueRun& run) {
     const std::string_view target_value = run.partner == nullptr ? std::string_view() : run.partner->combined.value;
-    auto value = rules_.translate_value(run.key, run.combined.value, target_value);
+    auto value = rules_.rewrite_value_for_target(run.key, run.combined.value, target_value);
     if (value == run.combined.value) return;
     if (!value || rules_.overrides.contains(run.key)) {
       run.is_specific = true;
@@ -162,10 +162,10 @@ class UnstructuredPromoter {
   void number_repeated_keys() {
     std::set<std::string_view> described;
     for (const ValueRun& run : target_runs_)
-      if (!run.is_specific && !repeated_.contains(run.key)) described.insert(run.combined.indexed_scope);
+      if (!run.is_specific && !repeated_.contains(run.key)) described.insert(run.combined.indexed_parent_path);
     std::set<std::string> unclear;
     for (const ValueRun& run : target_runs_)
-      if (run.is_specific && run.partner == nullptr && !described.contains(run.combined.indexed_scope))
+      if (run.is_specific && run.partner == nullptr && !described.contains(run.combined.indexed_parent_path))
         unclear.insert(run.key);
     std::map<std::string, std::vector<ValueRun*>> by_key;
     for (ValueRun& run : source_runs_)
@@ -196,7 +196,7 @@ class UnstructuredPromoter {
     } else if (other != nullptr) {
       edits_.push_back({run.combined.raw_value, std::string(other->combined.raw_value)});
       out_.kept_keys.push_back(run.key);
-    } else if (rules_.keep_keys.matches_key_or_list(run.key)) {
+    } else if (rules_.keep_keys.matches_key_or_parent_list(run.key)) {
       edits_.push_back({run.combined.entry_text, ""});
       out_.kept_keys.push_back(run.key);
     } else if (!is_placeholder_value(value)) {
@@ -208,23 +208,23 @@ class UnstructuredPromoter {
   void keep_target_only_values(const KeyMatching& matching) {
     std::map<std::string, const ValueRun*> anchors;
     for (const ValueRun& run : source_runs_)
-      anchors[run.combined.indexed_scope] = &run;
+      anchors[run.combined.indexed_parent_path] = &run;
     for (const ValueRun& run : target_runs_) {
-      if (run.partner != nullptr) anchors[run.partner->combined.indexed_scope] = run.partner;
+      if (run.partner != nullptr) anchors[run.partner->combined.indexed_parent_path] = run.partner;
       if (run.partner != nullptr || !run.is_specific) continue;
-      const auto parent = matching.counterpart_key(KeyMatching::before, 0, run.combined.indexed_scope);
+      const auto parent = matching.counterpart_key(KeyMatching::before, 0, run.combined.indexed_parent_path);
       const auto anchor = parent ? anchors.find(*parent) : anchors.end();
       if (anchor == anchors.end() || replaced_.contains(run.key) ||
           rules_.is_force_promoted(run.key, run.combined.value))
         continue;
       const std::string_view before = anchor->second->combined.entry_text, entry = run.combined.entry_text;
-      const bool needs_newline = format_ != Format::xml && !entry.starts_with('\n') && !entry.starts_with('\r');
+      const bool needs_newline = format_ != ConfigFormat::xml && !entry.starts_with('\n') && !entry.starts_with('\r');
       edits_.push_back({before.substr(before.size()), (needs_newline ? "\n" : "") + std::string(entry)});
       out_.kept_keys.push_back(run.key);
     }
   }
 
-  Format format_;
+  ConfigFormat format_;
   const PromotionRules& rules_;
   std::string_view source_;
   ValueRuns source_runs_, target_runs_;
@@ -237,30 +237,30 @@ class UnstructuredPromoter {
 
 }  // namespace
 
-TextPromotionResult promote_unstructured(Format format, std::string_view name, std::string_view source,
-                                         std::optional<std::string_view> target, const PromotionRules& rules,
+TextPromotionResult promote_unstructured_text(ConfigFormat format, std::string_view config_name, std::string_view source_content,
+                                         std::optional<std::string_view> target_content, const PromotionRules& rules,
                                          const Deadline& deadline) {
-  const std::string key(name);
-  TextPromotionResult result{.content = std::string(source)};
-  if (rules.keep_keys.matches(name)) result.matched_keep_keys.push_back(key);
-  if (const auto value = rules.overrides.find(name); value != rules.overrides.end()) {
+  const std::string key(config_name);
+  TextPromotionResult result{.content = std::string(source_content)};
+  if (rules.keep_keys.matches(config_name)) result.matched_keep_keys.push_back(key);
+  if (const auto value = rules.overrides.find(config_name); value != rules.overrides.end()) {
     result.overridden_keys.insert(key);
-    result.is_omitted = !value->second;
+    result.is_config_omitted = !value->second;
     result.content = value->second.value_or("");
     return result;
   }
   const bool is_credential =
-      rules.is_secret || is_credential_file(name, source) || (target && is_credential_file(name, *target));
-  if (result.matched_keep_keys.empty() && !rules.environment_specific_keys.match_verdict(name).value_or(is_credential))
-    return UnstructuredPromoter(format, source, target.value_or(""), rules).merge(deadline);
-  if (rules.is_force_promoted(name, source)) return result;
-  if (target) {
-    result.content = *target;
+      rules.is_secret || is_credential_file(config_name, source_content) || (target_content && is_credential_file(config_name, *target_content));
+  if (result.matched_keep_keys.empty() && !rules.environment_specific_keys.try_match(config_name).value_or(is_credential))
+    return UnstructuredPromoter(format, source_content, target_content.value_or(""), rules).merge(deadline);
+  if (rules.is_force_promoted(config_name, source_content)) return result;
+  if (target_content) {
+    result.content = *target_content;
     result.kept_keys.push_back(key);
   } else if (result.matched_keep_keys.empty()) {
-    result.add_missing_key(key, std::string(kElidedValue));
+    result.add_missing_key(key, std::string(kHiddenValuePlaceholder));
   } else {
-    result.is_omitted = true;
+    result.is_config_omitted = true;
   }
   return result;
 }

@@ -93,8 +93,8 @@ std::optional<double> to_number(const TreeNode& node) {
   return special_number(node.text);
 }
 
-bool is_integer(const TreeNode& node, double number) {
-  return is_integer_literal(node.text) || (std::isfinite(number) && std::trunc(number) == number);
+bool is_integer(const TreeNode& node, double parsed_value) {
+  return is_integer_literal(node.text) || (std::isfinite(parsed_value) && std::trunc(parsed_value) == parsed_value);
 }
 
 std::string to_canonical_string(const TreeNode& node) {

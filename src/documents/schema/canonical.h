@@ -11,7 +11,7 @@ namespace cc::schema {
 
 // The number of a node; nullopt if it is not a number.
 std::optional<double> to_number(const TreeNode& node);
-bool is_integer(const TreeNode& node, double number);
+bool is_integer(const TreeNode& node, double parsed_value);
 
 std::string to_canonical_string(const TreeNode& node);
 

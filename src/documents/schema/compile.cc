@@ -68,7 +68,7 @@ class Compiler {
     intern_schema(references_.locate(root, root), "");
   }
 
-  Result<Subschemas> run() {
+  Result<CompiledSchema> run() {
     while (!pending_.empty()) {
       const PendingSchema next = std::move(pending_.back());
       pending_.pop_back();
@@ -112,7 +112,7 @@ class Compiler {
   const json::value* member(std::string_view keyword) const { return object_->if_contains(keyword); }
 
   const Subschema* child(const json::value& value, std::string_view keyword, std::string_view name = {}) {
-    return intern_schema(references_.locate(value, *current_->schema.resource),
+    return intern_schema(references_.locate(value, *current_->schema.base_schema),
                          fmt::format("{}/{}{}{}", current_->pointer, keyword, name.empty() ? "" : "/", name));
   }
 
@@ -185,7 +185,7 @@ class Compiler {
     Subschema& out = *next.out;
     if (const json::value* const ref = member("$ref")) {
       if (!ref->is_string()) return invalid_keyword_error("$ref", errors::KeywordTakesText{});
-      TRY(const SchemaLocation target, references_.resolve(ref->get_string(), *next.schema.resource));
+      TRY(const SchemaLocation target, references_.resolve(ref->get_string(), *next.schema.base_schema));
       out.ref = intern_schema(target, next.pointer + "/$ref");
       if (ignore_ref_siblings_) return {};
     }
@@ -339,7 +339,7 @@ class Compiler {
 
   ReferenceResolver references_;
   bool ignore_ref_siblings_;
-  Subschemas out_;
+  CompiledSchema out_;
   std::vector<PendingSchema> pending_;
   std::unordered_map<const json::value*, Subschema*> known_;
   std::size_t patterns_ = 0;
@@ -350,8 +350,8 @@ class Compiler {
 
 }  // namespace
 
-Result<Subschemas> compile_schema(std::string_view text) {
-  TRYV(validate_syntax(Format::json, text));
+Result<CompiledSchema> compile_schema(std::string_view text) {
+  TRYV(validate_syntax(ConfigFormat::json, text));
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   json::parse_options options;
   options.max_depth = 200;

@@ -82,7 +82,7 @@ LocalizedMessage describe_enum_values(const std::vector<std::pair<std::string, s
   return errors::DescribedManyValues{.values = listed, .count = values.size() - kMaxListed};
 }
 
-bool is_opaque_value(std::string_view text) {
+bool is_placeholder_or_encrypted(std::string_view text) {
   const std::size_t begin = text.find("${");
   if (begin != std::string_view::npos && text.find('}', begin) != std::string_view::npos) return true;
   return text.starts_with("{cipher}") || text.contains("SEALED(");

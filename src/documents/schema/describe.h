@@ -33,6 +33,6 @@ LocalizedMessage describe_enum_values(const std::vector<std::pair<std::string, s
 
 // Whether the text is a placeholder or encrypted, so that its value is unknown: `${PORT:8080}`, `{cipher}…`,
 // `SEALED(…)`.
-bool is_opaque_value(std::string_view text);
+bool is_placeholder_or_encrypted(std::string_view text);
 
 }  // namespace cc::schema

@@ -45,20 +45,20 @@ class MemberIndex {
 };
 
 bool has_opaque_value(const TreeNode& node) {
-  if (node.kind == TreeNodeKind::string) return is_opaque_value(node.text);
+  if (node.kind == TreeNodeKind::string) return is_placeholder_or_encrypted(node.text);
   return std::ranges::any_of(node.children, [](const auto& item) { return has_opaque_value(*item.second); });
 }
 
 class Evaluator : ViolationCollector {
  public:
   Evaluator(const DocumentTree& tree, bool include_values, EvaluationBudget& budget)
-      : ViolationCollector(include_values, budget.steps_used), budget_(budget), is_untyped_(tree.is_untyped) {}
+      : ViolationCollector(include_values, budget.steps_used), budget_(budget), is_untyped_(tree.has_only_string_values) {}
 
   // `only_values`: ignores required keys and keywords that combine schemas.
   void check_document(const Subschema& schema, const TreeNode& root, bool only_values) {
     only_values_ = only_values;
-    if (!check(schema, {.node = &root, .key_position = root.position}) && violations_.empty())
-      report(root.position, make_error_factory<errors::ViolationOfSchema>());
+    if (!check(schema, {.node = &root, .key_position = root.source_position}) && violations_.empty())
+      report(root.source_position, make_error_factory<errors::ViolationOfSchema>());
   }
 
   std::vector<Violation> violations() const {
@@ -66,30 +66,30 @@ class Evaluator : ViolationCollector {
     if (too_deep_) return {{.position = 0, .error = errors::ViolationTooDeep{}}};
     std::vector<Violation> result;
     result.reserve(violations_.size());
-    for (const PendingViolation& finding : violations_)
+    for (const UnformattedViolation& finding : violations_)
       result.push_back(to_violation(finding));
     return result;
   }
 
  private:
   // Whether the value satisfies the schema. Collects no violations.
-  bool satisfies(const Subschema& schema, const InstanceNode& instance) {
-    PendingViolations* const before = std::exchange(sink_, nullptr);
+  bool satisfies(const Subschema& schema, const DocumentValue& instance) {
+    UnformattedViolations* const before = std::exchange(sink_, nullptr);
     const bool done = check(schema, instance);
     sink_ = before;
     return done;
   }
   // The same, but adds the violations to `violations` if violations are collected.
-  bool satisfies(const Subschema& schema, const InstanceNode& instance, PendingViolations& violations) {
+  bool satisfies(const Subschema& schema, const DocumentValue& instance, UnformattedViolations& violations) {
     if (!is_collecting()) return check(schema, instance);
-    PendingViolations* const before = std::exchange(sink_, &violations);
+    UnformattedViolations* const before = std::exchange(sink_, &violations);
     const bool done = check(schema, instance);
     sink_ = before;
     return done;
   }
 
   // Like satisfies(), but nullopt if the value satisfies the schema only because it contains unknown values.
-  std::optional<bool> try_evaluate(const Subschema& schema, const InstanceNode& instance) {
+  std::optional<bool> try_evaluate(const Subschema& schema, const DocumentValue& instance) {
     const std::size_t unknown = unknown_;
     if (!satisfies(schema, instance)) return false;
     return unknown_ == unknown ? std::optional(true) : std::nullopt;
@@ -111,7 +111,7 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool check(const Subschema& schema, const InstanceNode& instance) {
+  bool check(const Subschema& schema, const DocumentValue& instance) {
     charge_steps(1);
     if (steps_used_ >= next_deadline_check_) {
       if (budget_.deadline.is_expired()) charge_steps(kMaxEvaluationSteps);
@@ -127,12 +127,12 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool check_typed(const Subschema& schema, const InstanceNode& instance) {
+  bool check_typed(const Subschema& schema, const DocumentValue& instance) {
     if (schema.rejects_all)
       return !is_collecting() ? false
                               : report(instance.key_position, make_error_factory<errors::ViolationNotAllowed>());
     const TreeNode& node = *instance.node;
-    if (node.kind == TreeNodeKind::string && is_opaque_value(node.text)) {
+    if (node.kind == TreeNodeKind::string && is_placeholder_or_encrypted(node.text)) {
       ++unknown_;
       return true;
     }
@@ -148,21 +148,21 @@ class Evaluator : ViolationCollector {
 
   // In properties files every value is a text. If the schema requires another type, the value is valid if the text can
   // be converted to that type.
-  bool check_possible_types(const Subschema& schema, const InstanceNode& instance) {
-    if (is_opaque_value(instance.node->text)) {
+  bool check_possible_types(const Subschema& schema, const DocumentValue& instance) {
+    if (is_placeholder_or_encrypted(instance.node->text)) {
       ++unknown_;
       return true;
     }
-    std::optional<PendingViolations> best;
+    std::optional<UnformattedViolations> best;
     for (const TreeNode& typed : possible_coercions(*instance.node)) {
       charge_text(instance.node->text);
-      PendingViolations violations;  // needed even if no violations are collected: they decide whether to continue
-      PendingViolations* const before = std::exchange(sink_, &violations);
+      UnformattedViolations violations;  // needed even if no violations are collected: they decide whether to continue
+      UnformattedViolations* const before = std::exchange(sink_, &violations);
       const bool valid =
           check(schema, {.node = &typed, .key_position = instance.key_position, .is_type_resolved = true});
       sink_ = before;
       if (valid) return true;
-      const bool is_mismatch = std::ranges::any_of(violations, [&](const PendingViolation& entry) {
+      const bool is_mismatch = std::ranges::any_of(violations, [&](const UnformattedViolation& entry) {
         return entry.is_value_mismatch && entry.depth == path_segments_.size();
       });
       // "must be at least 1" is more specific than "must be an integer".
@@ -173,12 +173,12 @@ class Evaluator : ViolationCollector {
     return false;
   }
 
-  bool has_type(const Subschema& schema, const InstanceNode& instance) {
+  bool has_type(const Subschema& schema, const DocumentValue& instance) {
     if (schema.type_mask == 0 || (schema.type_mask & compute_type_mask(*instance.node)) != 0) return true;
     return is_collecting() && report_mismatch(instance, make_type_error_factory(schema.type_mask), schema.type_mask);
   }
 
-  bool check_values(const Subschema& schema, const InstanceNode& instance) {
+  bool check_values(const Subschema& schema, const DocumentValue& instance) {
     if (!schema.has_enum) return true;
     const std::string value = to_canonical_string(*instance.node);
     charge_text(value);
@@ -189,13 +189,13 @@ class Evaluator : ViolationCollector {
       ++unknown_;
       return true;
     }
-    const auto make_error = [&schema](const ErrorValue& subject) -> Error {
+    const auto make_error = [&schema](const MessageArg& subject) -> Error {
       return errors::ViolationWrongValue{.subject = subject, .expected = describe_enum_values(schema.enum_values)};
     };
     return is_collecting() && report_mismatch(instance, make_error, 0);
   }
 
-  bool check_number(const Subschema& schema, const InstanceNode& instance) {
+  bool check_number(const Subschema& schema, const DocumentValue& instance) {
     const auto number = to_number(*instance.node);
     if (!number) return true;
     return check_all(
@@ -213,7 +213,7 @@ class Evaluator : ViolationCollector {
   }
 
   template <class ErrorType>
-  bool check_limit(const InstanceNode& instance, double number, const std::optional<double>& limit, auto holds) {
+  bool check_limit(const DocumentValue& instance, double number, const std::optional<double>& limit, auto holds) {
     if (!limit || holds(number, *limit)) return true;
     return is_collecting() && report_invalid_value(instance, make_error_factory<ErrorType>(fmt::format("{}", *limit)));
   }
@@ -227,7 +227,7 @@ class Evaluator : ViolationCollector {
 
   // Compares `size` with `limit`: "must have at least 3 characters, not 2"
   template <class TooFew, class TooMany>
-  bool check_size(const InstanceNode& instance, std::uint64_t size, const Subschema::SizeLimit& min,
+  bool check_size(const DocumentValue& instance, std::uint64_t size, const Subschema::SizeLimit& min,
                   const Subschema::SizeLimit& max) {
     const auto violate = [&](ErrorFactory make_error) {
       return is_collecting() && report_invalid_value(instance, std::move(make_error), {.text = std::to_string(size)});
@@ -239,12 +239,12 @@ class Evaluator : ViolationCollector {
 
   template <class ErrorType>
   static ErrorFactory with_pattern(const Pattern& pattern) {
-    return [&pattern](const ErrorValue& subject) -> Error {
+    return [&pattern](const MessageArg& subject) -> Error {
       return ErrorType{.subject = subject, .pattern = escape_unprintable(pattern.text(), 200)};
     };
   }
 
-  bool check_text(const Subschema& schema, const InstanceNode& instance) {
+  bool check_text(const Subschema& schema, const DocumentValue& instance) {
     const TreeNode& node = *instance.node;
     if (node.kind != TreeNodeKind::string) return true;
     charge_text(node.text);
@@ -262,7 +262,7 @@ class Evaluator : ViolationCollector {
         });
   }
 
-  bool check_list(const Subschema& schema, const InstanceNode& instance) {
+  bool check_list(const Subschema& schema, const DocumentValue& instance) {
     const auto& items = instance.node->children;
     bool valid = true;
     for (std::size_t i = 0; i < items.size() && (valid || is_collecting()); ++i) {
@@ -273,7 +273,7 @@ class Evaluator : ViolationCollector {
       }
       path_segments_.push_back(fmt::format("[{}]", i));
       if (!check(*subschema, {.node = items[i].second.get(),
-                              .key_position = std::max(items[i].second->position, instance.key_position)}))
+                              .key_position = std::max(items[i].second->source_position, instance.key_position)}))
         valid = false;
       path_segments_.pop_back();
     }
@@ -286,7 +286,7 @@ class Evaluator : ViolationCollector {
                      [&] { return only_values_ || schema.contains == nullptr || check_contains(schema, instance); });
   }
 
-  bool check_unique(const InstanceNode& instance) {
+  bool check_unique(const DocumentValue& instance) {
     std::unordered_map<std::string, std::size_t> seen;
     const auto& items = instance.node->children;
     for (std::size_t i = 0; i < items.size(); ++i) {
@@ -295,13 +295,13 @@ class Evaluator : ViolationCollector {
       if (steps_used_ > kMaxEvaluationSteps) return true;
       const auto [first, is_new] = seen.try_emplace(std::move(value), i);
       if (is_new) continue;
-      return is_collecting() && report(std::max(items[i].second->position, instance.key_position),
+      return is_collecting() && report(std::max(items[i].second->source_position, instance.key_position),
                                        make_error_factory<errors::ViolationUniqueItems>(i, first->second));
     }
     return true;
   }
 
-  bool check_contains(const Subschema& schema, const InstanceNode& instance) {
+  bool check_contains(const Subschema& schema, const DocumentValue& instance) {
     std::uint64_t count = 0, possible = 0;
     for (const auto& [unused, item] : instance.node->children) {
       const std::optional<bool> matches =
@@ -318,14 +318,14 @@ class Evaluator : ViolationCollector {
                                                            schema.max_contains.value_or(0), count));
   }
 
-  bool check_map(const Subschema& schema, const InstanceNode& instance) {
+  bool check_map(const Subschema& schema, const DocumentValue& instance) {
     bool valid = true;
     for (const auto& [key, value] : instance.node->children) {
       if (!valid && !is_collecting()) return false;
       const auto name = key_name(*key);
       if (!name) continue;
       // Keys from a merge key are located elsewhere.
-      const std::uint64_t position = key->position > instance.key_position ? key->position : instance.key_position;
+      const std::uint64_t position = key->source_position > instance.key_position ? key->source_position : instance.key_position;
       if (!check_member(schema, *name, {.node = value.get(), .key_position = position})) valid = false;
     }
     return check_all([&] { return valid; },
@@ -337,7 +337,7 @@ class Evaluator : ViolationCollector {
                      [&] { return only_values_ || check_required(schema, instance); });
   }
 
-  bool check_member(const Subschema& schema, std::string_view name, const InstanceNode& value) {
+  bool check_member(const Subschema& schema, std::string_view name, const DocumentValue& value) {
     charge_text(name);
     if (steps_used_ > kMaxEvaluationSteps) return true;
     bool valid = true, is_known = false;
@@ -360,7 +360,7 @@ class Evaluator : ViolationCollector {
       }
     }
     if (schema.property_names != nullptr) {
-      const TreeNode text{.kind = TreeNodeKind::string, .text = std::string(name), .position = value.key_position};
+      const TreeNode text{.kind = TreeNodeKind::string, .text = std::string(name), .source_position = value.key_position};
       if (!satisfies(*schema.property_names,
                      {.node = &text, .key_position = value.key_position, .is_type_resolved = true})) {
         const std::optional<Pattern>& pattern = schema.property_names->pattern;
@@ -386,18 +386,18 @@ class Evaluator : ViolationCollector {
   }
 
   // In properties files, the keys of a map can contain dots: logging.level.org.example=debug.
-  bool check_additional(const Subschema& schema, const InstanceNode& value) {
+  bool check_additional(const Subschema& schema, const DocumentValue& value) {
     if (!is_untyped_ || value.node->kind != TreeNodeKind::map || satisfies(schema, value)) return check(schema, value);
     bool valid = true;
     for (const auto& [key, item] : value.node->children) {
       path_segments_.push_back(key->text);
-      if (!check_additional(schema, {.node = item.get(), .key_position = key->position})) valid = false;
+      if (!check_additional(schema, {.node = item.get(), .key_position = key->source_position})) valid = false;
       path_segments_.pop_back();
     }
     return valid;
   }
 
-  bool check_required(const Subschema& schema, const InstanceNode& instance) {
+  bool check_required(const Subschema& schema, const DocumentValue& instance) {
     if (schema.required.empty() && schema.dependent_required.empty() && schema.dependent_schemas.empty()) return true;
     const MemberIndex members(*instance.node);
     charge_steps(instance.node->children.size() + schema.required.size());
@@ -422,10 +422,10 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool report_missing_dependency(const InstanceNode& instance, std::string_view missing, std::string_view required_by) {
+  bool report_missing_dependency(const DocumentValue& instance, std::string_view missing, std::string_view required_by) {
     std::string dependent = format_path(required_by);
     charge_steps(dependent.size() / kViolationBytesPerStep);
-    auto make_error = [dependent = std::move(dependent)](const ErrorValue& subject) -> Error {
+    auto make_error = [dependent = std::move(dependent)](const MessageArg& subject) -> Error {
       return errors::ViolationDependentRequired{.subject = subject, .dependent = describe_path(dependent)};
     };
     return report(instance.key_position, std::move(make_error), missing);
@@ -433,7 +433,7 @@ class Evaluator : ViolationCollector {
 
   // --- combining schemas ---
 
-  bool check_all_of(const Subschema& schema, const InstanceNode& instance) {
+  bool check_all_of(const Subschema& schema, const DocumentValue& instance) {
     bool valid = true;
     for (const Subschema* subschema : schema.all_of) {
       if (!check(*subschema, instance)) valid = false;
@@ -442,7 +442,7 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool check_combined(const Subschema& schema, const InstanceNode& instance) {
+  bool check_combined(const Subschema& schema, const DocumentValue& instance) {
     return check_all([&] { return schema.any_of.empty() || check_any_of(schema.any_of, instance); },
                      [&] { return schema.one_of.empty() || check_one_of(schema.one_of, instance); },
                      [&] { return schema.not_schema == nullptr || check_not(*schema.not_schema, instance); },
@@ -450,17 +450,17 @@ class Evaluator : ViolationCollector {
   }
 
   // If the condition depends on an unknown value, neither branch applies.
-  bool check_branch(const Subschema& schema, const InstanceNode& instance) {
+  bool check_branch(const Subschema& schema, const DocumentValue& instance) {
     const std::optional<bool> holds = try_evaluate(*schema.if_schema, instance);
     if (!holds) return true;
     const Subschema* const next = *holds ? schema.then_schema : schema.else_schema;
     return next == nullptr || check(*next, instance);
   }
 
-  bool check_any_of(const std::vector<const Subschema*>& all_schemas, const InstanceNode& instance) {
-    std::vector<PendingViolations> failures;
+  bool check_any_of(const std::vector<const Subschema*>& all_schemas, const DocumentValue& instance) {
+    std::vector<UnformattedViolations> failures;
     for (const Subschema* subschema : all_schemas) {
-      PendingViolations violations;
+      UnformattedViolations violations;
       if (satisfies(*subschema, instance, violations)) return true;
       failures.push_back(std::move(violations));
     }
@@ -468,7 +468,7 @@ class Evaluator : ViolationCollector {
     return false;
   }
 
-  bool check_one_of(const std::vector<const Subschema*>& all_schemas, const InstanceNode& instance) {
+  bool check_one_of(const std::vector<const Subschema*>& all_schemas, const DocumentValue& instance) {
     const std::size_t unknown = unknown_;
     const auto count =
         std::ranges::count_if(all_schemas, [&](const Subschema* subschema) { return satisfies(*subschema, instance); });
@@ -477,12 +477,12 @@ class Evaluator : ViolationCollector {
     return is_collecting() && report(instance.key_position, make_error_factory<errors::ViolationOneOf>(count));
   }
 
-  bool check_not(const Subschema& schema, const InstanceNode& instance) {
+  bool check_not(const Subschema& schema, const DocumentValue& instance) {
     if (try_evaluate(schema, instance) != true) return true;
     if (!is_collecting()) return false;
     if (schema.enum_values.empty())
       return report(error_position(instance), make_error_factory<errors::ViolationExcluded>());
-    return report(error_position(instance), [&schema](const ErrorValue& subject) -> Error {
+    return report(error_position(instance), [&schema](const MessageArg& subject) -> Error {
       return errors::ViolationExcludedValue{.subject = subject, .excluded = describe_enum_values(schema.enum_values)};
     });
   }
@@ -497,10 +497,10 @@ class Evaluator : ViolationCollector {
 
 }  // namespace
 
-std::vector<Violation> find_violations(const Subschemas& schema, const DocumentTree& tree, bool include_values,
+std::vector<Violation> find_violations(const CompiledSchema& schema, const DocumentTree& tree, bool show_values_in_errors,
                                        EvaluationBudget& budget) {
   static const TreeNodePtr kEmptyMap = std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::map});
-  Evaluator evaluator(tree, include_values, budget);
+  Evaluator evaluator(tree, show_values_in_errors, budget);
   const TreeNodePtr root = tree.documents.empty()       ? kEmptyMap
                            : tree.documents.size() == 1 ? tree.documents.front()
                                                         : merge_trees(tree.documents);

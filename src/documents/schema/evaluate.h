@@ -17,12 +17,12 @@ struct Violation {
 };
 
 // Several documents in one file complement each other: each value is checked, and required keys can be in any of them.
-// `include_values`: messages can contain values of the document.
+// `show_values_in_errors`: messages can contain values of the document.
 //
 // Texts with `${…}` and encrypted texts satisfy every schema, because their values are unknown here.
 //
 // If the budget is used up, the result is a single violation with this reason.
-std::vector<Violation> find_violations(const Subschemas& schema, const DocumentTree& tree, bool include_values,
+std::vector<Violation> find_violations(const CompiledSchema& schema, const DocumentTree& tree, bool show_values_in_errors,
                                        EvaluationBudget& budget);
 
 inline constexpr std::uint64_t kMaxEvaluationSteps = 10'000'000;  // takes about half a second

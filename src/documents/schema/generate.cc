@@ -49,7 +49,7 @@ bool is_level(std::string_view text, bool upper) {
 class SchemaInferrer {
  public:
   void add(const DocumentTree& tree, Shape& shape) {
-    is_untyped_ = tree.is_untyped;
+    is_untyped_ = tree.has_only_string_values;
     for (const TreeNodePtr& document : tree.documents)
       add(*document, shape);
   }
@@ -94,7 +94,7 @@ class SchemaInferrer {
                                                                                     {kNull, "null"}}};
 
   void add(const TreeNode& node, Shape& shape) {
-    if (node.kind == TreeNodeKind::string && is_opaque_value(node.text)) return;
+    if (node.kind == TreeNodeKind::string && is_placeholder_or_encrypted(node.text)) return;
     if (is_untyped_ && node.kind == TreeNodeKind::string) {
       const TreeNodePtr meaning = resolve_plain_scalar(node.text);
       const bool is_value = meaning->kind == TreeNodeKind::number_or_bool && meaning->text == node.text;
@@ -159,7 +159,7 @@ Result<std::string> infer_schema(std::span<const ConfigSample> samples, const De
   Shape shape;
   SchemaInferrer inferrer;
   for (const ConfigSample& sample : samples) {
-    for_each_interpretation(sample.format, sample.content, sample.parsers, [&](const DocumentTree& tree) {
+    for_each_parse_tree(sample.format, sample.content, sample.parsers, [&](const DocumentTree& tree) {
       inferrer.add(tree, shape);
       return !deadline.is_expired();
     });
@@ -174,7 +174,7 @@ Result<std::string> infer_schema(std::span<const ConfigSample> samples, const De
     out[member.key()] = std::move(member.value());
   std::string text = json::serialize(out);
   if (!inferrer.is_too_large() && Schema::parse(text)) return text;
-  return fail(errors::SchemaSamplesTooLarge{.keys = kMaxKeys, .size = format_size(kMaxSchemaBytes)});
+  return fail(errors::SchemaSamplesTooLarge{.keys = kMaxKeys, .size = format_byte_size(kMaxSchemaBytes)});
 }
 
 }  // namespace cc::schema

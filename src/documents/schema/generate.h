@@ -14,9 +14,9 @@
 namespace cc::schema {
 
 struct ConfigSample {
-  Format format = Format::yaml;
+  ConfigFormat format = ConfigFormat::yaml;
   std::string_view content;  // passes validate_syntax()
-  lint::Parsers parsers{};  // as for Schema::validate()
+  lint::ParserSpecs parsers{};  // as for Schema::validate()
 };
 
 // Returns the schema as JSON. It contains keys and types, but no values of the samples. Returns exhausted if

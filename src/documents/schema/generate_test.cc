@@ -25,20 +25,20 @@ std::string proposed(const std::vector<ConfigSample>& samples) {
 
 TEST(Propose, DerivesTypesAndRequiredKeys) {
   EXPECT_EQ(
-      proposed({{Format::yaml, "port: 80\nhost: a\nratio: 1\n"},
-                {Format::json, R"({"port": 90, "ratio": 0.5, "on": true})"}}),
+      proposed({{ConfigFormat::yaml, "port: 80\nhost: a\nratio: 1\n"},
+                {ConfigFormat::json, R"({"port": 90, "ratio": 0.5, "on": true})"}}),
       R"("type":"object","properties":{"port":{"type":"integer"},"host":{"type":"string"},"ratio":{"type":"number"},)"
       R"("on":{"type":"boolean"}},"required":["port","ratio"]})");
 }
 
 TEST(Propose, CombinesTheItemsOfAList) {
-  EXPECT_EQ(proposed({{Format::yaml, "users: [{name: a, age: 1}, {name: b}]\n"}}),
+  EXPECT_EQ(proposed({{ConfigFormat::yaml, "users: [{name: a, age: 1}, {name: b}]\n"}}),
             R"("type":"object","properties":{"users":{"type":"array","items":{"type":"object","properties":{)"
             R"("name":{"type":"string"},"age":{"type":"integer"}},"required":["name"]}}},"required":["users"]})");
 }
 
 TEST(Propose, ReadsPropertiesLikeSpring) {
-  EXPECT_EQ(proposed({{Format::properties, "a.port=80\na.name=x\n"}}),
+  EXPECT_EQ(proposed({{ConfigFormat::properties, "a.port=80\na.name=x\n"}}),
             R"("type":"object","properties":{"a":{"type":"object","properties":{"port":{"type":"integer"},)"
             R"("name":{"type":"string"}},"required":["port","name"]}},"required":["a"]})");
 }
@@ -46,13 +46,13 @@ TEST(Propose, ReadsPropertiesLikeSpring) {
 // For other texts, the possible values are unknown.
 TEST(Propose, EnumeratesOnlyLogLevels) {
   EXPECT_EQ(
-      proposed({{Format::yaml, "level: INFO\nmode: fast\n"}}),
+      proposed({{ConfigFormat::yaml, "level: INFO\nmode: fast\n"}}),
       R"("type":"object","properties":{"level":{"type":"string","enum":["OFF","FATAL","ERROR","WARN","INFO","DEBUG",)"
       R"("TRACE"]},"mode":{"type":"string"}},"required":["level","mode"]})");
 }
 
 TEST(Propose, GivesPlaceholdersNoType) {
-  EXPECT_EQ(proposed({{Format::yaml, "port: ${PORT}\n"}}),
+  EXPECT_EQ(proposed({{ConfigFormat::yaml, "port: ${PORT}\n"}}),
             R"("type":"object","properties":{"port":{}},"required":["port"]})");
 }
 
@@ -60,18 +60,18 @@ TEST(Propose, RejectsDeeplyNestedConfigs) {
   std::string content = "1";
   for (int i = 0; i < 90; ++i)
     content = "{\"a\":" + content + "}";
-  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{Format::json, content}}).error().code, Code::exhausted);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{ConfigFormat::json, content}}).error().code, Code::exhausted);
 }
 
 TEST(Propose, RejectsConfigsWithoutKeys) {
-  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{Format::yaml, "[1]"}}).error().code, Code::invalid_argument);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{ConfigFormat::yaml, "[1]"}}).error().code, Code::invalid_argument);
   EXPECT_EQ(infer_schema(std::vector<ConfigSample>{}).error().code, Code::invalid_argument);
 }
 
 TEST(Propose, EndsAtItsDeadline) {
   const ManualClock clock;
   const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
-  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{Format::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{ConfigFormat::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
 }
 
 }  // namespace

@@ -35,11 +35,11 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
     std::size_t first = 0;
     for (const auto& [key, value] : node.children) {
       if (std::ranges::find(restricting, key->text) == restricting.end()) continue;
-      if (ignored.empty()) first = key->position;
+      if (ignored.empty()) first = key->source_position;
       ignored.push_back(key->text);
     }
     if (!ignored.empty()) {
-      problems.push_back(lint::with_message({.code = kIgnoredKeywordsCode, .offset = first},
+      problems.push_back(lint::with_message({.code = kIgnoredKeywordsProblemCode, .offset = first},
                                             errors::KeywordsIgnoredNextToRef{.keywords = ignored},
                                             errors::FixWrapRef{}));
     }
@@ -52,7 +52,7 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
 
 std::vector<lint::Problem> find_ignored_keywords(std::string_view schema) {
   std::vector<lint::Problem> problems;
-  const DocumentTree tree = parse_document_tree(Format::json, schema);
+  const DocumentTree tree = parse_document_tree(ConfigFormat::json, schema);
   // Only these drafts have such a name, and a schema without $schema is of the latest draft.
   if (tree.documents.empty() ||
       !node_string_member(*tree.documents.front(), "$schema").contains("json-schema.org/draft-0"))

@@ -9,7 +9,7 @@
 namespace cc::schema {
 
 // The code of these warnings.
-inline constexpr std::string_view kIgnoredKeywordsCode = "schema-ignored-keywords";
+inline constexpr std::string_view kIgnoredKeywordsProblemCode = "schema-ignored-keywords";
 
 // Drafts 4, 6 and 7 ignore all keywords next to `$ref`, but some validators, such as Ajv, check them. Reports those
 // that restrict documents: at most 20 warnings, in the order of the text. requires: `schema` passes Schema::parse()

@@ -6,10 +6,10 @@
 
 namespace cc::schema {
 
-void for_each_interpretation(Format format, std::string_view content, const lint::Parsers& parsers,
+void for_each_parse_tree(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
                              const std::function<bool(const DocumentTree&)>& visit) {
-  const lint::Parsers yaml_parsers = lint::filter_parsers(format, parsers);
-  if (format != Format::yaml || yaml_parsers.empty()) {
+  const lint::ParserSpecs yaml_parsers = lint::filter_parsers(format, parsers);
+  if (format != ConfigFormat::yaml || yaml_parsers.empty()) {
     visit(parse_document_tree(format, content));
     return;
   }
@@ -17,7 +17,7 @@ void for_each_interpretation(Format format, std::string_view content, const lint
     if (std::any_of(yaml_parsers.begin(), parser, std::bind_front(lint::have_same_scalar_rules, *parser))) continue;
     bool is_ambiguous = false;
     const auto read = [&](std::string_view text, std::uint64_t position) {
-      is_ambiguous = is_ambiguous || lint::is_possibly_ambiguous(text);
+      is_ambiguous = is_ambiguous || lint::might_parsers_disagree(text);
       return lint::make_scalar_node(*parser, text, position);
     };
     if (!visit(parse_document_tree(format, content, read)) || !is_ambiguous) return;

@@ -12,7 +12,7 @@ namespace cc::schema {
 // Calls `visit` with the tree of each of `parsers`, until it returns false. Skips parsers that are known to get the
 // same tree. Only unquoted scalars of YAML differ; without a YAML parser, they are read as by Spring Boot.
 // requires: `content` passes validate_syntax()
-void for_each_interpretation(Format format, std::string_view content, const lint::Parsers& parsers,
+void for_each_parse_tree(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
                              const std::function<bool(const DocumentTree&)>& visit);
 
 }  // namespace cc::schema

@@ -16,7 +16,7 @@ TreeNodePtr merge_trees(std::span<const TreeNodePtr> trees) {
     --first;
   if (first == trees.size()) return trees.back();
   trees = trees.subspan(first);
-  TreeNode out{.kind = TreeNodeKind::map, .position = trees.front()->position};
+  TreeNode out{.kind = TreeNodeKind::map, .source_position = trees.front()->source_position};
   std::vector<std::vector<TreeNodePtr>> values;
   std::unordered_map<std::string, std::size_t> indexes;
   for (const TreeNodePtr& tree : trees) {

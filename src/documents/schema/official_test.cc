@@ -41,7 +41,7 @@ void run_group(const std::string& draft, const std::string& file, const json::ob
     return;
   }
   for (const json::value& test : group.at("tests").as_array()) {
-    const bool valid = schema->validate(Format::json, json::serialize(test.at("data"))).empty();
+    const bool valid = schema->validate(ConfigFormat::json, json::serialize(test.at("data"))).empty();
     const bool right = valid == test.at("valid").as_bool();
     EXPECT_TRUE(right) << name << ": " << test.at("description");
     ++(right ? count.right : count.error);

@@ -29,16 +29,16 @@ std::vector<TreeNode> possible_coercions(const TreeNode& string_node) {
   std::vector<TreeNode> coercions;
   const std::string_view word = trim(string_node.text);
   const auto add = [&](TreeNodeKind kind, std::string_view value) {
-    coercions.push_back({.kind = kind, .text = std::string(value), .position = string_node.position});
+    coercions.push_back({.kind = kind, .text = std::string(value), .source_position = string_node.source_position});
   };
   if (is_plain_number(word) || word == "true" || word == "false") add(TreeNodeKind::number_or_bool, word);
   add(TreeNodeKind::string, string_node.text);
   if (is_text_word(word, {"true", "on", "yes", "1"})) add(TreeNodeKind::number_or_bool, "true");
   if (is_text_word(word, {"false", "off", "no", "0"})) add(TreeNodeKind::number_or_bool, "false");
-  TreeNode list{.kind = TreeNodeKind::list, .position = string_node.position};
+  TreeNode list{.kind = TreeNodeKind::list, .source_position = string_node.source_position};
   if (!word.empty()) {
     for (const std::string_view item : split(word, ','))
-      list.children.emplace_back(nullptr, make_string_node(std::string(trim(item)), string_node.position));
+      list.children.emplace_back(nullptr, make_string_node(std::string(trim(item)), string_node.source_position));
   }
   coercions.push_back(std::move(list));
   return coercions;

@@ -70,8 +70,8 @@ void ReferenceResolver::index_schema(const json::value& value, const json::value
   }
 }
 
-SchemaLocation ReferenceResolver::locate(const json::value& value, const json::value& resource) const {
-  return {&value, uris_by_resource_.contains(&value) ? &value : &resource};
+SchemaLocation ReferenceResolver::locate(const json::value& value, const json::value& base_schema) const {
+  return {&value, uris_by_resource_.contains(&value) ? &value : &base_schema};
 }
 
 SchemaLocation ReferenceResolver::follow_json_pointer(SchemaLocation start, std::string_view pointer) const {
@@ -84,14 +84,14 @@ SchemaLocation ReferenceResolver::follow_json_pointer(SchemaLocation start, std:
       if (index && *index < array->size()) next = &(*array)[*index];
     }
     if (next == nullptr) return {};
-    start = locate(*next, *start.resource);
+    start = locate(*next, *start.base_schema);
   }
   return start;
 }
 
-Result<SchemaLocation> ReferenceResolver::resolve(std::string_view reference, const json::value& resource) const {
+Result<SchemaLocation> ReferenceResolver::resolve(std::string_view reference, const json::value& base_schema) const {
   const std::size_t hash = std::min(reference.find('#'), reference.size());
-  const std::string uri = resolve_uri(uris_by_resource_.at(&resource), reference.substr(0, hash));
+  const std::string uri = resolve_uri(uris_by_resource_.at(&base_schema), reference.substr(0, hash));
   const std::string fragment = percent_decode(reference.substr(std::min(hash + 1, reference.size()))).value_or("");
   const auto target = resources_by_uri_.find(uri);
   if (target == resources_by_uri_.end()) {

@@ -16,7 +16,7 @@ namespace cc::schema {
 // A part of the document, and the enclosing schema whose `$id` is the base of its references.
 struct SchemaLocation {
   const boost::json::value* value = nullptr;
-  const boost::json::value* resource = nullptr;
+  const boost::json::value* base_schema = nullptr;
 };
 
 class ReferenceResolver {
@@ -26,9 +26,9 @@ class ReferenceResolver {
   ReferenceResolver(const boost::json::value& root, bool ignore_ref_siblings);
 
   // A part with an `$id` is the beginning of another resource.
-  SchemaLocation locate(const boost::json::value& value, const boost::json::value& resource) const;
+  SchemaLocation locate(const boost::json::value& value, const boost::json::value& base_schema) const;
   // Returns invalid_argument if the target is not in the document.
-  Result<SchemaLocation> resolve(std::string_view reference, const boost::json::value& resource) const;
+  Result<SchemaLocation> resolve(std::string_view reference, const boost::json::value& base_schema) const;
 
  private:
   void index_schema(const boost::json::value& value, const boost::json::value& resource);

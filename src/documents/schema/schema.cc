@@ -40,7 +40,7 @@ constexpr std::size_t kMaxTotalProblems = 100;
 constexpr std::size_t kMergedBytesPerStep = 8;
 
 // The cost of compiling a schema.
-std::uint64_t compile_cost(std::string_view text, const Subschemas& compiled) {
+std::uint64_t compile_cost(std::string_view text, const CompiledSchema& compiled) {
   std::uint64_t steps = text.size();
   for (const Subschema& subschema : compiled) {
     if (subschema.pattern) steps += subschema.pattern->program_size();
@@ -50,15 +50,15 @@ std::uint64_t compile_cost(std::string_view text, const Subschemas& compiled) {
   return steps;
 }
 
-std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violations, Format format,
-                                                  std::string_view content, bool include_values) {
+std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violations, ConfigFormat format,
+                                                  std::string_view content, bool show_values_in_errors) {
   std::vector<lint::Problem> problems;
   const std::size_t bom_size = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   problems.reserve(violations.size());
   for (Violation& violation : violations) {
     problems.push_back({.severity = lint::Severity::error,
-                        .code = kViolationCode,
-                        .offset = node_offset(format, content, violation.position) - bom_size,
+                        .code = kViolationProblemCode,
+                        .offset = source_position_to_offset(format, content, violation.position) - bom_size,
                         .message = std::move(violation.error.message),
                         .localized_message = LocalizedMessage{.reason = violation.error.reason,
                                                               .values = std::move(violation.error.values)}});
@@ -66,16 +66,16 @@ std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violati
   lint::fill_line_info(content.substr(bom_size), problems);
   for (lint::Problem& problem : problems) {
     problem.offset += bom_size;
-    if (!include_values) problem.line_text.clear();
+    if (!show_values_in_errors) problem.line_text.clear();
   }
   return problems;
 }
 
 // The problems that `check` finds for the first parser that has any.
-std::vector<lint::Problem> check_interpretations(Format format, std::string_view content, const lint::Parsers& parsers,
+std::vector<lint::Problem> check_interpretations(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
                                                  const auto& check) {
   std::vector<lint::Problem> problems;
-  for_each_interpretation(format, content, parsers, [&](const DocumentTree& tree) {
+  for_each_parse_tree(format, content, parsers, [&](const DocumentTree& tree) {
     problems = check(tree);
     return problems.empty();
   });
@@ -84,35 +84,35 @@ std::vector<lint::Problem> check_interpretations(Format format, std::string_view
 
 }  // namespace
 
-bool supports_schema(Format format) noexcept {
-  return format != Format::xml && format != Format::text;
+bool supports_schema(ConfigFormat format) noexcept {
+  return format != ConfigFormat::xml && format != ConfigFormat::text;
 }
 
-Schema::Schema(Subschemas subschemas) : subschemas_(std::make_shared<const Subschemas>(std::move(subschemas))) {}
+Schema::Schema(CompiledSchema subschemas) : subschemas_(std::make_shared<const CompiledSchema>(std::move(subschemas))) {}
 
 Result<Schema> Schema::parse(std::string_view text) {
   if (text.size() > kMaxSchemaBytes) {
     return fail(
-        errors::SchemaTooLarge{.size = format_size(text.size()), .limit = format_size(kMaxSchemaBytes)},
+        errors::SchemaTooLarge{.size = format_byte_size(text.size()), .limit = format_byte_size(kMaxSchemaBytes)},
         boost::json::serialize(boost::json::object{{"size_bytes", text.size()}, {"limit_bytes", kMaxSchemaBytes}}));
   }
-  TRY(Subschemas subschemas, compile_schema(text));
+  TRY(CompiledSchema subschemas, compile_schema(text));
   return Schema(std::move(subschemas));
 }
 
-std::vector<lint::Problem> Schema::validate(Format format, std::string_view content, bool include_values,
-                                            const lint::Parsers& parsers) const {
+std::vector<lint::Problem> Schema::validate(ConfigFormat format, std::string_view content, bool show_values_in_errors,
+                                            const lint::ParserSpecs& parsers) const {
   if (!supports_schema(format)) return {};
   EvaluationBudget budget;
   return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
-    return violations_to_problems(find_violations(*subschemas_, tree, include_values, budget), format, content,
-                                  include_values);
+    return violations_to_problems(find_violations(*subschemas_, tree, show_values_in_errors, budget), format, content,
+                                  show_values_in_errors);
   });
 }
 
-std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view> schema_texts, Format format,
-                                                std::string_view content, bool include_values, EvaluationBudget& budget,
-                                                const lint::Parsers& parsers) {
+std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view> schema_texts, ConfigFormat format,
+                                                std::string_view content, bool show_values_in_errors, EvaluationBudget& budget,
+                                                const lint::ParserSpecs& parsers) {
   if (schema_texts.empty() || !supports_schema(format)) return {};
   return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
     std::vector<lint::Problem> problems;
@@ -122,8 +122,8 @@ std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view
       budget.steps_used += compile_cost(text, *parsed->subschemas_);
       if (tree.documents.size() > 1) budget.steps_used += content.size() / kMergedBytesPerStep;
       merge_problems(problems,
-                     violations_to_problems(find_violations(*parsed->subschemas_, tree, include_values, budget), format,
-                                            content, include_values));
+                     violations_to_problems(find_violations(*parsed->subschemas_, tree, show_values_in_errors, budget), format,
+                                            content, show_values_in_errors));
       // In both cases there is a problem, so the other schemas cannot change the verdict.
       if (budget.steps_used > kMaxEvaluationSteps || problems.size() >= kMaxTotalProblems) break;
     }

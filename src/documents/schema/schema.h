@@ -25,12 +25,12 @@ namespace cc::schema {
 struct Subschema;
 
 // The code of problems that are violations of a schema.
-inline constexpr std::string_view kViolationCode = "schema";
+inline constexpr std::string_view kViolationProblemCode = "schema";
 
 inline constexpr std::size_t kMaxSchemaBytes = 256 * 1024;
 
 // Returns true if the format supports schemas. Configs in other formats satisfy every schema.
-bool supports_schema(Format format) noexcept;
+bool supports_schema(ConfigFormat format) noexcept;
 
 // Tracks the work spent on one config. Validations that share a budget stop after about half a second in total, or at
 // the deadline, and then report that the config takes too long to check.
@@ -47,18 +47,18 @@ class Schema {
   // large.
   static Result<Schema> parse(std::string_view text);
 
-  // Returns up to 100 violations in document order. They quote the content only if `include_values` is true. YAML must
+  // Returns up to 100 violations in document order. They quote the content only if `show_values_in_errors` is true. YAML must
   // satisfy the schema as read by each of `parsers`, or by Spring Boot if none of them reads YAML. Blocks for up to
   // half a second.
   // requires: `content` passes validate_syntax()
-  std::vector<lint::Problem> validate(Format format, std::string_view content, bool include_values = true,
-                                      const lint::Parsers& parsers = {}) const;
+  std::vector<lint::Problem> validate(ConfigFormat format, std::string_view content, bool show_values_in_errors = true,
+                                      const lint::ParserSpecs& parsers = {}) const;
 
   // Like validate(), but compiles and checks several schemas within one budget. Skips schemas that parse() rejects,
   // since a newer version of the program must have saved them.
-  static std::vector<lint::Problem> validate_all(std::span<const std::string_view> schema_texts, Format format,
-                                                 std::string_view content, bool include_values,
-                                                 EvaluationBudget& budget, const lint::Parsers& parsers = {});
+  static std::vector<lint::Problem> validate_all(std::span<const std::string_view> schema_texts, ConfigFormat format,
+                                                 std::string_view content, bool show_values_in_errors,
+                                                 EvaluationBudget& budget, const lint::ParserSpecs& parsers = {});
 
  private:
   explicit Schema(std::deque<Subschema> subschemas);

@@ -32,8 +32,8 @@ TEST(Schema, HasOneBudgetForAllSchemasOfAConfig) {
   text += R"("s19": {"type": "object"}}})";
   const std::vector<std::string_view> entry(1, text), many(1000, text);
   EvaluationBudget single_budget, multiple_budget;
-  EXPECT_TRUE(Schema::validate_all(entry, Format::json, "{}", true, single_budget).empty());
-  const auto found = Schema::validate_all(many, Format::json, "{}", true, multiple_budget);
+  EXPECT_TRUE(Schema::validate_all(entry, ConfigFormat::json, "{}", true, single_budget).empty());
+  const auto found = Schema::validate_all(many, ConfigFormat::json, "{}", true, multiple_budget);
   ASSERT_EQ(found.size(), 1u);
   EXPECT_THAT(found[0].message, HasReason("violation_check_too_long"));
 }
@@ -44,10 +44,10 @@ TEST(Schema, SuggestsNamesInLimitedTime) {
   for (int i = 0; i < 900; ++i)
     schema += fmt::format(R"("{}{}": {{}}, )", std::string(200, 'p'), i);
   schema += R"("port": {}}})";
-  EXPECT_THAT(problem_messages(schema, R"({"prot": 1})", Format::json),
+  EXPECT_THAT(problem_messages(schema, R"({"prot": 1})", ConfigFormat::json),
               ElementsAre(HasReason("violation_misspelled_key", {{"name", "port"}})));
   const std::string name(1'000'000, 'x');
-  EXPECT_EQ(problem_messages(schema, "{\"" + name + "\": 1}", Format::json).size(), 1);
+  EXPECT_EQ(problem_messages(schema, "{\"" + name + "\": 1}", ConfigFormat::json).size(), 1);
 }
 
 // Each message contains a path of 9 KB. Writing all of them would take many seconds.
@@ -59,11 +59,11 @@ TEST(Schema, DescribesProblemsInLimitedTime) {
   for (int i = 0; i < 90; ++i)
     content.insert(0, "{\"" + std::string(100, 'k') + "\":").push_back('}');
   constexpr std::string_view kTexts = R"({"additionalProperties": {"$ref": "#"}, "items": {"type": "string"}})";
-  EXPECT_EQ(problem_messages(kTexts, content, Format::json).size(), 100);
+  EXPECT_EQ(problem_messages(kTexts, content, ConfigFormat::json).size(), 100);
   constexpr std::string_view kEither = R"({"additionalProperties": {"$ref": "#"},
       "items": {"anyOf": [{"type": "string"}, {"type": "integer"}]}})";
-  EXPECT_THAT(problem_messages(kEither, content, Format::json), ElementsAre(HasReason("violation_check_too_long")));
-  EXPECT_THAT(problem_messages(kEither, R"({"a": [1, "b"]})", Format::json), IsEmpty());
+  EXPECT_THAT(problem_messages(kEither, content, ConfigFormat::json), ElementsAre(HasReason("violation_check_too_long")));
+  EXPECT_THAT(problem_messages(kEither, R"({"a": [1, "b"]})", ConfigFormat::json), IsEmpty());
 }
 
 }  // namespace

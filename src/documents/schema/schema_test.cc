@@ -41,12 +41,12 @@ constexpr std::string_view kServer = R"({
   "required": ["server"]
 })";
 
-ErrorValue port_not_integer() {
+MessageArg port_not_integer() {
   return errors::ViolationWrongValue{.subject = "server.port", .expected = errors::DescribedInteger{}};
 }
 
 // An item of problem_messages(). `value` is the offending value as it is printed, if it is.
-std::string violation_at(int line, int column, const ErrorValue& violation, std::string_view value = {}) {
+std::string violation_at(int line, int column, const MessageArg& violation, std::string_view value = {}) {
   return fmt::format("{}:{}: {}{}", line, column, english_message(violation),
                      value.empty() ? std::string() : english_message(errors::ViolatingValue{.value = value}));
 }
@@ -71,19 +71,19 @@ TEST(Schema, ReportsEachProblemWithPositionAndRequirement) {
 }
 
 TEST(Schema, AppliesEquallyToEachFormat) {
-  EXPECT_THAT(problem_messages(kServer, R"({"server": {"port": "80"}})", Format::json),
+  EXPECT_THAT(problem_messages(kServer, R"({"server": {"port": "80"}})", ConfigFormat::json),
               ElementsAre(violation_at(1, 21, port_not_integer(), "\"80\"")));
-  EXPECT_THAT(problem_messages(kServer, "\xEF\xBB\xBF{\"server\":\n{\"port\": 1.5}}", Format::json),
+  EXPECT_THAT(problem_messages(kServer, "\xEF\xBB\xBF{\"server\":\n{\"port\": 1.5}}", ConfigFormat::json),
               ElementsAre(violation_at(2, 10, port_not_integer(), "1.5")));
-  EXPECT_THAT(problem_messages(kServer, "[server]\nport = \"80\"\n", Format::toml),
+  EXPECT_THAT(problem_messages(kServer, "[server]\nport = \"80\"\n", ConfigFormat::toml),
               ElementsAre(violation_at(2, 8, port_not_integer(), "\"80\"")));
-  EXPECT_THAT(problem_messages(kServer, "# one\nserver.port=eighty\n", Format::properties),
+  EXPECT_THAT(problem_messages(kServer, "# one\nserver.port=eighty\n", ConfigFormat::properties),
               ElementsAre(violation_at(2, 1, port_not_integer(), "\"eighty\"")));
 }
 
 TEST(Schema, DoesNotApplyToTextAndXml) {
-  EXPECT_THAT(problem_messages(kServer, "anything", Format::text), IsEmpty());
-  EXPECT_THAT(problem_messages(kServer, "<a/>", Format::xml), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "anything", ConfigFormat::text), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "<a/>", ConfigFormat::xml), IsEmpty());
 }
 
 TEST(Schema, ReportsMissingKeysInAnEmptyDocument) {
@@ -93,33 +93,33 @@ TEST(Schema, ReportsMissingKeysInAnEmptyDocument) {
 }
 
 TEST(Schema, ConvertsPropertiesToTheRequiredType) {
-  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts=a,b\nserver.tls=on\n", Format::properties),
+  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts=a,b\nserver.tls=on\n", ConfigFormat::properties),
               IsEmpty());
-  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts[0]=a\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problem_messages(kServer, "server.port=0\n", Format::properties),
+  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts[0]=a\n", ConfigFormat::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server.port=0\n", ConfigFormat::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMinimum{.subject = "server.port", .limit = 1}, "0")));
   constexpr std::string_view kCode = R"({"properties": {"code": {"type": "string", "maxLength": 3}}})";
-  EXPECT_THAT(problem_messages(kCode, "code=123\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problem_messages(kCode, "code=1234\n", Format::properties),
+  EXPECT_THAT(problem_messages(kCode, "code=123\n", ConfigFormat::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kCode, "code=1234\n", ConfigFormat::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMaxLength{.subject = "code", .limit = 3}, "4")));
-  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"minLength": 5}}})", "n=abc\n", Format::properties),
+  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", ConfigFormat::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"minLength": 5}}})", "n=abc\n", ConfigFormat::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMinLength{.subject = "n", .limit = 5}, "3")));
-  EXPECT_THAT(problem_messages(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", Format::properties),
+  EXPECT_THAT(problem_messages(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", ConfigFormat::properties),
               IsEmpty());
 }
 
 TEST(Schema, AcceptsDotsInKeysOfAMapInProperties) {
   constexpr std::string_view kLevels =
       R"({"properties": {"level": {"additionalProperties": {"enum": ["info", "debug"]}}}})";
-  EXPECT_THAT(problem_messages(kLevels, "level.org.example=info\nlevel.root=debug\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problem_messages(kLevels, "level.org.example=loud\n", Format::properties),
+  EXPECT_THAT(problem_messages(kLevels, "level.org.example=info\nlevel.root=debug\n", ConfigFormat::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kLevels, "level.org.example=loud\n", ConfigFormat::properties),
               ElementsAre("1:1: level.org.example must be one of \"info\", \"debug\", not \"loud\""));
 }
 
 TEST(Schema, IgnoresPlaceholders) {
   EXPECT_THAT(problem_messages(kServer, "server:\n  port: ${PORT:8080}\n"), IsEmpty());
-  EXPECT_THAT(problem_messages(kServer, "server.port=${PORT}\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server.port=${PORT}\n", ConfigFormat::properties), IsEmpty());
   EXPECT_THAT(problem_messages(R"({"not": {"properties": {"a": {"const": 1}}, "required": ["a"]}})", "a: ${A}\n"),
               IsEmpty());
   EXPECT_THAT(problem_messages(R"({"properties": {"key": {"minLength": 200}}})", "key: SEALED(AAAA)\n"), IsEmpty());
@@ -156,13 +156,13 @@ TEST(Schema, AcceptsNamedGroupsInPatterns) {
 
 TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
   const auto read_by = [](std::initializer_list<std::string_view> names, std::string_view content) {
-    lint::Parsers parsers;
+    lint::ParserSpecs parsers;
     for (const std::string_view name : names)
       parsers.push_back(*lint::resolve_parser(name));
     return problem_messages(
         R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
                         "additionalProperties": false})",
-        content, Format::yaml, true, parsers);
+        content, ConfigFormat::yaml, true, parsers);
   };
   EXPECT_THAT(read_by({"js-yaml"}, "on: off\nmode: 0644\ntls: true\n"), IsEmpty());
   EXPECT_THAT(read_by({"js-yaml"}, "on: 2026-12-24\n"), IsEmpty());
@@ -176,11 +176,11 @@ TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
 
 TEST(Schema, DoesNotQuoteValuesOfSecretConfigs) {
   const std::string_view content = "server:\n  port: secret\n  hosts: [SECRET]\n";
-  for (const std::string& problem : problem_messages(kServer, content, Format::yaml, false)) {
+  for (const std::string& problem : problem_messages(kServer, content, ConfigFormat::yaml, false)) {
     EXPECT_THAT(problem, testing::Not(HasSubstr("secret")));
     EXPECT_THAT(problem, testing::Not(HasSubstr("SECRET")));
   }
-  EXPECT_THAT(problem_messages(R"({"properties": {"a": {"minLength": 9}}})", "a: secret\n", Format::yaml, false),
+  EXPECT_THAT(problem_messages(R"({"properties": {"a": {"minLength": 9}}})", "a: secret\n", ConfigFormat::yaml, false),
               ElementsAre(violation_at(1, 4, errors::ViolationMinLength{.subject = "a", .limit = 9})));
 }
 

@@ -58,10 +58,10 @@ struct Subschema {
 };
 
 // A deque, because the addresses of its elements are stable. The first one is the whole document.
-using Subschemas = std::deque<Subschema>;
+using CompiledSchema = std::deque<Subschema>;
 
 // Compiles a JSON text. Returns invalid_argument if it is not a valid schema, has external references, or uses
 // unsupported keywords, and exhausted if it is too large.
-Result<Subschemas> compile_schema(std::string_view text);
+Result<CompiledSchema> compile_schema(std::string_view text);
 
 }  // namespace cc::schema

@@ -18,42 +18,42 @@
 namespace cc::schema {
 
 // A value of the document, and the position of its key, which is used for errors about missing members.
-struct InstanceNode {
+struct DocumentValue {
   const TreeNode* node = nullptr;
   std::uint64_t key_position = 0;
   bool is_type_resolved = false;  // for properties: the type of the text has been selected
 };
 
 // Builds the error of a violation about a subject. It may refer to the schema, but not to the document.
-using ErrorFactory = std::function<Error(const ErrorValue& subject)>;
+using ErrorFactory = std::function<Error(const MessageArg& subject)>;
 
 // `values`: the fields of the reason that follow its subject.
 template <class ErrorType, class... Values>
 ErrorFactory make_error_factory(Values... values) {
-  return [... values = std::move(values)](const ErrorValue& subject) -> Error { return ErrorType{subject, values...}; };
+  return [... values = std::move(values)](const MessageArg& subject) -> Error { return ErrorType{subject, values...}; };
 }
 
-inline ErrorFactory make_type_error_factory(std::uint8_t types) {
-  return [types](const ErrorValue& subject) -> Error {
-    return errors::ViolationWrongValue{.subject = subject, .expected = describe_types(types)};
+inline ErrorFactory make_type_error_factory(std::uint8_t type_mask) {
+  return [type_mask](const MessageArg& subject) -> Error {
+    return errors::ViolationWrongValue{.subject = subject, .expected = describe_types(type_mask)};
   };
 }
 
 // A violation whose message is not built yet, because most violations inside alternatives are discarded.
-struct PendingViolation {
+struct UnformattedViolation {
   std::uint64_t position = 0;
   std::string path;
   ErrorFactory make_error;
   std::size_t depth = 0;                 // levels below the root of the document
   std::optional<ValueExcerpt> actual{};  // only if messages may quote values
-  std::uint8_t allowed_types = 0;        // allowed types; 0: the type is not the problem
+  std::uint8_t allowed_type_mask = 0;        // allowed types; 0: the type is not the problem
   bool is_value_mismatch = false;        // another type or value would be valid
   std::vector<std::size_t>
       alternative_counts{};  // the numbers of alternatives among which it was chosen, innermost first
 };
-using PendingViolations = std::vector<PendingViolation>;
+using UnformattedViolations = std::vector<UnformattedViolation>;
 
-inline Violation to_violation(const PendingViolation& violation) {
+inline Violation to_violation(const UnformattedViolation& violation) {
   Error error = violation.make_error(describe_path(violation.path));
   if (violation.actual)
     error = std::move(error).with_advice(errors::ViolatingValue{.value = describe_excerpt(*violation.actual)});
@@ -85,11 +85,11 @@ class ViolationCollector {
     return out;
   }
 
-  std::uint64_t error_position(const InstanceNode& instance) const {
+  std::uint64_t error_position(const DocumentValue& instance) const {
     const TreeNode& node = *instance.node;
     const bool is_scalar = node.kind == TreeNodeKind::string || node.kind == TreeNodeKind::number_or_bool;
     // Values of an alias are located before its key.
-    return is_scalar && node.position > instance.key_position ? node.position : instance.key_position;
+    return is_scalar && node.source_position > instance.key_position ? node.source_position : instance.key_position;
   }
 
   void charge_steps(std::uint64_t steps) { steps_used_ += steps; }
@@ -105,41 +105,41 @@ class ViolationCollector {
     return false;
   }
   // Like report(), but also records the actual value.
-  bool report_invalid_value(const InstanceNode& instance, ErrorFactory make_error, ValueExcerpt actual) {
+  bool report_invalid_value(const DocumentValue& instance, ErrorFactory make_error, ValueExcerpt actual) {
     report(error_position(instance), std::move(make_error));
     charge_steps(actual.text.size() / kViolationBytesPerStep);
     if (include_values_) sink_->back().actual = std::move(actual);
     return false;
   }
-  bool report_invalid_value(const InstanceNode& instance, ErrorFactory make_error) {
+  bool report_invalid_value(const DocumentValue& instance, ErrorFactory make_error) {
     return report_invalid_value(instance, std::move(make_error), make_excerpt(*instance.node));
   }
   // Adds a violation that another type or value would solve. `types`: the allowed types; 0: the type is correct, but
   // the value is not.
-  bool report_mismatch(const InstanceNode& instance, ErrorFactory make_error, std::uint8_t types) {
+  bool report_mismatch(const DocumentValue& instance, ErrorFactory make_error, std::uint8_t types) {
     report_invalid_value(instance, std::move(make_error));
-    sink_->back().allowed_types = types;
+    sink_->back().allowed_type_mask = types;
     sink_->back().is_value_mismatch = true;
     return false;
   }
   // Whether more violations are collected. If not, the caller can stop at the first one.
   bool is_collecting() const { return sink_ != nullptr && sink_->size() < kMaxViolations; }
 
-  void add_violations(PendingViolations violations) {
-    for (PendingViolation& violation : violations) {
+  void add_violations(UnformattedViolations violations) {
+    for (UnformattedViolation& violation : violations) {
       if (sink_->size() < kMaxViolations) sink_->push_back(std::move(violation));
     }
   }
 
   // If all alternatives fail, reports the violations of those that the value probably belongs to.
-  void report_alternatives(std::vector<PendingViolations> failures, const InstanceNode& instance) {
-    const auto is_other_type = [&](const PendingViolations& violations) {
-      return !violations.empty() && violations.front().allowed_types != 0 &&
+  void report_alternatives(std::vector<UnformattedViolations> failures, const DocumentValue& instance) {
+    const auto is_other_type = [&](const UnformattedViolations& violations) {
+      return !violations.empty() && violations.front().allowed_type_mask != 0 &&
              violations.front().depth == path_segments_.size();
     };
     std::uint8_t types = 0;
-    for (const PendingViolations& violations : failures) {
-      if (is_other_type(violations)) types |= violations.front().allowed_types;
+    for (const UnformattedViolations& violations : failures) {
+      if (is_other_type(violations)) types |= violations.front().allowed_type_mask;
     }
     const std::size_t alternatives = failures.size();
     std::erase_if(failures, is_other_type);
@@ -147,9 +147,9 @@ class ViolationCollector {
       report_mismatch(instance, make_type_error_factory(types), types);
       return;
     }
-    PendingViolations& closest = *std::ranges::min_element(failures, {}, &PendingViolations::size);
+    UnformattedViolations& closest = *std::ranges::min_element(failures, {}, &UnformattedViolations::size);
     if (failures.size() > 1) {
-      for (PendingViolation& violation : closest)
+      for (UnformattedViolation& violation : closest)
         violation.alternative_counts.push_back(alternatives);
     }
     add_violations(std::move(closest));
@@ -157,8 +157,8 @@ class ViolationCollector {
 
   const bool include_values_;
   std::vector<std::string> path_segments_;
-  PendingViolations violations_;
-  PendingViolations* sink_ = &violations_;  // null: violations are not collected
+  UnformattedViolations violations_;
+  UnformattedViolations* sink_ = &violations_;  // null: violations are not collected
   std::uint64_t& steps_used_;  // refers to EvaluationBudget::steps_used
 };
 

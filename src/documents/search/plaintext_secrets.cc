@@ -130,15 +130,15 @@ bool is_secret_entry_name(const ValuesByKey& values, std::string_view key) {
   return values.contains(parent + "secretName") || values.contains(parent + "remoteRef.key");
 }
 
-void find_in_flat_keys(Format format, std::string_view content, std::vector<TextMatch>& found) {
-  const VerbatimKeys written = flatten_verbatim(format, content).value_or(VerbatimKeys());
+void find_in_flat_keys(ConfigFormat format, std::string_view content, std::vector<TextMatch>& found) {
+  const VerbatimFlatConfig written = flatten_verbatim(format, content).value_or(VerbatimFlatConfig());
   for (const FlatDocument& document : written.documents) {
     const ValuesByKey values = index_by_key(document.keys);
-    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlaintextSecrets; ++i) {
+    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlaintextSecretMatches; ++i) {
       const std::string &key = document.keys[i].key, &value = document.keys[i].value;
       // With a tag, such as `!secret db`, the value is the argument of a function.
       if (document.keys[i].type != FlatValueType::text && value.starts_with('!')) continue;
-      if (!is_exposed_secret(resolve_classification_key(values, key), value) || is_secret_entry_name(values, key))
+      if (!should_report_as_secret(effective_key_name(values, key), value) || is_secret_entry_name(values, key))
         continue;
       // A map can have tokens as its keys.
       const bool shows_secret = is_plaintext_secret("", key.substr(key.rfind('.') + 1));
@@ -147,22 +147,22 @@ void find_in_flat_keys(Format format, std::string_view content, std::vector<Text
   }
 }
 
-void find_in_text(Format format, std::string_view content, std::vector<TextMatch>& found) {
-  const std::vector<TextValue> values = extract_text_values(format, content);
+void find_in_text(ConfigFormat format, std::string_view content, std::vector<TextMatch>& found) {
+  const std::vector<TextAssignment> values = extract_text_assignments(format, content);
   auto value = values.begin();
   std::size_t number = 0;
   bool is_in_pem = false;
   for (const std::string_view line : split(content, '\n')) {
-    if (found.size() == kMaxPlaintextSecrets) return;
+    if (found.size() == kMaxPlaintextSecretMatches) return;
     TextMatch match{.line = ++number, .text = {}, .key = {}};
     bool is_secret =
         has_private_key(line) || (line.contains("://") && line.contains('@') && is_plaintext_secret("", line));
     is_in_pem = (is_in_pem || line.contains("-----BEGIN ")) && !line.contains("-----END ");
     for (; value != values.end() && value->raw_value.data() <= line.data() + line.size(); ++value) {
-      if (is_in_pem || !match.key.empty() || !is_exposed_secret(value->scope + value->name, value->value)) continue;
+      if (is_in_pem || !match.key.empty() || !should_report_as_secret(value->parent_path + value->name, value->value)) continue;
       is_secret = true;
       // What looks like a name can be a part of the secret.
-      if (value->name != kUnnamedLineKey && !is_plaintext_secret("", value->name)) match.key = value->name;
+      if (value->name != kValueOnlyLineKey && !is_plaintext_secret("", value->name)) match.key = value->name;
     }
     if (is_secret) found.push_back(std::move(match));
   }
@@ -170,7 +170,7 @@ void find_in_text(Format format, std::string_view content, std::vector<TextMatch
 
 }  // namespace
 
-bool is_exposed_secret(std::string_view key, std::string_view value) {
+bool should_report_as_secret(std::string_view key, std::string_view value) {
   value = trim(value);
   if (value.contains("-----BEGIN ")) return has_private_key(value);
   // The default of "${DB_PASSWORD:secret}" can be read, too.
@@ -192,7 +192,7 @@ bool is_exposed_secret(std::string_view key, std::string_view value) {
   return !is_in_word_list(words.back(), kDescriptiveWords) && std::ranges::none_of(words, is_public);
 }
 
-std::vector<TextMatch> find_plaintext_secrets(Format format, std::string_view content) {
+std::vector<TextMatch> find_plaintext_secrets(ConfigFormat format, std::string_view content) {
   std::vector<TextMatch> found;
   if (can_flatten(format)) {
     find_in_flat_keys(format, content, found);

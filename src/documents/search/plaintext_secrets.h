@@ -10,14 +10,14 @@
 
 namespace cc {
 
-inline constexpr std::size_t kMaxPlaintextSecrets = 100;  // per document
+inline constexpr std::size_t kMaxPlaintextSecretMatches = 100;  // per document
 
-// Applies the test of find_plaintext_secrets() to one value. `key` comes from resolve_classification_key().
-bool is_exposed_secret(std::string_view key, std::string_view value);
+// Applies the test of find_plaintext_secrets() to one value. `key` comes from effective_key_name().
+bool should_report_as_secret(std::string_view key, std::string_view value);
 
-// Returns up to kMaxPlaintextSecrets matches in line order. A match has its key, if any, but never the line's text.
+// Returns up to kMaxPlaintextSecretMatches matches in line order. A match has its key, if any, but never the line's text.
 // This is a heuristic based on key names and the shape of values. Takes near-linear time.
 // requires: `content` passes validate_syntax()
-std::vector<TextMatch> find_plaintext_secrets(Format format, std::string_view content);
+std::vector<TextMatch> find_plaintext_secrets(ConfigFormat format, std::string_view content);
 
 }  // namespace cc

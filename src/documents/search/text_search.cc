@@ -33,13 +33,13 @@ std::size_t next_char(std::string_view text, std::size_t at) {
 std::string make_excerpt(std::string_view line, std::size_t at) {
   constexpr std::size_t kBefore = 40;
   std::size_t begin = 0;
-  if (line.size() > TextSearch::kMaxExcerptLength) {
+  if (line.size() > TextSearch::kMaxExcerptChars) {
     begin = std::min(at, line.size());
     for (std::size_t i = 0; i < kBefore && begin > 0; ++i)
       begin = previous_char(line, begin);
   }
   std::size_t end = begin;
-  for (std::size_t i = 0; i < TextSearch::kMaxExcerptLength && end < line.size(); ++i)
+  for (std::size_t i = 0; i < TextSearch::kMaxExcerptChars && end < line.size(); ++i)
     end = next_char(line, end);
   return std::string(line.substr(begin, end - begin));
 }
@@ -59,7 +59,7 @@ std::string_view line_at(std::string_view content, std::size_t number) {
 TextSearch::TextSearch(std::string_view query, bool case_sensitive) : case_sensitive_(case_sensitive), query_(query) {
   if (!case_sensitive) std::ranges::transform(query_, query_.begin(), to_ascii_lower);
   // A key can be spread over several lines, and the text does not have the indexes of its lists.
-  const std::string_view text = query_, key = is_assignment_query() ? trim(text.substr(0, separator_offset())) : text;
+  const std::string_view text = query_, key = is_key_value_query() ? trim(text.substr(0, separator_offset())) : text;
   for (std::size_t begin = 0, end = 0; begin <= key.size(); begin = end + 1) {
     end = std::min(key.find_first_of(".[]", begin), key.size());
     const std::string_view part = key.substr(begin, end - begin);
@@ -68,7 +68,7 @@ TextSearch::TextSearch(std::string_view query, bool case_sensitive) : case_sensi
     if (!part.empty() && !is_index) required_substrings_.emplace_back(part);
   }
   // First, because a value is rarer than its key.
-  if (is_assignment_query())
+  if (is_key_value_query())
     required_substrings_.emplace(required_substrings_.begin(), trim(text.substr(separator_offset() + 1)));
 }
 
@@ -111,7 +111,7 @@ std::vector<TextMatch> TextSearch::find_lines(std::string_view content) const {
   return found;
 }
 
-std::vector<TextMatch> TextSearch::find_keys(Format format, std::string_view content) const {
+std::vector<TextMatch> TextSearch::find_keys(ConfigFormat format, std::string_view content) const {
   std::vector<TextMatch> found;
   if (query_.empty() || !might_match(content)) return found;
   for_each_key(format, content, [&](const KeyPosition& key) {
@@ -126,10 +126,10 @@ std::vector<TextMatch> TextSearch::find_keys(Format format, std::string_view con
   return found;
 }
 
-std::vector<TextMatch> TextSearch::find_assignments(Format format, std::string_view content) const {
+std::vector<TextMatch> TextSearch::find_key_value_pairs(ConfigFormat format, std::string_view content) const {
   std::vector<TextMatch> found;
   const std::string_view query = query_;
-  if (!is_assignment_query() || !might_match(content)) return found;
+  if (!is_key_value_query() || !might_match(content)) return found;
   const std::string_view key = trim(query.substr(0, separator_offset())),
                          value = trim(query.substr(separator_offset() + 1));
   // Parsing is slow, so the lines of the keys are looked at first.
@@ -150,7 +150,7 @@ std::vector<TextMatch> TextSearch::find_assignments(Format format, std::string_v
   return found;
 }
 
-void annotate_with_keys(std::vector<TextMatch>& matches, Format format, std::string_view content) {
+void annotate_with_keys(std::vector<TextMatch>& matches, ConfigFormat format, std::string_view content) {
   std::map<std::size_t, int> keys_per_line;
   for_each_key(format, content, [&](const KeyPosition& key) {
     const auto match = std::ranges::find(matches, key.line, &TextMatch::line);

@@ -12,7 +12,7 @@ namespace cc {
 
 struct TextMatch {
   std::size_t line = 1;  // from 1
-  std::string text;      // the line, at most kMaxExcerptLength characters around the match
+  std::string text;      // the line, at most kMaxExcerptChars characters around the match
   std::string key;       // server.port, if it is the only key of the line; else ""
   bool operator==(const TextMatch&) const = default;
 };
@@ -20,7 +20,7 @@ struct TextMatch {
 class TextSearch {
  public:
   static constexpr std::size_t kMaxMatches = 20;  // per document
-  static constexpr std::size_t kMaxExcerptLength = 200;
+  static constexpr std::size_t kMaxExcerptChars = 200;
 
   // Ignores the case of ASCII letters unless `case_sensitive` is true.
   explicit TextSearch(std::string_view query, bool case_sensitive = false);
@@ -31,12 +31,12 @@ class TextSearch {
   // Returns the first keys whose flattened names contain the query: server.port matches `port` below `server`. Only
   // parses the content if it contains every part of the query.
   // requires: `content` passes validate_syntax()
-  std::vector<TextMatch> find_keys(Format format, std::string_view content) const;
+  std::vector<TextMatch> find_keys(ConfigFormat format, std::string_view content) const;
   // For a query such as `pool.size=3` or `pool.size: 3`, returns the first keys that end with its key and whose values
   // start with its value. This makes a properties-style query work in all formats.
   // requires: `content` passes validate_syntax()
-  std::vector<TextMatch> find_assignments(Format format, std::string_view content) const;
-  bool is_assignment_query() const { return separator_offset() != std::string::npos; }
+  std::vector<TextMatch> find_key_value_pairs(ConfigFormat format, std::string_view content) const;
+  bool is_key_value_query() const { return separator_offset() != std::string::npos; }
   // Returns substrings that every matching content contains. They are lowercase unless the search is case-sensitive.
   const std::vector<std::string>& required_substrings() const { return required_substrings_; }
   bool might_match(std::string_view content) const;  // true if it has all required_substrings()
@@ -56,6 +56,6 @@ class TextSearch {
 };
 
 // Finds the keys of the lines. Parses the content.
-void annotate_with_keys(std::vector<TextMatch>& matches, Format format, std::string_view content);
+void annotate_with_keys(std::vector<TextMatch>& matches, ConfigFormat format, std::string_view content);
 
 }  // namespace cc

@@ -15,7 +15,7 @@ using testing::IsEmpty;
 using testing::SizeIs;
 using testing::StartsWith;
 
-std::vector<std::string> positions(Format format, std::string_view content) {
+std::vector<std::string> positions(ConfigFormat format, std::string_view content) {
   EXPECT_TRUE(validate_syntax(format, content)) << content;
   std::vector<std::string> out;
   for_each_key(format, content,
@@ -33,10 +33,10 @@ std::vector<std::string> described(const std::vector<TextMatch>& matches) {
 constexpr std::string_view kYaml = "server:\n  port: 8080\n  hosts:\n    - a\n    - name: b\nspring.port: 1\n";
 
 TEST(KeyPlaces, FindLinesInYaml) {
-  EXPECT_THAT(positions(Format::yaml, kYaml),
+  EXPECT_THAT(positions(ConfigFormat::yaml, kYaml),
               ElementsAre("1:server", "2:server.port", "3:server.hosts", "4:server.hosts[0]", "5:server.hosts[1]",
                           "5:server.hosts[1].name", "6:spring.port"));
-  EXPECT_THAT(positions(Format::yaml,
+  EXPECT_THAT(positions(ConfigFormat::yaml,
                         "\xEF\xBB\xBF"
                         "a: {b: 1, [x, y]: 2, 80: 3}\n---\na: &x [1]\nc: *x\n"),
               ElementsAre("1:a", "1:a.b", "1:a[]", "1:a[80]", "3:a", "3:a[0]", "4:c"));
@@ -44,23 +44,23 @@ TEST(KeyPlaces, FindLinesInYaml) {
 
 TEST(KeyPlaces, FindLinesInJson) {
   EXPECT_THAT(
-      positions(Format::json, "{\"a\": {\"b\\\"c\": [1, {\"d\": null}, []]},\r\n \"e\": \"}\", \"f\": {}}"),
+      positions(ConfigFormat::json, "{\"a\": {\"b\\\"c\": [1, {\"d\": null}, []]},\r\n \"e\": \"}\", \"f\": {}}"),
       ElementsAre("1:a", "1:a.b\"c", "1:a.b\"c[0]", "1:a.b\"c[1]", "1:a.b\"c[1].d", "1:a.b\"c[2]", "2:e", "2:f"));
-  EXPECT_THAT(positions(Format::json, "[[true],2]"), ElementsAre("1:[0]", "1:[0][0]", "1:[1]"));
-  EXPECT_THAT(positions(Format::json, "\"text\""), IsEmpty());
+  EXPECT_THAT(positions(ConfigFormat::json, "[[true],2]"), ElementsAre("1:[0]", "1:[0][0]", "1:[1]"));
+  EXPECT_THAT(positions(ConfigFormat::json, "\"text\""), IsEmpty());
 }
 
 TEST(KeyPlaces, FindLinesInTomlAndProperties) {
-  EXPECT_THAT(positions(Format::toml, "x = 1\n[server]\nport = 2\nl = [1, {y = 2}]\n[server.tls]\non = true\n"),
+  EXPECT_THAT(positions(ConfigFormat::toml, "x = 1\n[server]\nport = 2\nl = [1, {y = 2}]\n[server.tls]\non = true\n"),
               ElementsAre("1:x", "2:server", "3:server.port", "4:server.l", "4:server.l[0]", "4:server.l[1]",
                           "4:server.l[1].y", "5:server.tls", "6:server.tls.on"));
-  EXPECT_THAT(positions(Format::properties, "# a\na.b=1\\\n  2\n#---\nc : 3"), ElementsAre("2:a.b", "5:c"));
-  EXPECT_THAT(positions(Format::text, "a=1"), IsEmpty());
+  EXPECT_THAT(positions(ConfigFormat::properties, "# a\na.b=1\\\n  2\n#---\nc : 3"), ElementsAre("2:a.b", "5:c"));
+  EXPECT_THAT(positions(ConfigFormat::text, "a=1"), IsEmpty());
 }
 
 TEST(KeyPlaces, HaveTheNamesOfFlatKeys) {
   const std::string_view json = R"({"a":{"b":[{"c":1},2]},"8080":{"d":true}})";
-  for (const Format format : {Format::json, Format::yaml}) {
+  for (const ConfigFormat format : {ConfigFormat::json, ConfigFormat::yaml}) {
     const FlatDocuments flat = flatten_config(format, json).value();
     std::vector<std::string> all;
     for_each_key(format, json, [&](const KeyPosition& key) { all.emplace_back(key.path); });
@@ -91,33 +91,33 @@ TEST(TextSearch, ReturnsTheMatchingPartOfALongLine) {
 }
 
 TEST(TextSearch, FindsNestedKeysByTheirFullName) {
-  EXPECT_THAT(described(TextSearch("Server.Port").find_keys(Format::yaml, kYaml)),
+  EXPECT_THAT(described(TextSearch("Server.Port").find_keys(ConfigFormat::yaml, kYaml)),
               ElementsAre("2|  port: 8080|server.port"));
-  EXPECT_THAT(described(TextSearch("server").find_keys(Format::yaml, kYaml)), ElementsAre("1|server:|server"))
+  EXPECT_THAT(described(TextSearch("server").find_keys(ConfigFormat::yaml, kYaml)), ElementsAre("1|server:|server"))
       << "not each key below it";
-  EXPECT_THAT(described(TextSearch("hosts[1].n").find_keys(Format::yaml, kYaml)),
+  EXPECT_THAT(described(TextSearch("hosts[1].n").find_keys(ConfigFormat::yaml, kYaml)),
               ElementsAre("5|    - name: b|server.hosts[1].name"));
-  EXPECT_THAT(described(TextSearch("8080").find_keys(Format::yaml, kYaml)), IsEmpty()) << "that is a value";
-  EXPECT_THAT(described(TextSearch("server.nothing").find_keys(Format::yaml, kYaml)), IsEmpty());
+  EXPECT_THAT(described(TextSearch("8080").find_keys(ConfigFormat::yaml, kYaml)), IsEmpty()) << "that is a value";
+  EXPECT_THAT(described(TextSearch("server.nothing").find_keys(ConfigFormat::yaml, kYaml)), IsEmpty());
 }
 
 TEST(TextSearch, FindsAKeyWithItsValueInEachFormat) {
   for (const char* expected : {"server.port=8080", "Server.Port: 80", "port = 8080"})
-    EXPECT_THAT(described(TextSearch(expected).find_assignments(Format::yaml, kYaml)),
+    EXPECT_THAT(described(TextSearch(expected).find_key_value_pairs(ConfigFormat::yaml, kYaml)),
                 ElementsAre("2|  port: 8080|server.port"));
-  EXPECT_THAT(described(TextSearch("a.b=x").find_assignments(Format::json, R"({"a": {"b": "x"}})")),
+  EXPECT_THAT(described(TextSearch("a.b=x").find_key_value_pairs(ConfigFormat::json, R"({"a": {"b": "x"}})")),
               ElementsAre(R"(1|{"a": {"b": "x"}}|a.b)"));
   for (const char* expected : {"server.port=1", "server.port=080", "server=8080", "=8080", "server.port"})
-    EXPECT_THAT(TextSearch(expected).find_assignments(Format::yaml, kYaml), IsEmpty()) << expected;
+    EXPECT_THAT(TextSearch(expected).find_key_value_pairs(ConfigFormat::yaml, kYaml), IsEmpty()) << expected;
 }
 
 TEST(TextSearch, AddsTheKeyToALineIfItIsUnique) {
   auto matches = TextSearch("80").find_lines(kYaml);
-  annotate_with_keys(matches, Format::yaml, kYaml);
+  annotate_with_keys(matches, ConfigFormat::yaml, kYaml);
   EXPECT_THAT(described(matches), ElementsAre("2|  port: 8080|server.port"));
   const std::string_view small = R"({"a":80,"b":2})";
   matches = TextSearch("80").find_lines(small);
-  annotate_with_keys(matches, Format::json, small);
+  annotate_with_keys(matches, ConfigFormat::json, small);
   EXPECT_THAT(described(matches), ElementsAre(R"(1|{"a":80,"b":2}|)"));
 }
 
@@ -127,7 +127,7 @@ TEST(TextSearch, HandlesDeepAndLongKeysInLinearTime) {
   for (int i = 0; i < 20'000; ++i)
     content += fmt::format("{}\"{}\":1", i == 0 ? "" : ",", i);
   content += "}}";
-  const auto found = TextSearch("k.19999").find_keys(Format::json, content);
+  const auto found = TextSearch("k.19999").find_keys(ConfigFormat::json, content);
   ASSERT_THAT(found, SizeIs(1));
   EXPECT_THAT(found[0].key, StartsWith("kkk"));
 }

@@ -55,20 +55,20 @@ std::optional<std::string> format_inline(const YAML::Node& node) {
 
 }  // namespace
 
-void YamlErrorCollector::add_at_line(int line, const ErrorValue& problem) {
-  errors_by_line_.emplace(line, problem);
+void YamlErrorCollector::add_at_line(int line, const MessageArg& message) {
+  errors_by_line_.emplace(line, message);
 }
 
-void YamlErrorCollector::add_field_error(std::string_view path, const ErrorValue& problem) {
-  add_at_path(path, errors::FieldLocation{.location = path, .problem = problem});
+void YamlErrorCollector::add_field_error(std::string_view path, const MessageArg& message) {
+  add_at_path(path, errors::FieldLocation{.location = path, .problem = message});
 }
 
-Error YamlErrorCollector::make_line_error(int line, const ErrorValue& problem) const {
+Error YamlErrorCollector::make_line_error(int line, const MessageArg& problem) const {
   if (file_name_.empty()) return errors::YamlTextInvalid{.problem = problem};
   return errors::YamlFileInvalid{.file = file_name_, .line = line, .problem = problem};
 }
 
-void YamlErrorCollector::add_at_path(std::string_view path, const ErrorValue& problem) {
+void YamlErrorCollector::add_at_path(std::string_view path, const MessageArg& problem) {
   failed_paths_.emplace(path);
   for (std::string_view at = path;; at = at.substr(0, at.rfind('.'))) {
     if (const auto known = line_by_path_.find(at); known != line_by_path_.end())
@@ -106,7 +106,7 @@ Result<> YamlFieldReader::read_document(std::string_view text, YamlErrorCollecto
     if (top.IsSequence() && !options.list_key.empty()) {
       mapping[std::string(options.list_key)] = top;
     } else if (!top.IsMap() && !(top.IsNull() && options.allow_empty)) {
-      return fail(errors.make_line_error(1, options.type_error.value_or(errors::YamlFileNotMapping{})));
+      return fail(errors.make_line_error(1, options.wrong_type_message.value_or(errors::YamlFileNotMapping{})));
     }
     read_mapping(errors, mapping, "", read_root);
   } catch (const YAML::Exception& e) {
@@ -171,12 +171,12 @@ bool YamlFieldReader::has(std::string_view name) {
   return find_member(name).IsDefined();
 }
 
-void YamlFieldReader::add_error(std::string_view name, const ErrorValue& problem) {
-  errors_.add_field_error(field_path(name), problem);
+void YamlFieldReader::add_error(std::string_view name, const MessageArg& message) {
+  errors_.add_field_error(field_path(name), message);
 }
 
-void YamlFieldReader::add_error(const ErrorValue& problem) {
-  errors_.add_at_path(path_, problem);
+void YamlFieldReader::add_error(const MessageArg& message) {
+  errors_.add_at_path(path_, message);
 }
 
 void YamlFieldReader::require(std::string_view name, std::string_view example) {
@@ -279,19 +279,19 @@ void YamlFieldReader::read(std::string_view name, std::map<std::string, std::str
   node.IsMap() ? flatten(node, "", out) : add_error(name, errors::FieldNotMapping{});
 }
 
-void YamlFieldReader::read_as_flag_value(std::string_view name, std::string& out) {
+void YamlFieldReader::read_as_command_line_value(std::string_view name, std::string& out) {
   const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   const auto text = format_inline(node);
   text ? void(out = *text) : add_error(name, errors::FieldItemsNotSingle{});
 }
 
-void YamlFieldReader::read_settings(std::string_view name, const std::string& setting_name,
+void YamlFieldReader::read_flattened(std::string_view name, const std::string& key_prefix,
                                     std::map<std::string, std::string>& out) {
   const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
-  if (node.IsMap()) return flatten(node, setting_name, out, true);
-  read_as_flag_value(name, out[setting_name]);
+  if (node.IsMap()) return flatten(node, key_prefix, out, true);
+  read_as_command_line_value(name, out[key_prefix]);
 }
 
 void YamlFieldReader::flatten(const YAML::Node& mapping, const std::string& prefix,

@@ -27,9 +27,9 @@ class YamlErrorCollector {
   // Pass an empty `file` if the text does not come from a file. Errors then have no line numbers.
   explicit YamlErrorCollector(std::string_view file) : file_name_(file) {}
 
-  void add_at_line(int line, const ErrorValue& problem);
+  void add_at_line(int line, const MessageArg& message);
   // Adds "<path>: <problem>" at the line of the path, or of the nearest parent with a line.
-  void add_field_error(std::string_view path, const ErrorValue& problem);
+  void add_field_error(std::string_view path, const MessageArg& message);
   bool has_error_at(std::string_view path) const { return failed_paths_.contains(path); }
 
   // Fails with invalid_argument if there are errors. The message lists them one per line, in file order.
@@ -38,13 +38,13 @@ class YamlErrorCollector {
  private:
   friend class YamlFieldReader;
 
-  Error make_line_error(int line, const ErrorValue& problem) const;
-  void add_at_path(std::string_view path, const ErrorValue& problem);
+  Error make_line_error(int line, const MessageArg& problem) const;
+  void add_at_path(std::string_view path, const MessageArg& problem);
   void record_line(std::string path, int line) { line_by_path_.emplace(std::move(path), line); }
 
   std::string file_name_;
   std::map<std::string, int, std::less<>> line_by_path_;
-  std::multimap<int, ErrorValue> errors_by_line_;
+  std::multimap<int, MessageArg> errors_by_line_;
   std::set<std::string, std::less<>> failed_paths_;
 };
 
@@ -52,7 +52,7 @@ class YamlErrorCollector {
 struct YamlRootOptions {
   bool allow_empty = false;
   std::string_view list_key = {};             // if not empty, a list is read as the value of this key
-  std::optional<ErrorValue> type_error = {};  // replaces the default error for any other root
+  std::optional<MessageArg> wrong_type_message = {};  // replaces the default error for any other root
 };
 
 // Reads the members of one mapping. A member without a value counts as missing. Errors go to the YamlErrorCollector,
@@ -85,10 +85,10 @@ class YamlFieldReader {
   // Reads a string that must be present and non-empty. The error for a missing member shows `example`.
   void read_required(std::string_view name, std::string& out, std::string_view example);
   // Reads a value in command-line form: a list is joined with commas, and a list of mappings is written in flow style.
-  void read_as_flag_value(std::string_view name, std::string& out);
-  // Reads node settings in command-line form. Stores a value under `setting_name`, and the members of a mapping under
+  void read_as_command_line_value(std::string_view name, std::string& out);
+  // Reads node settings in command-line form. Stores a value under `key_prefix`, and the members of a mapping under
   // dotted names below it.
-  void read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out);
+  void read_flattened(std::string_view name, const std::string& key_prefix, std::map<std::string, std::string>& out);
   // Reads a scalar and converts it with `parse_value`.
   template <class T>
   void read_with_parser(std::string_view name, T& out, const std::function<Result<T>(std::string_view)>& parse_value) {
@@ -118,8 +118,8 @@ class YamlFieldReader {
   };
   std::vector<Key> keys() const;  // in file order, including keys without a value
 
-  void add_error(std::string_view name, const ErrorValue& problem);
-  void add_error(const ErrorValue& problem);  // applies to the mapping as a whole
+  void add_error(std::string_view name, const MessageArg& message);
+  void add_error(const MessageArg& message);  // applies to the mapping as a whole
   std::string field_path(std::string_view name) const;
 
  private:

@@ -137,7 +137,7 @@ class ApolloPlanBuilder {
 
  private:
   Result<> add_environment(const std::string& name) {
-    TRY(SourceEnvironment source, list_source_environment(plan_, name, options_, {}));
+    TRY(SourceEnvironment source, fetch_source_environment(plan_, name, options_, {}));
     for (const ApolloApplication& application : source.apollo_applications) {
       const auto [index, is_new] = indexes_.emplace(application.id, applications_.size());
       if (is_new) applications_.push_back({.info = application});
@@ -215,7 +215,7 @@ class ApolloPlanBuilder {
           department_teams.size() == 1 && validate_new_name(info.department_id, "team") ? info.department_id : info.id,
           owners);
     plan_.applications[info.id].team = team;
-    plan_.applications[info.id].description = join_description(
+    plan_.applications[info.id].description = join_with_semicolons(
         {info.name == info.id ? "" : info.name, info.department, info.owner.empty() ? "" : "owner: " + info.owner});
 
     std::vector<NamespaceRoles> private_namespaces;
@@ -261,7 +261,7 @@ class ApolloPlanBuilder {
   }
 
   // Users with the same roles become one team.
-  void add_editors(const std::string& subject, const Scope& scope, const RolesByUser& editors) {
+  void add_editors(const std::string& subject, const AccessScope& scope, const RolesByUser& editors) {
     std::map<RoleByEnvironment, PlannedTeam> teams;
     for (const auto& [user, roles] : editors)
       teams[roles].members.insert(user);

@@ -41,8 +41,8 @@ bool starts_with_word(std::string_view name, std::string_view word) {
 
 // Returns "order" for "order-prod.yml", or "" if Spring Cloud Alibaba would not request this dataId.
 std::string service_from_data_id(std::string_view data_id, const GroupSplitHints& hints) {
-  const Format format = format_from_extension(data_id);
-  if (format != Format::yaml && format != Format::properties) return {};
+  const ConfigFormat format = format_from_extension(data_id);
+  if (format != ConfigFormat::yaml && format != ConfigFormat::properties) return {};
   std::string_view name = strip_cipher_prefix(data_id);
   name = name.substr(0, name.rfind('.'));
   const std::size_t hyphen = name.rfind('-');
@@ -151,10 +151,10 @@ std::map<std::string, std::string> split_groups_into_applications(const std::vec
   assign_applications(assignments, hints);
 
   std::map<std::string, std::string> targets;
-  std::vector<Mapping> patterns;
+  std::vector<NameMappingEntry> patterns;
   for (const Assignment& entry : assignments) {
     if (const auto [added, is_new] = targets.emplace(mapping_pattern(entry, hints), entry.application); is_new)
-      patterns.push_back({MappingKind::nacos_group, added->first, added->second});
+      patterns.push_back({NameMappingKind::nacos_group, added->first, added->second});
   }
   const NameMappings mappings(patterns);
   for (const auto& [config, service, application] : assignments) {

@@ -94,7 +94,7 @@ class NacosPlanBuilder {
       const std::string name =
           make_unique_name(validate_new_name(ns.name, "environment") ? ns.name : ns.id,
                            [&](const std::string& candidate) { return !plan_.environments.contains(candidate); });
-      const std::string current = existing_mappings_.resolve(MappingKind::nacos_namespace, ns.id);
+      const std::string current = existing_mappings_.resolve(NameMappingKind::nacos_namespace, ns.id);
       const std::string target =
           make_unique_name(existing.contains(current) && !taken.contains(current) ? current : name,
                            [&](const std::string& candidate) { return taken.insert(candidate).second; });
@@ -162,13 +162,13 @@ class NacosPlanBuilder {
         TRY(allows_anonymous_, server_.allows_anonymous_read(listed.front()));
       }
       for (const NacosConfigId& entry : listed) {
-        if (!validate_external_name(MappingKind::nacos_group, entry.group) ||
-            !validate_external_name(MappingKind::nacos_data_id, entry.data_id)) {
-          plan_.exclude.push_back(entry.source_name());
-          plan_.not_migrated.emplace_back(errors::PlanLeftInvalidName{.name = entry.source_name()});
+        if (!validate_external_name(NameMappingKind::nacos_group, entry.group) ||
+            !validate_external_name(NameMappingKind::nacos_data_id, entry.data_id)) {
+          plan_.exclude.push_back(entry.qualified_name());
+          plan_.not_migrated.emplace_back(errors::PlanLeftInvalidName{.name = entry.qualified_name()});
           continue;
         }
-        NacosConfigInfo& config = configs_[entry.source_name()];
+        NacosConfigInfo& config = configs_[entry.qualified_name()];
         if (config.group.empty())
           config = {
               .group = entry.group, .data_id = entry.data_id, .grants = compute_grants(entry.group, entry.data_id)};
@@ -183,8 +183,8 @@ class NacosPlanBuilder {
     GroupSplitHints hints{.permissions = permissions_, .shared_application = plan_.shared_application};
     for (const auto& [id, name] : environment_names_)
       hints.profiles.insert(name);
-    for (const Mapping& mapping : existing_mappings_.list()) {
-      if (mapping.kind == MappingKind::nacos_group) plan_.mappings[mapping.name].application = mapping.target;
+    for (const NameMappingEntry& mapping : existing_mappings_.list()) {
+      if (mapping.kind == NameMappingKind::nacos_group) plan_.mappings[mapping.name].application = mapping.target;
     }
     std::vector<NacosConfigInfo> unmapped;
     for (const auto& [source, entry] : configs_) {
@@ -202,7 +202,7 @@ class NacosPlanBuilder {
       applications[mappings.resolve_nacos_application(entry.group, entry.data_id)].push_back(entry);
     // Clients also request dataIds that do not exist and match no pattern.
     for (const auto& [source, entry] : configs_) {
-      std::vector<NacosConfigInfo>& rest = applications[mappings.resolve(MappingKind::nacos_group, entry.group)];
+      std::vector<NacosConfigInfo>& rest = applications[mappings.resolve(NameMappingKind::nacos_group, entry.group)];
       if (rest.empty()) rest.push_back({.group = entry.group, .grants = compute_grants(entry.group, kAnyName)});
     }
     const std::set<NacosGrant> global_grants = compute_grants(kAnyName, kAnyName);
@@ -251,7 +251,7 @@ class NacosPlanBuilder {
   }
 
   void add_grant(const NacosGrant& nacos_grant, const std::string& application, bool with_secrets) {
-    const Scope scope{.environment = environment_names_.at(nacos_grant.namespace_id), .application = application};
+    const AccessScope scope{.environment = environment_names_.at(nacos_grant.namespace_id), .application = application};
     // A permission for a divided group can need more roles than one team may have.
     const PlannedTeam& first = plan_.teams[nacos_grant.role];
     const std::string team = make_unique_name(nacos_grant.role, [&](const std::string& name) {

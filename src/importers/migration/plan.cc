@@ -19,7 +19,7 @@ namespace {
 // Names come from the source server, so they are escaped to keep them from breaking out of a value or comment.
 class PlanWriter {
  public:
-  explicit PlanWriter(const std::function<std::string(const ErrorValue&)>& localize) : localize_(localize) {}
+  explicit PlanWriter(const std::function<std::string(const MessageArg&)>& localize) : localize_(localize) {}
 
   std::string write(const MigrationPlan& plan) && {
     write_comment("", errors::PlanAbout{});
@@ -37,7 +37,7 @@ class PlanWriter {
                   errors::PlanAboutExclude{.example = plan.kind == SourceKind::apollo ? "archive+*" : "OLD_GROUP/*"});
     out_ += fmt::format("exclude: {}\n\n", flow_list(plan.exclude));
     write_comment("", errors::PlanAboutLeftBehind{});
-    for (const ErrorValue& item : plan.not_migrated)
+    for (const MessageArg& item : plan.not_migrated)
       out_ += fmt::format("# - {}\n", escape_unprintable(localize_(item)));
     return std::move(out_);
   }
@@ -55,7 +55,7 @@ class PlanWriter {
     return fmt::format("[{}]", fmt::join(items, ", "));
   }
 
-  void write_comment(std::string_view indent, const ErrorValue& message) {
+  void write_comment(std::string_view indent, const MessageArg& message) {
     out_ += fmt::format("{}# {}\n", indent, escape_unprintable(localize_(message)));
   }
   void write_value(std::string_view indent, std::string_view key, const std::string& text) {
@@ -69,12 +69,12 @@ class PlanWriter {
   }
 
   template <class Entry>
-  void write_section(std::string_view key, const ErrorValue& description, const std::map<std::string, Entry>& entries) {
+  void write_section(std::string_view key, const MessageArg& description, const std::map<std::string, Entry>& entries) {
     out_ += '\n';
     write_comment("", description);
     out_ += fmt::format("{}:\n", key);
     for (const auto& [name, entry] : entries) {
-      for (const ErrorValue& item : entry.comments)
+      for (const MessageArg& item : entry.comments)
         write_comment("  ", item);
       out_ += fmt::format("  {}:", format_yaml_string(name));
       write_entry(entry);
@@ -119,7 +119,7 @@ class PlanWriter {
     }
   }
 
-  const std::function<std::string(const ErrorValue&)>& localize_;
+  const std::function<std::string(const MessageArg&)>& localize_;
   std::string out_;
 };
 
@@ -214,7 +214,7 @@ class PlanReader {
     for (const YamlFieldReader::Key& item : fields.keys()) {
       std::string& target = plan_.mappings[item.name].application;
       fields.read(item.name, target);
-      if (const auto valid = validate(Mapping{MappingKind::nacos_group, item.name, target}); !valid)
+      if (const auto valid = validate(NameMappingEntry{NameMappingKind::nacos_group, item.name, target}); !valid)
         fields.add_error(item.name, valid.error());
       plan_.applications.emplace(target, PlannedApplication{.anonymous_read = are_all_open});
     }
@@ -250,38 +250,38 @@ class PlanReader {
 
 }  // namespace
 
-std::vector<Mapping> planned_mappings(const MigrationPlan& plan) {
-  std::vector<Mapping> mappings;
+std::vector<NameMappingEntry> planned_mappings(const MigrationPlan& plan) {
+  std::vector<NameMappingEntry> mappings;
   for (const auto& [name, item] : plan.environments) {
     if (plan.kind == SourceKind::nacos && !item.target.empty())
-      mappings.push_back({MappingKind::nacos_namespace, item.nacos_namespace, item.target});
+      mappings.push_back({NameMappingKind::nacos_namespace, item.nacos_namespace, item.target});
   }
   for (const auto& [name, item] : plan.mappings)
-    mappings.push_back({MappingKind::nacos_group, name, item.application});
+    mappings.push_back({NameMappingKind::nacos_group, name, item.application});
   return mappings;
 }
 
 NameMappings merge_planned_mappings(const MigrationPlan& plan, const NameMappings& existing) {
-  std::vector<Mapping> mappings = planned_mappings(plan);
-  std::set<std::pair<MappingKind, std::string>> planned;
-  for (const Mapping& item : mappings)
+  std::vector<NameMappingEntry> mappings = planned_mappings(plan);
+  std::set<std::pair<NameMappingKind, std::string>> planned;
+  for (const NameMappingEntry& item : mappings)
     planned.emplace(item.kind, item.name);
-  for (const Mapping& item : existing.list()) {
+  for (const NameMappingEntry& item : existing.list()) {
     if (!planned.contains({item.kind, item.name})) mappings.push_back(item);
   }
   return NameMappings(mappings);
 }
 
-std::string serialize_plan(const MigrationPlan& plan, const std::function<std::string(const ErrorValue&)>& localize) {
+std::string serialize_plan(const MigrationPlan& plan, const std::function<std::string(const MessageArg&)>& localize) {
   return PlanWriter(localize).write(plan);
 }
 
-Result<MigrationPlan> parse_plan(std::string_view text, std::string_view file) {
+Result<MigrationPlan> parse_plan(std::string_view text, std::string_view file_name) {
   MigrationPlan plan;
-  YamlErrorCollector yaml_errors(file);
+  YamlErrorCollector yaml_errors(file_name);
   TRYV(YamlFieldReader::read_document(text, yaml_errors, {},
                                       [&](YamlFieldReader& root) { PlanReader(plan).read(root); }));
-  if (yaml_errors.has_error_at("from") && plan.environments.empty()) return fail(errors::NotAPlan{.file = file});
+  if (yaml_errors.has_error_at("from") && plan.environments.empty()) return fail(errors::NotAPlan{.file = file_name});
   TRYV(yaml_errors.to_result());
   return plan;
 }

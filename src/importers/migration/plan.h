@@ -18,7 +18,7 @@
 namespace cc::importers {
 
 // Explanations for the user. They are written as YAML comments and are not parsed back.
-using PlanComments = std::vector<ErrorValue>;
+using PlanComments = std::vector<MessageArg>;
 
 // The name given to an Apollo environment that was not read through the portal.
 inline constexpr std::string_view kUnnamedEnvironment = "default";
@@ -73,14 +73,14 @@ struct MigrationPlan {
 };
 
 // Returns the plan's mappings for migrated Nacos namespaces and for groups.
-std::vector<Mapping> planned_mappings(const MigrationPlan& plan);
+std::vector<NameMappingEntry> planned_mappings(const MigrationPlan& plan);
 // Returns `existing` plus the plan's mappings, which replace any of the same kind and name.
 NameMappings merge_planned_mappings(const MigrationPlan& plan, const NameMappings& existing);
 
 // Formats the plan as YAML. `localize` renders each comment in the user's language.
-std::string serialize_plan(const MigrationPlan& plan, const std::function<std::string(const ErrorValue&)>& localize);
-// Fails with invalid_argument, listing every error with `file` and its line number.
-Result<MigrationPlan> parse_plan(std::string_view text, std::string_view file);
+std::string serialize_plan(const MigrationPlan& plan, const std::function<std::string(const MessageArg&)>& localize);
+// Fails with invalid_argument, listing every error with `file_name` and its line number.
+Result<MigrationPlan> parse_plan(std::string_view text, std::string_view file_name);
 
 // Returns the first available name among `base`, `base`-2, `base`-3 and so on.
 std::string make_unique_name(const std::string& base, const std::function<bool(const std::string&)>& is_available);

@@ -5,15 +5,15 @@
 namespace cc::importers {
 namespace {
 
-std::string to_english(const ErrorValue& remark) {
-  return format_message(remark, ErrorLanguage::english);
+std::string to_english(const MessageArg& remark) {
+  return format_message(remark, MessageLanguage::english);
 }
 
 TEST(MovePlanFile, NoNameOfTheOldServerChangesItsStructure) {
   for (const std::string name :
        {"a, admin", "x]\nusers: {root: }", "null", "~", "*", "a: b # c", "\"'", "007", "订单", "a\rb"}) {
     MigrationPlan plan;
-    plan.environments[name] = {.target = "dev", .config_service_url = "http://a", .comments = {ErrorValue(name)}};
+    plan.environments[name] = {.target = "dev", .config_service_url = "http://a", .comments = {MessageArg(name)}};
     plan.users[name].display_name = name;
     plan.applications[name].team = name;
     plan.teams[name] = {.members = {name}, .roles = {{Role::viewer, {name, name}}}};

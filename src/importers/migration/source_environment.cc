@@ -21,7 +21,7 @@ Result<SourceEnvironment> list_apollo(const std::string& environment_name, const
   }
   result.auth_by_application[options.target.shared_application] = {.needs_credential = !is_any_open};
   result.fetch_configs = [shared = std::make_shared<ApolloClient>(std::move(server))](
-                             std::span<SourceConfig> configs, const HistoryFilter& needs_history) {
+                             std::span<SourceConfig> configs, const NeedsHistoryPredicate& needs_history) {
     return shared->fetch_configs(configs, needs_history);
   };
   return result;
@@ -35,7 +35,7 @@ Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOpti
   SourceEnvironment result{.source_id = "nacos:" + id};
   for (const NacosConfigId& entry : names) {
     const ConfigAddress address = mappings.resolve_nacos_address(id, entry.group, entry.data_id);
-    result.configs.push_back({.source_name = entry.source_name(),
+    result.configs.push_back({.source_name = entry.qualified_name(),
                               .application = address.application,
                               .cluster = address.cluster,
                               .name = address.name});
@@ -46,7 +46,7 @@ Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOpti
       result.auth_by_application[application].needs_credential = !is_open;
   }
   result.fetch_configs = [id, shared = std::make_shared<NacosClient>(std::move(server))](
-                             std::span<SourceConfig> configs, const HistoryFilter& needs_history) {
+                             std::span<SourceConfig> configs, const NeedsHistoryPredicate& needs_history) {
     return shared->fetch_configs(id, configs, needs_history);
   };
   return result;
@@ -55,20 +55,20 @@ Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOpti
 }  // namespace
 
 SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name,
-                                  SourceOptions credentials) {
+                                  SourceOptions base_options) {
   const PlannedEnvironment& environment = plan.environments.at(environment_name);
   const std::string& apollo_url =
       environment.admin_service_url.empty() ? environment.config_service_url : environment.admin_service_url;
-  credentials.url = plan.kind == SourceKind::nacos ? plan.server_url : apollo_url;
-  credentials.environment = environment.nacos_namespace;
-  credentials.target.environment = environment.target;
-  credentials.target.shared_application = plan.shared_application;
-  return credentials;
+  base_options.url = plan.kind == SourceKind::nacos ? plan.server_url : apollo_url;
+  base_options.environment = environment.nacos_namespace;
+  base_options.target.environment = environment.target;
+  base_options.target.shared_application = plan.shared_application;
+  return base_options;
 }
 
-Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name,
-                                                  const SourceOptions& credentials, const NameMappings& mappings) {
-  const SourceOptions options = make_source_options(plan, environment_name, credentials);
+Result<SourceEnvironment> fetch_source_environment(const MigrationPlan& plan, const std::string& environment_name,
+                                                  const SourceOptions& base_options, const NameMappings& mappings) {
+  const SourceOptions options = make_source_options(plan, environment_name, base_options);
   return plan.kind == SourceKind::apollo ? list_apollo(environment_name, options) : list_nacos(plan, options, mappings);
 }
 

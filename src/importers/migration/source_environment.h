@@ -22,15 +22,15 @@ struct SourceEnvironment {
   std::map<std::string, ClientAuthInfo> auth_by_application{};  // Keyed by target application.
   std::vector<ApolloApplication> apollo_applications{};
   // Fills in the contents of a batch copied from `configs`. Blocks.
-  std::function<Result<>(std::span<SourceConfig>, const HistoryFilter&)> fetch_configs{};
+  std::function<Result<>(std::span<SourceConfig>, const NeedsHistoryPredicate&)> fetch_configs{};
 };
 
-// Returns `credentials` with the URL and target of the given environment, which must be in the plan.
+// Returns `base_options` with the URL and target of the given environment, which must be in the plan.
 SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name,
-                                  SourceOptions credentials);
+                                  SourceOptions base_options);
 
 // Connects to the source and lists the environment's configs. Blocks. `mappings` assigns addresses to Nacos configs.
-Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name,
-                                                  const SourceOptions& credentials, const NameMappings& mappings);
+Result<SourceEnvironment> fetch_source_environment(const MigrationPlan& plan, const std::string& environment_name,
+                                                  const SourceOptions& base_options, const NameMappings& mappings);
 
 }  // namespace cc::importers

@@ -22,12 +22,12 @@ constexpr std::size_t kAdminPageSize = 500;
 
 // Tries the source URL, then the URLs that the config service advertises, until one lists applications.
 Result<SourceClient> find_admin_service(const VerificationScope& scope) {
-  TRY(SourceClient config_service, SourceClient::create(scope.client_url(), scope.source_options.ca_file));
+  TRY(SourceClient config_service, SourceClient::create(scope.source_read_url(), scope.source_options.ca_file));
   TRY(const http::ClientResponse services, config_service.send("GET", "/services/admin"));
   const json::value service_list = parse_json_or_null(services.body);
-  if (!service_list.is_array() && scope.server_url.empty()) return fail(errors::VerificationNeedsConfigService{});
+  if (!service_list.is_array() && scope.source_server_url.empty()) return fail(errors::VerificationNeedsConfigService{});
   std::vector<std::string> urls;
-  if (!scope.server_url.empty() && !scope.source_options.url.empty()) urls.push_back(scope.source_options.url);
+  if (!scope.source_server_url.empty() && !scope.source_options.url.empty()) urls.push_back(scope.source_options.url);
   for (const json::value& entry : array_or_empty(service_list))
     urls.push_back(string_field(entry, "homepageUrl"));
   Error cause = errors::ApolloAdminServiceMissing{};

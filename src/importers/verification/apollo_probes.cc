@@ -19,7 +19,7 @@
 namespace cc::verification {
 namespace {
 
-using importers::kDefaultCluster;
+using importers::kDefaultConfigCluster;
 
 constexpr std::string_view kPropertiesSuffix = ".properties";
 constexpr std::string_view kRawRoute = "/configfiles/raw";
@@ -90,8 +90,8 @@ class ApolloReleaseResolver {
              (rule.ips.contains("*") || rule.ips.contains(client.ip) || rule.labels.contains("*") ||
               (!client.label.empty() && rule.labels.contains(client.label)));
     };
-    const std::string first = client.cluster == kDefaultCluster ? "" : client.cluster;
-    for (const std::string& cluster : {first, client.data_center, std::string(kDefaultCluster)}) {
+    const std::string first = client.cluster == kDefaultConfigCluster ? "" : client.cluster;
+    for (const std::string& cluster : {first, client.data_center, std::string(kDefaultConfigCluster)}) {
       const auto found = namespaces_.find({fold_case(application), fold_case(cluster), to_ascii_lower(name)});
       if (found == namespaces_.end()) continue;
       const ApolloNamespace& ns = *found->second;
@@ -122,7 +122,7 @@ std::function<ObservedContent()> make_expected_content(const std::vector<ApolloR
     }
     if (format == ResponseFormat::text)
       return {.exists = keys.contains("content"), .text = importers::string_field(keys, "content")};
-    return format == ResponseFormat::properties ? content_from_properties(keys) : content_from_keys(keys);
+    return format == ResponseFormat::properties ? content_from_properties(keys) : content_from_key_values(keys);
   };
 }
 
@@ -149,7 +149,7 @@ class ApolloProbePlanner {
       for (const ApolloNamespace& ns : application.namespaces)
         add_instance_probes(ns);
     }
-    plan_.limitations.try_emplace(plan_.probes.empty() ? Limitation::clients_unknown : Limitation::apollo_old_clients);
+    plan_.coverage_gaps.try_emplace(plan_.probes.empty() ? CoverageGap::clients_unknown : CoverageGap::apollo_old_clients);
     for (const auto& [read, own] : reads_)
       add_cluster_probes(read.first, read.second, own);
     add_access_probes();
@@ -192,7 +192,7 @@ class ApolloProbePlanner {
       const bool is_shared = address.application == scope_.source_options.target.shared_application;
       if (!is_shared && !is_application_in_scope(scope_, address.application)) continue;
       if (!is_shared && !config.is_imported && resolver_.find_application(address.application) == nullptr) {
-        plan_.limitations[Limitation::target_only].insert(address.application);
+        plan_.coverage_gaps[CoverageGap::target_only].insert(address.application);
         continue;
       }
       if (address.name.contains('/')) continue;  // No Apollo client can request it.
@@ -227,7 +227,7 @@ class ApolloProbePlanner {
   // application reads one, for its permission.
   void add_public_namespace_readers() {
     const auto add_reader = [&](const std::string& application, const std::string& name) {
-      return is_selected(application, kDefaultCluster, name) && reads_.try_emplace({application, name}).second;
+      return is_selected(application, kDefaultConfigCluster, name) && reads_.try_emplace({application, name}).second;
     };
     for (const auto& entry : public_namespaces_) {
       for (const ApolloApplication& application : catalog_.applications) {
@@ -278,7 +278,7 @@ class ApolloProbePlanner {
       variants.clusters.insert(shared->second.clusters.begin(), shared->second.clusters.end());
       variants.gray_clients.insert(shared->second.gray_clients.begin(), shared->second.gray_clients.end());
     }
-    add_probe({reader, kDefaultCluster}, name, ProbeVariant::plain);
+    add_probe({reader, kDefaultConfigCluster}, name, ProbeVariant::plain);
     if (const ApolloApplication* const application = resolver_.find_application(reader)) {
       for (const std::string& cluster : application->clusters)
         add_probe({reader, cluster}, name, ProbeVariant::plain);
@@ -287,12 +287,12 @@ class ApolloProbePlanner {
     for (const std::string& cluster : variants.clusters) {
       add_probe({reader, cluster}, name, ProbeVariant::plain);
       add_file_probes({reader, cluster}, name, ProbeVariant::file);
-      if (cluster == kDefaultCluster) continue;
-      add_probe({reader, kDefaultCluster, cluster}, name, ProbeVariant::data_center);
+      if (cluster == kDefaultConfigCluster) continue;
+      add_probe({reader, kDefaultConfigCluster, cluster}, name, ProbeVariant::data_center);
       add_probe({reader, cluster, std::exchange(previous, cluster)}, name, ProbeVariant::data_center);
       if (!catalog_.case_insensitive || !is_selected(reader, cluster, name)) continue;
       add_probe({reader, swap_case(cluster)}, name, ProbeVariant::letter_case);
-      add_probe({reader, kDefaultCluster, swap_case(cluster)}, name, ProbeVariant::letter_case);
+      add_probe({reader, kDefaultConfigCluster, swap_case(cluster)}, name, ProbeVariant::letter_case);
     }
     for (ApolloInstance client : variants.gray_clients) {
       client.application = reader;
@@ -328,7 +328,7 @@ class ApolloProbePlanner {
     const bool has_own = !found.empty() && found.back().ns->application == reader;
     if (!is_selected(reader, client.cluster, name) ||
         (has_own && !is_selected(reader, found.back().ns->cluster, name))) {
-      plan_.limitations[Limitation::excluded].insert(fmt::format("{}+{}", reader, name));
+      plan_.coverage_gaps[CoverageGap::excluded].insert(fmt::format("{}+{}", reader, name));
       return;
     }
     const std::string path = fmt::format("{}/{}/{}/{}", route, percent_encode(client.application),
@@ -353,7 +353,7 @@ class ApolloProbePlanner {
     const bool route_is_optional = route == kRawRoute && !found.empty();
     if (!scope_.allow_instance_registration && (route_is_optional || !is_recorded(client, found))) {
       probe.expected_content = make_expected_content(found, format);
-      plan_.limitations[Limitation::apollo_responses_derived].insert(probe.target_path);
+      plan_.coverage_gaps[CoverageGap::apollo_responses_derived].insert(probe.target_path);
     }
     if (!found.empty() && !probe.is_secret_in_target) {
       const bool is_public = public_namespaces_.contains(name);
@@ -386,7 +386,7 @@ class ApolloProbePlanner {
     for (auto& [read, probe] : access_probes_) {
       const std::string& reader = read.first;
       probe.checks_access_only = true;
-      probe.source_path = fmt::format("/configs/{}/{}/{}", percent_encode(reader), kDefaultCluster, kNoSuchNamespace);
+      probe.source_path = fmt::format("/configs/{}/{}/{}", percent_encode(reader), kDefaultConfigCluster, kNoSuchNamespace);
       probe.credential = anonymous_credential();
       plan_.probes.push_back(probe);
       const ApolloApplication* const application = resolver_.find_application(reader);
@@ -419,7 +419,7 @@ class ApolloProbePlanner {
 Result<ProbePlan> plan_apollo_probes(const VerificationScope& scope) {
   TRY(const ApolloCatalog catalog, read_apollo_catalog(scope));
   ProbePlan plan = ApolloProbePlanner(scope, catalog).build();
-  TRY(plan.source_client, SourceClient::create(scope.client_url(), scope.source_options.ca_file));
+  TRY(plan.source_client, SourceClient::create(scope.source_read_url(), scope.source_options.ca_file));
   return plan;
 }
 

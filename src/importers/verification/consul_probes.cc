@@ -31,7 +31,7 @@ class ConsulProbePlanner {
     if (scope_.source_options.url.empty()) {
       for (const ZipEntry& file : scope_.export_files)
         add_entries(parse_json_or_null(file.content), "key", "value", "flags");
-      plan_.limitations.try_emplace(Limitation::export_only);
+      plan_.coverage_gaps.try_emplace(CoverageGap::export_only);
       return {};
     }
     TRY(SourceClient server, SourceClient::create(scope_.source_options.url, scope_.source_options.ca_file));
@@ -62,21 +62,21 @@ class ConsulProbePlanner {
                                   .cluster = config.cluster,
                                   .name = config.name};
       if (add_probe(config.source_name, address)) listed.insert(address);
-      report_gray_releases(scope_, address, plan_);
+      add_gray_release_finding(scope_, address, plan_);
     }
     const bool is_selection = has_exclusions || !scope_.source_options.applications.empty() ||
                               !scope_.source_options.target.application.empty();
     for (const auto& entry : values_) {
       if (probed_keys_.contains(entry.first)) continue;
       if (is_selection) {
-        plan_.limitations[Limitation::excluded].insert(entry.first);
+        plan_.coverage_gaps[CoverageGap::excluded].insert(entry.first);
       } else {
         plan_.findings.push_back({.subject = entry.first, .kind = Finding::Kind::missing});
       }
     }
     if (plan_.source_client) add_anonymous_probes(scope_, plan_, [](const Probe& entry) { return !entry.credential; });
-    report_extra_configs(scope_, listed, plan_);
-    plan_.limitations.try_emplace(Limitation::consul_keys_renamed);
+    add_extra_config_findings(scope_, listed, plan_);
+    plan_.coverage_gaps.try_emplace(CoverageGap::consul_keys_renamed);
     return std::move(plan_);
   }
 
@@ -146,11 +146,11 @@ class ConsulProbePlanner {
 
 }  // namespace
 
-Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source,
+Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source_configs,
                                      bool has_exclusions) {
   ConsulProbePlanner planner(scope);
   TRYV(planner.read_keys());
-  return std::move(planner).build(source, has_exclusions);
+  return std::move(planner).build(source_configs, has_exclusions);
 }
 
 }  // namespace cc::verification

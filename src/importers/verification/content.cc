@@ -58,14 +58,14 @@ std::optional<ObservedContent> parse_spring_content(const json::value& body) {
 }
 
 std::optional<ObservedContent> parse_object_content(const json::value& keys) {
-  return keys.is_object() ? std::optional(content_from_keys(keys.get_object())) : std::nullopt;
+  return keys.is_object() ? std::optional(content_from_key_values(keys.get_object())) : std::nullopt;
 }
 
 // Without an order: Apollo writes these files from a hash table.
 ObservedContent parse_properties_content(const std::string& text) {
   ObservedContent content{.exists = true};
-  if (!validate_syntax(Format::properties, text)) return {.exists = true, .text = text};
-  const Result<FlatDocuments> documents = flatten_config(Format::properties, text);
+  if (!validate_syntax(ConfigFormat::properties, text)) return {.exists = true, .text = text};
+  const Result<FlatDocuments> documents = flatten_config(ConfigFormat::properties, text);
   if (!documents) return {.exists = true, .text = text};
   for (const FlatDocument& document : *documents) {
     for (const FlatKeyValue& entry : document.keys)
@@ -144,20 +144,20 @@ const json::value& member_or_null(const json::value& object, std::string_view me
   return value != nullptr ? *value : kNull;
 }
 
-ObservedContent content_from_keys(const json::object& keys) {
+ObservedContent content_from_key_values(const json::object& key_values) {
   ObservedContent content{.exists = true};
   std::vector<std::string>& order = content.key_orders.emplace_back();
-  for (const auto& [key, value] : keys) {
+  for (const auto& [key, value] : key_values) {
     content.values_by_key.emplace(key, value);
     order.emplace_back(key);
   }
   return content;
 }
 
-ObservedContent content_from_properties(const json::object& keys) {
+ObservedContent content_from_properties(const json::object& key_values) {
   FlatKeyValues flat;
-  flat.reserve(keys.size());
-  for (const auto& [key, value] : keys)
+  flat.reserve(key_values.size());
+  for (const auto& [key, value] : key_values)
     flat.push_back({.key = std::string(key), .value = std::string(value.as_string())});
   return parse_properties_content(format_properties(flat));
 }

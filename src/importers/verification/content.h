@@ -38,9 +38,9 @@ enum class ResponseFormat : std::uint8_t {
 
 // A "not found" response yields content with `exists` false. Returns nullopt for other errors and malformed bodies.
 std::optional<ObservedContent> parse_content(ResponseFormat format, const http::ClientResponse& response);
-ObservedContent content_from_keys(const boost::json::object& keys);
-// Returns `keys` as a client would read them from a properties file. All values must be strings.
-ObservedContent content_from_properties(const boost::json::object& keys);
+ObservedContent content_from_key_values(const boost::json::object& key_values);
+// Returns `key_values` as a client would read them from a properties file. All values must be strings.
+ObservedContent content_from_properties(const boost::json::object& key_values);
 
 // Returns one finding per difference. The caller fills in the subject and the other members that identify the probe.
 std::vector<Finding> compare_contents(const ObservedContent& expected, const ObservedContent& actual);

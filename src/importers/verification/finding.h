@@ -48,7 +48,7 @@ struct Finding {
 };
 
 // Something that a verification could not check or was configured to skip. It is reported, but is not a failure.
-enum class Limitation : std::uint8_t {
+enum class CoverageGap : std::uint8_t {
   excluded,
   target_only,  // applications that the source never had
   other_namespaces,
@@ -63,6 +63,6 @@ enum class Limitation : std::uint8_t {
   spring_without_repository,
   reads_only,
 };
-using Limitations = std::map<Limitation, std::set<std::string>>;  // The values are the affected names, if any.
+using CoverageGaps = std::map<CoverageGap, std::set<std::string>>;  // The values are the affected names, if any.
 
 }  // namespace cc::verification

@@ -41,7 +41,7 @@ class NacosCatalogReader {
     if (catalog_.configs.size() != items.size()) return fail(errors::NacosChangedDuringImport{});
     // Only an administrator may list clients, and Nacos 1 cannot.
     catalog_.has_client_list = list_clients().value_or(false);
-    std::vector<std::pair<const NacosConfigName, NacosConfig>*> entries;
+    std::vector<std::pair<const NacosConfigName, NacosCatalogEntry>*> entries;
     entries.reserve(catalog_.configs.size());
     for (auto& entry : catalog_.configs)
       entries.push_back(&entry);
@@ -154,10 +154,10 @@ class NacosCatalogReader {
     return {};
   }
 
-  Result<> read_beta(SourceClient& server, const NacosConfigName& name, NacosConfig& config) const {
+  Result<> read_beta(SourceClient& server, const NacosConfigName& name, NacosCatalogEntry& config) const {
     TRY(const std::optional<json::value> response,
-        server.try_get_json(is_v3() ? "/v3/admin/cs/config/beta?" + catalog_.v3_query(name)
-                                    : "/v1/cs/configs?beta=true&" + catalog_.v1_query(name)));
+        server.try_get_json(is_v3() ? "/v3/admin/cs/config/beta?" + catalog_.v3_query_string(name)
+                                    : "/v1/cs/configs?beta=true&" + catalog_.v1_query_string(name)));
     if (!response) return {};
     // Nacos 1 and 2 report their errors with the status 200.
     if (const std::string code = string_field(*response, "code"); code != "0" && code != "200")
@@ -172,17 +172,17 @@ class NacosCatalogReader {
   }
 
   // Only the history shows tags. In version 3, only the details of its entries do.
-  Result<> read_tags(SourceClient& server, const NacosConfigName& name, NacosConfig& config) const {
+  Result<> read_tags(SourceClient& server, const NacosConfigName& name, NacosCatalogEntry& config) const {
     TRY(const json::array history,
-        read_pages(server, is_v3() ? "/v3/admin/cs/history/list?" + catalog_.v3_query(name)
-                                   : "/v1/cs/history?search=accurate&" + catalog_.v1_query(name)));
+        read_pages(server, is_v3() ? "/v3/admin/cs/history/list?" + catalog_.v3_query_string(name)
+                                   : "/v1/cs/history?search=accurate&" + catalog_.v1_query_string(name)));
     StringSet seen{"beta"};
     for (const json::value& entry : history) {  // the latest first
       if (string_field(entry, "publishType") != "gray") continue;
       std::string gray_name = string_field(entry, "grayName");
       if (is_v3()) {
         TRY(const json::value details,
-            server.get_json(fmt::format("/v3/admin/cs/history?{}&nid={}", catalog_.v3_query(name),
+            server.get_json(fmt::format("/v3/admin/cs/history?{}&nid={}", catalog_.v3_query_string(name),
                                         percent_encode(string_field(entry, "id")))));
         gray_name = string_field(payload(details), "grayName");
       }
@@ -204,12 +204,12 @@ class NacosCatalogReader {
 
 }  // namespace
 
-std::string NacosCatalog::v1_query(const NacosConfigName& name) const {
+std::string NacosCatalog::v1_query_string(const NacosConfigName& name) const {
   return fmt::format("dataId={}&group={}&tenant={}", percent_encode(name.data_id), percent_encode(name.group),
                      percent_encode(tenant));
 }
 
-std::string NacosCatalog::v3_query(const NacosConfigName& name) const {
+std::string NacosCatalog::v3_query_string(const NacosConfigName& name) const {
   return fmt::format("dataId={}&groupName={}&namespaceId={}", percent_encode(name.data_id), percent_encode(name.group),
                      percent_encode(tenant));
 }

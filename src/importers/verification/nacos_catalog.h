@@ -16,7 +16,7 @@ struct NacosConfigName {
   std::string to_string() const { return group + "/" + data_id; }
 };
 
-struct NacosConfig {
+struct NacosCatalogEntry {
   bool is_listed = false;  // If false, it is known only because clients listen to it.
   StringSet beta_ips{};
   StringSet tags{};  // Tags that may select different content.
@@ -26,12 +26,12 @@ struct NacosConfig {
 struct NacosCatalog {
   std::string tenant{};  // the namespace, as this server's clients send it
   bool is_v3 = false;
-  std::map<NacosConfigName, NacosConfig> configs{};
+  std::map<NacosConfigName, NacosCatalogEntry> configs{};
   StringSet other_namespaces{};  // Only those that contain configs.
   bool has_client_list = false;
 
-  std::string v1_query(const NacosConfigName& name) const;  // "dataId=…&group=…&tenant=…"
-  std::string v3_query(const NacosConfigName& name) const;
+  std::string v1_query_string(const NacosConfigName& name) const;  // "dataId=…&group=…&tenant=…"
+  std::string v3_query_string(const NacosConfigName& name) const;
 };
 
 // `client` must be logged in. Pass "public" for the default namespace.

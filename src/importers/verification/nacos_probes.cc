@@ -57,11 +57,11 @@ class NacosProbePlanner {
       if (!select(name, true)) continue;
       plan_.probes.push_back(make_probe(name));
       plan_.probes.back().expected_content = [expected = std::move(content)] { return expected; };
-      report_gray_releases(scope_, to_address(name), plan_);
+      add_gray_release_finding(scope_, to_address(name), plan_);
       if (is_encrypted_in_nacos(name.data_id)) add_finding(name.to_string(), Finding::Kind::encrypted_in_export);
     }
-    report_extra_configs(scope_, listed_, plan_);
-    plan_.limitations.try_emplace(Limitation::export_only);
+    add_extra_config_findings(scope_, listed_, plan_);
+    plan_.coverage_gaps.try_emplace(CoverageGap::export_only);
     return std::move(plan_);
   }
 
@@ -86,10 +86,10 @@ class NacosProbePlanner {
                          [&](const Probe& entry) { return !allows_anonymous_ && listed.contains(entry.name); });
     for (const auto& [user, password] : scope_.source_secrets)
       TRYV(add_user_probes(user, password, reads, send_to_target));
-    report_extra_configs(scope_, listed_, plan_);
+    add_extra_config_findings(scope_, listed_, plan_);
     report_other_namespaces();
-    plan_.limitations.try_emplace(Limitation::nacos_unlisted);
-    if (!catalog_.has_client_list) plan_.limitations.try_emplace(Limitation::clients_unknown);
+    plan_.coverage_gaps.try_emplace(CoverageGap::nacos_unlisted);
+    if (!catalog_.has_client_list) plan_.coverage_gaps.try_emplace(CoverageGap::clients_unknown);
     return std::move(plan_);
   }
 
@@ -130,14 +130,14 @@ class NacosProbePlanner {
                                                                  address.application == options.target.application;
     if (is_selected && is_listed) listed_.insert(address);
     if (is_selected && scope_.name_filter(name.to_string(), address.name)) return true;
-    plan_.limitations[Limitation::excluded].insert(name.to_string());
+    plan_.coverage_gaps[CoverageGap::excluded].insert(name.to_string());
     return false;
   }
 
   Probe make_probe(const NacosConfigName& name) const {
     const ConfigAddress address = to_address(name);
-    const std::string target = "/v1/cs/configs?" + catalog_.v1_query(name);
-    const std::string path = has_v1_api_ ? target : "/v3/client/cs/config?" + catalog_.v3_query(name);
+    const std::string target = "/v1/cs/configs?" + catalog_.v1_query_string(name);
+    const std::string path = has_v1_api_ ? target : "/v3/client/cs/config?" + catalog_.v3_query_string(name);
     return {.name = name.to_string(),
             .application = address.application,
             .config_id = name.to_string(),
@@ -150,7 +150,7 @@ class NacosProbePlanner {
 
   // A read of version 3 is always encrypted. If Nacos can decrypt it, it shows what the client makes of it.
   Result<> expect_decrypted(SourceClient& admin, const NacosConfigName& name, Probe& probe) const {
-    TRY(const boost::json::value response, admin.get_json("/v3/admin/cs/config?" + catalog_.v3_query(name)));
+    TRY(const boost::json::value response, admin.get_json("/v3/admin/cs/config?" + catalog_.v3_query_string(name)));
     const boost::json::value details = member_or_null(response, "data");
     ObservedContent content{.exists = true,
                             .text = importers::string_field(details, "content"),
@@ -161,7 +161,7 @@ class NacosProbePlanner {
   }
 
   // With the addresses and tags of the gray releases of both servers.
-  void add_gray_probes(const NacosConfigName& name, NacosConfig config) {
+  void add_gray_probes(const NacosConfigName& name, NacosCatalogEntry config) {
     const ConfigAddress address = to_address(name);
     const auto is_tag = [](const std::string& label) { return label.starts_with(kTagLabel); };
     for (const GrayRule& rule : scope_.target_config(address).gray_rules) {
@@ -222,11 +222,11 @@ class NacosProbePlanner {
   void report_other_namespaces() {
     for (const std::string& other : catalog_.other_namespaces) {
       const bool shares =
-          mappings_.resolve(MappingKind::nacos_namespace, other) == scope_.source_options.target.environment;
+          mappings_.resolve(NameMappingKind::nacos_namespace, other) == scope_.source_options.target.environment;
       if (shares && !scope_.skipped_namespaces.contains(other)) {
         add_finding(other, Finding::Kind::shared_environment);
       } else {
-        plan_.limitations[Limitation::other_namespaces].insert(other);
+        plan_.coverage_gaps[CoverageGap::other_namespaces].insert(other);
       }
     }
   }
@@ -246,7 +246,7 @@ Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::s
                                     const RequestSender& send_to_target) {
   TRY(NameMappings mappings, scope.source_options.target.load_mappings());
   // Each config would differ for this one cause.
-  if (mappings.resolve(MappingKind::nacos_namespace, namespace_id) != scope.source_options.target.environment)
+  if (mappings.resolve(NameMappingKind::nacos_namespace, namespace_id) != scope.source_options.target.environment)
     return ProbePlan{.findings = {{.subject = namespace_id, .kind = Finding::Kind::namespace_not_mapped}}};
   NacosProbePlanner planner(scope, std::move(mappings), namespace_id);
   if (scope.source_options.url.empty()) return std::move(planner).build_from_export();

@@ -75,8 +75,8 @@ class ProbeRunner {
       expected = parse_content(probe.format, response);
       if (!expected) return ProbeResults{.findings = {failure_finding(Finding::Kind::source_failed, response)}};
     }
-    ProbeResults out{.content_count = expected->exists ? 1u : 0u,
-                     .key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->values_by_key.size()};
+    ProbeResults out{.compared_content_count = expected->exists ? 1u : 0u,
+                     .compared_key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->values_by_key.size()};
     TRY(const http::ClientResponse response, read_from_target(probe, thread, out.findings));
     if (const std::optional<ObservedContent> actual = parse_content(probe.format, response)) {
       std::ranges::move(compare_contents(*expected, *actual), std::back_inserter(out.findings));
@@ -128,11 +128,11 @@ class ProbeRunner {
 
   Result<http::ClientResponse> send_to_target(const Probe& probe, const Credential* credential, std::size_t thread) {
     http::ClientRequest request{.target = probe.target_path, .headers = probe.target_headers, .body = {}};
-    if (credential == nullptr) return retry_if_rate_limited([&] { return targets_[thread].send_as_user(request); });
+    if (credential == nullptr) return retry_if_rate_limited([&] { return targets_[thread].send_as_logged_in_user(request); });
     append_headers(request.headers, credential->target_headers);
     if (!credential->apollo_secret.empty())
       append_headers(request.headers, sign_(probe.application, credential->apollo_secret, probe.target_path));
-    return retry_if_rate_limited([&] { return targets_[thread].send_as_client(request); });
+    return retry_if_rate_limited([&] { return targets_[thread].send_as_application(request); });
   }
 
   const VerificationScope& scope_;
@@ -157,8 +157,8 @@ ProbeResults merge_results(const std::vector<Probe>& probes, std::vector<ProbeRe
   ProbeResults merged;
   for (std::size_t index = 0; index < probes.size(); ++index) {
     const Probe& probe = probes[index];
-    merged.content_count += results[index].content_count;
-    merged.key_count += results[index].key_count;
+    merged.compared_content_count += results[index].compared_content_count;
+    merged.compared_key_count += results[index].compared_key_count;
     for (Finding& finding : results[index].findings) {
       if (finding.is_content_mismatch()) finding.variant = probe.variant;
       if (finding.variant != ProbeVariant::plain && different.contains(probe.config_id)) continue;

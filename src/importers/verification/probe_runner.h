@@ -14,8 +14,8 @@ namespace cc::verification {
 
 // One thread's connection to config-center.
 struct TargetConnection {
-  RequestSender send_as_client;  // Adds no credential.
-  RequestSender send_as_user;  // Authenticates as the user running the verification.
+  RequestSender send_as_application;  // Adds no credential.
+  RequestSender send_as_logged_in_user;  // Authenticates as the user running the verification.
 };
 
 // Returns the headers with which an Apollo client signs a request. Must be thread-safe.
@@ -24,8 +24,8 @@ using ApolloSigner =
 
 struct ProbeResults {
   std::vector<Finding> findings{};  // In probe order.
-  std::size_t content_count = 0;  // Number of probes for which the source has content.
-  std::size_t key_count = 0;  // Total number of keys in that content.
+  std::size_t compared_content_count = 0;  // Number of probes for which the source has content.
+  std::size_t compared_key_count = 0;  // Total number of keys in that content.
 };
 
 // Runs the probes in parallel and blocks until they finish. `targets` must have importers::kMaxConcurrentRequests

@@ -36,7 +36,7 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
   for (const Probe& entry : plan.probes) {
     if (!requires_auth(entry)) continue;
     if (!scope.target_access_keys.contains(entry.application))
-      plan.limitations[Limitation::credentials_untested].insert(entry.application);
+      plan.coverage_gaps[CoverageGap::credentials_untested].insert(entry.application);
     // Anonymous reads of a secret config are denied even in an open application.
     if (!entry.is_secret_in_target) probes.try_emplace(entry.application, entry);
   }
@@ -48,7 +48,7 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
   }
 }
 
-void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
+void add_extra_config_findings(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
                           ProbePlan& plan) {
   std::set<std::pair<std::string, std::string>> clusters;
   for (const ConfigAddress& address : source_addresses)
@@ -62,12 +62,12 @@ void report_extra_configs(const VerificationScope& scope, const std::set<ConfigA
     if (clusters.contains({address.application, address.cluster}) || (config.is_imported && in_scope)) {
       plan.findings.push_back({.subject = address.to_string(), .kind = Finding::Kind::extra});
     } else if (in_scope) {
-      plan.limitations[Limitation::target_only].insert(address.application);
+      plan.coverage_gaps[CoverageGap::target_only].insert(address.application);
     }
   }
 }
 
-void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan) {
+void add_gray_release_finding(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan) {
   if (scope.is_selected(address) && !scope.target_config(address).gray_rules.empty())
     plan.findings.push_back({.subject = address.to_string(), .kind = Finding::Kind::target_gray_release});
 }

@@ -60,7 +60,7 @@ struct TargetConfig {
 // Describes the environment to verify.
 struct VerificationScope {
   importers::SourceOptions source_options;
-  std::string server_url{};  // The URL that applications read from, if not `source_options.url`.
+  std::string source_server_url{};  // The URL that applications read from, if not `source_options.url`.
   std::span<const ZipEntry> export_files{};  // Not owned.
   // Applies --include and --exclude, given a config's names in the source and the target.
   std::function<bool(const std::string& source, const std::string& name)> name_filter;
@@ -72,7 +72,7 @@ struct VerificationScope {
   StringSet skipped_namespaces{};            // namespaces of Nacos  // Nacos only.
   bool allow_instance_registration = false;  // Also send reads that Apollo records as new instances.
 
-  const std::string& client_url() const { return server_url.empty() ? source_options.url : server_url; }
+  const std::string& source_read_url() const { return source_server_url.empty() ? source_options.url : source_server_url; }
   // Whether the config is in the target or shared with it, and is not excluded.
   bool is_selected(const ConfigAddress& address) const;
   const TargetConfig& target_config(const ConfigAddress& address) const;  // Returns defaults if it does not exist.
@@ -81,7 +81,7 @@ struct VerificationScope {
 struct ProbePlan {
   std::vector<Probe> probes{};
   std::vector<Finding> findings{};  // Problems already found during planning.
-  Limitations limitations{};
+  CoverageGaps coverage_gaps{};
   std::optional<SourceClient> source_client{};  // Has no credential. Unset if all responses are already known.
   Headers source_auth_headers{};
 };
@@ -91,10 +91,10 @@ Result<ProbePlan> plan_apollo_probes(const VerificationScope& scope);
 // `send_to_target` must not add a credential.
 Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id,
                                     const RequestSender& send_to_target);
-// `source` supplies the names under which the keys were imported.
-Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source,
+// `source_configs` supplies the names under which the keys were imported.
+Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source_configs,
                                      bool has_exclusions);
-Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source);
+Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source_configs);
 
 // --- helpers for the planners above ---
 
@@ -105,10 +105,10 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
                           const std::function<bool(const Probe&)>& requires_auth);
 // Reports target configs that are missing from `source_addresses`, if they were imported or share their application and
 // cluster with a source config.
-void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
+void add_extra_config_findings(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
                           ProbePlan& plan);
 // Reports a finding if the target config has a gray release. Used for source products that have no such feature.
-void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan);
+void add_gray_release_finding(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan);
 // Returns whether one probe per label and IP address covers all instances that `rule` selects.
 bool can_probe(const GrayRule& rule);
 

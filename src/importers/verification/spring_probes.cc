@@ -54,7 +54,7 @@ class SpringProbePlanner {
     }
     for (const auto& [address, config] : scope.target_configs) {
       if (!scope.is_selected(address) ||
-          (address.cluster != importers::kDefaultCluster && address.cluster != options_.label))
+          (address.cluster != importers::kDefaultConfigCluster && address.cluster != options_.git_label))
         continue;
       add_config_profile(address.application, address.name);
       if (config.is_imported && address.application != shared_application()) imported_.insert(address.application);
@@ -90,7 +90,7 @@ class SpringProbePlanner {
   // The old server may search a directory for all applications, or choose it by the profile: search-paths: '{profile}'.
   void add_directory_profiles(const SourceConfig& config) {
     const std::size_t slash = config.source_name.rfind('/');
-    if (slash == std::string::npos || importers::parse_document_name(config.source_name).stem.empty()) return;
+    if (slash == std::string::npos || importers::split_file_name(config.source_name).stem.empty()) return;
     for (const std::string_view directory : split(std::string_view(config.source_name).substr(0, slash), '/'))
       profiles_[shared_application()].emplace(directory);
     add_config_profile(shared_application(), config.name);
@@ -105,7 +105,7 @@ class SpringProbePlanner {
     for (const SourceConfig* const config : configs_) {
       if (config->application != shared_application()) result.insert(config->application);
       // The old server may search this directory for documents.
-      const std::string_view stem = importers::parse_document_name(config->name).stem;
+      const std::string_view stem = importers::split_file_name(config->name).stem;
       if (!stem.empty() && !importers::parse_spring_profile(config->name)) result.emplace(stem);
     }
     return result;
@@ -138,10 +138,10 @@ class SpringProbePlanner {
                  const std::string& file) {
     std::string name = fmt::format("{}/{}", application, profile);
     std::string target = fmt::format("/{}/{}", percent_encode(application), percent_encode(profile));
-    if (!options_.label.empty()) target += "/" + importers::encode_spring_label(options_.label);
+    if (!options_.git_label.empty()) target += "/" + importers::encode_spring_label(options_.git_label);
     if (!file.empty()) {
       name += "/" + file;
-      target += fmt::format("/{}{}", percent_encode(file, true), options_.label.empty() ? "?useDefaultLabel" : "");
+      target += fmt::format("/{}{}", percent_encode(file, true), options_.git_label.empty() ? "?useDefaultLabel" : "");
     }
     probes_.push_back(
         {.name = std::move(name),
@@ -162,10 +162,10 @@ class SpringProbePlanner {
 
 }  // namespace
 
-Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source) {
-  TRY(const SourceClient logged_in, importers::connect_to_spring(scope.client_url(), scope.source_options));
-  ProbePlan plan{.probes = SpringProbePlanner(scope, source).build(), .source_auth_headers = logged_in.headers()};
-  TRY(SourceClient anonymous, SourceClient::create(scope.client_url(), scope.source_options.ca_file));
+Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source_configs) {
+  TRY(const SourceClient logged_in, importers::connect_to_spring(scope.source_read_url(), scope.source_options));
+  ProbePlan plan{.probes = SpringProbePlanner(scope, source_configs).build(), .source_auth_headers = logged_in.headers()};
+  TRY(SourceClient anonymous, SourceClient::create(scope.source_read_url(), scope.source_options.ca_file));
   std::map<std::string, bool> allows_anonymous;  // by application
   for (Probe& probe : plan.probes) {
     if (!allows_anonymous.contains(probe.application)) {
@@ -178,17 +178,17 @@ Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const impor
   }
   add_anonymous_probes(scope, plan, [&](const Probe& probe) { return !allows_anonymous[probe.application]; });
   plan.source_client = std::move(anonymous);
-  plan.limitations.try_emplace(Limitation::spring_requests_inferred);
-  if (!scope.source_options.url.empty()) plan.limitations.try_emplace(Limitation::spring_without_repository);
+  plan.coverage_gaps.try_emplace(CoverageGap::spring_requests_inferred);
+  if (!scope.source_options.url.empty()) plan.coverage_gaps.try_emplace(CoverageGap::spring_without_repository);
   for (const auto& [address, config] : scope.target_configs) {
     if (scope.is_selected(address) && !config.is_imported && scope.source_options.applications.empty() &&
         !allows_anonymous.contains(address.application))
-      plan.limitations[Limitation::target_only].insert(address.application);
+      plan.coverage_gaps[CoverageGap::target_only].insert(address.application);
   }
   for (const auto& [address, config] : scope.target_configs) {
     if (allows_anonymous.contains(address.application) ||
         address.application == scope.source_options.target.shared_application)
-      report_gray_releases(scope, address, plan);
+      add_gray_release_finding(scope, address, plan);
   }
   return plan;
 }

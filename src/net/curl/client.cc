@@ -226,14 +226,14 @@ CURL* new_handle() {
 
 }  // namespace
 
-Result<Url> parse_url(const std::string& text) {
+Result<UrlOrigin> parse_url_origin(const std::string& text) {
   const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> url(curl_url(), &curl_url_cleanup);
   if (!text.contains("://") || curl_url_set(url.get(), CURLUPART_URL, text.c_str(), 0) != CURLUE_OK)
     return fail(errors::RemoteUrlInvalid{});
   const std::string scheme = get_url_part(url.get(), CURLUPART_SCHEME), host = get_url_part(url.get(), CURLUPART_HOST),
                     port = get_url_part(url.get(), CURLUPART_PORT);
   if ((scheme != "http" && scheme != "https") || host.empty()) return fail(errors::RemoteUrlInvalid{});
-  return Url{.host = host.starts_with('[') ? host.substr(1, host.size() - 2) : host,
+  return UrlOrigin{.host = host.starts_with('[') ? host.substr(1, host.size() - 2) : host,
              .origin = fmt::format("{}://{}{}{}", scheme, host, port.empty() ? "" : ":", port)};
 }
 
@@ -249,7 +249,7 @@ std::chrono::seconds Response::retry_after() const {
 Client::Client() : handle_(new_handle(), &curl_easy_cleanup) {}
 
 Result<Response> Client::send(const Request& request, const TransferOptions& options) {
-  TRY(const Url url, parse_url(request.url));
+  TRY(const UrlOrigin url, parse_url_origin(request.url));
   TransferResult result = transfer(request, options);
   switch (result.failure) {
     case TransferFailure::none:
@@ -268,7 +268,7 @@ Result<Response> Client::send(const Request& request, const TransferOptions& opt
 }
 
 TransferResult Client::transfer(const Request& request, const TransferOptions& options) {
-  const Result<Url> url = parse_url(request.url);
+  const Result<UrlOrigin> url = parse_url_origin(request.url);
   if (!url) return {.failure = TransferFailure::invalid_url, .error_message = curl_easy_strerror(CURLE_URL_MALFORMAT)};
   SlistPtr headers(nullptr, &curl_slist_free_all);
   // A name without a value removes a default header of libcurl.

@@ -19,12 +19,12 @@
 
 namespace cc::curl {
 
-struct Url {
+struct UrlOrigin {
   std::string host;  // IPv6 addresses have no brackets here.
   std::string origin;  // As in "https://host:8443". Omits the user info, path and query, which may be secret.
 };
 // Accepts only http:// and https:// URLs with a host. The error does not quote `text`, which may contain secrets.
-Result<Url> parse_url(const std::string& text);
+Result<UrlOrigin> parse_url_origin(const std::string& text);
 
 using Headers = std::vector<std::pair<std::string, std::string>>;
 

@@ -164,7 +164,7 @@ bool Connection::process_input(std::string_view bytes) {
   if (!fresh) bytes = pending_input_.append(bytes);
   const bool first = !http2_.has_started();
   const std::size_t used = http2_.receive(bytes);
-  if (first && http2_.is_terminated() && http::is_proxy_header(bytes)) manager_.log_untrusted_proxy(remote_address_);
+  if (first && http2_.is_terminated() && http::is_proxy_protocol_header(bytes)) manager_.log_untrusted_proxy(remote_address_);
   if (fresh) {
     pending_input_.assign(bytes.substr(used));
   } else {
@@ -294,7 +294,7 @@ void Connection::cancel_calls() {
   processing_ = busy;
 }
 
-void Connection::check_timeouts(SteadyTime now, std::int32_t frame_credit) {
+void Connection::check_timeouts(SteadyTime now, std::int32_t frame_budget_refill) {
   if (phase_ == Phase::closed) return;
   if (phase_ == Phase::lingering) {
     if (now - last_activity_at_ >= kLingerTimeout) abort();
@@ -305,7 +305,7 @@ void Connection::check_timeouts(SteadyTime now, std::int32_t frame_credit) {
   const bool is_partial = !http2_.has_started() || !pending_input_.empty();
   if ((is_partial && now - last_activity_at_ >= limits.receive_timeout) || (is_late && !unsent_output_.empty()))
     return abort();
-  http2_.add_frame_credit(frame_credit);
+  http2_.refill_frame_budget(frame_budget_refill);
   processing_ = true;
   try {
     if (is_late) http2_.terminate(NGHTTP2_ENHANCE_YOUR_CALM, "the client is reading too slowly");
@@ -363,12 +363,12 @@ void Connection::on_request(Stream& stream, const RequestHead& head) {
                   fmt::format("no method at {}", std::string_view(head.path).substr(0, 200)));
   }
   if (head.is_proxied) {
-    log_proxy_warning("a call has a header of a proxy, and was refused");
+    log_l7_proxy_detected("a call has a header of a proxy, and was refused");
     return reject(stream, StatusCode::failed_precondition, kL7ProxyErrorMessage);
   }
   if (call.is_streaming && bidi_stream_id_ != 0) {
     // A second client's calls would be indistinguishable from the first one's.
-    log_proxy_warning("a second client registers on a connection, which was closed");
+    log_l7_proxy_detected("a second client registers on a connection, which was closed");
     reject(stream, StatusCode::failed_precondition, "the connection already has such a stream");
     return drain();
   }
@@ -419,8 +419,8 @@ void Connection::on_message_complete(CallStream& call) {
 // such a large message, or if the budget is exhausted.
 bool Connection::reserve_memory(CallStream& call) {
   const std::size_t size = call.reader.memory_usage();
-  const bool large = std::max(size, call.reader.declared_size()) > Server::kSmallMessageBytes;
-  if (large && !call.admitted && call.reader.buffered_data().size() >= Server::kAdmissionPrefixBytes) {
+  const bool large = std::max(size, call.reader.declared_size()) > Server::kLargeMessageThresholdBytes;
+  if (large && !call.admitted && call.reader.buffered_data().size() >= Server::kLargeMessagePeekBytes) {
     if (const auto admitted = service_->admit_large_message(*call.path, call.reader.buffered_data()); !admitted) {
       reject(call, to_grpc_status(admitted.error().code), admitted.error().message);
       return false;
@@ -507,8 +507,8 @@ void Connection::reject(Stream& stream, StatusCode status, std::string_view mess
   if (!draining_) service_->on_stream_closed();
 }
 
-void Connection::log_proxy_warning(std::string_view evidence) {
-  manager_.log_l7_proxy(remote_address_, evidence);
+void Connection::log_l7_proxy_detected(std::string_view evidence) {
+  manager_.log_l7_proxy_detected(remote_address_, evidence);
 }
 
 bool Connection::send(std::string message) {

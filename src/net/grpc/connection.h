@@ -32,14 +32,14 @@ class Connection final : public Peer, private Http2Session::Handler {
   const std::string& remote_address() const override { return remote_address_; }
   bool send(std::string message) override;
   void close() override { drain(); }
-  void log_proxy_warning(std::string_view evidence) override;
+  void log_l7_proxy_detected(std::string_view evidence) override;
 
   void drain();  // Sends GOAWAY, and closes once the running calls have finished.
   void abort();  // Closes the socket immediately, and cancels the running calls.
   // Called by the manager's periodic sweep to enforce timeouts and replenish the session's frame credit.
   void check_timeouts(
       SteadyTime now,
-      std::int32_t frame_credit);
+      std::int32_t frame_budget_refill);
   std::list<Connection>::iterator list_position;  // This connection's position in the manager's list.
   bool has_bidi_stream() const { return bidi_stream_id_ != 0; }
   bool has_active_calls() const { return !active_calls_.empty(); }

@@ -56,7 +56,7 @@ ConnectionManager::ConnectionManager(asio::io_context& context, Server::Options 
       clock_(clock),
       sweep_interval_(sweep_interval(options_.limits)),
       drain_timer_(context, SteadyTime::max()),
-      http2_options_{.max_streams = options_.limits.max_streams, .http1_response = make_http1_response()} {}
+      http2_options_{.max_streams = options_.limits.max_streams, .http1_rejection_response = make_http1_response()} {}
 
 ConnectionManager::~ConnectionManager() = default;
 
@@ -110,7 +110,7 @@ void ConnectionManager::log_untrusted_proxy(std::string_view address) {
             {{"address", address}});
 }
 
-void ConnectionManager::log_l7_proxy(std::string_view address, std::string_view evidence) {
+void ConnectionManager::log_l7_proxy_detected(std::string_view address, std::string_view evidence) {
   if (!l7_proxy_log_limiter_.should_log(now())) return;
   kLog.warn("a proxy seems to forward single gRPC calls; it must forward this port as TCP. See config-center doctor",
             {{"address", address}, {"evidence", evidence}});

@@ -156,7 +156,7 @@ struct Http2Session::Callbacks {
     self.output_->append(as_string_view(header, kFrameHeaderSize))
         .append(stream->send_buffer_, stream->send_offset_, size);
     stream->send_offset_ += size;
-    self.add_frame_credit(kDataCredit);
+    self.refill_frame_budget(kDataCredit);
     if (stream->unsent_bytes() > 0) return 0;
     std::string().swap(stream->send_buffer_);
     stream->send_offset_ = 0;
@@ -235,7 +235,7 @@ std::size_t Http2Session::receive_preface(std::string_view bytes) {
   if (bytes.front() < 'A' || bytes.front() > 'Z') {
     terminate(NGHTTP2_PROTOCOL_ERROR, "this is not HTTP/2");
   } else {
-    control_frames_ = options_.http1_response;
+    control_frames_ = options_.http1_rejection_response;
     terminated_ = true;
   }
   return 0;
@@ -258,8 +258,8 @@ void Http2Session::receive_frame(std::string_view frame) {
   header_block_size_ = header_list_size_ = 0;
 
   if (dispatch(std::exchange(events_, {}))) return;
-  frame_credit_ -= has_headers ? kHeadersCost : type == NGHTTP2_SETTINGS ? kSettingsCost : kFrameCost;
-  if (frame_credit_ < 0) terminate(NGHTTP2_ENHANCE_YOUR_CALM, "too many useless frames");
+  frame_budget_ -= has_headers ? kHeadersCost : type == NGHTTP2_SETTINGS ? kSettingsCost : kFrameCost;
+  if (frame_budget_ < 0) terminate(NGHTTP2_ENHANCE_YOUR_CALM, "too many useless frames");
 }
 
 // Returns whether the frame has advanced a request.
@@ -278,14 +278,14 @@ bool Http2Session::dispatch(const FrameEvents& events) {
   if (stream == nullptr) return false;
   if (!events.data.empty()) handler_.on_data(*stream, events.data);
   if (events.end_stream) {
-    add_frame_credit(kRequestCredit);
+    refill_frame_budget(kRequestCredit);
     handler_.on_end_stream(*stream);
   }
   return events.is_request || events.end_stream || !events.data.empty();
 }
 
-void Http2Session::add_frame_credit(std::int32_t amount) {
-  frame_credit_ = std::min(frame_credit_ + amount, kMaxFrameCredit);
+void Http2Session::refill_frame_budget(std::int32_t frame_count) {
+  frame_budget_ = std::min(frame_budget_ + frame_count, kMaxFrameBudget);
 }
 
 void Http2Session::terminate(std::uint32_t error_code, std::string_view reason) {

@@ -49,7 +49,7 @@ std::string encode_server_settings(std::uint32_t max_streams);
 class Http2Session {
  public:
   static constexpr std::size_t kMaxOutputBytes = 64u << 10;
-  static constexpr std::int32_t kMaxFrameCredit = 10'000;  // see add_frame_credit()
+  static constexpr std::int32_t kMaxFrameBudget = 10'000;  // see refill_frame_budget()
 
   // Called only within receive(), and never from inside nghttp2. A handler may throw, and may call everything except
   // receive(), take_output() and close(). A stream is destroyed soon after on_reset().
@@ -67,7 +67,7 @@ class Http2Session {
 
   struct Options {
     std::uint32_t max_streams = 100;
-    std::string http1_response;  // Sent verbatim to a client that speaks HTTP/1.1.
+    std::string http1_rejection_response;  // Sent verbatim to a client that speaks HTTP/1.1.
   };
 
   // Both arguments must outlive this object.
@@ -104,7 +104,7 @@ class Http2Session {
 
   // Replenishes the credit that limits frame floods. Frames that advance no request spend credit, while requests and
   // responses earn it. The session is terminated when it runs out.
-  void add_frame_credit(std::int32_t amount);
+  void refill_frame_budget(std::int32_t frame_count);
 
  private:
   struct Callbacks;
@@ -136,7 +136,7 @@ class Http2Session {
   std::string* output_ = nullptr;  // This and max_output_bytes_ pass serialize_frames()'s arguments to callbacks.
   std::size_t max_output_bytes_ = 0;
   std::int32_t last_stream_id_ = 0;  // The latest stream that the handler accepted.
-  std::int32_t frame_credit_ = kMaxFrameCredit;
+  std::int32_t frame_budget_ = kMaxFrameBudget;
   bool started_ = false, settings_acked_ = false, going_away_ = false, terminated_ = false;
 };
 

@@ -36,7 +36,7 @@ class Peer {
   // Sends GOAWAY and closes the connection after flushing pending data. Never destroys the Service during this call.
   virtual void close() = 0;
   // Logs a rate-limited warning that several clients appear to share this connection.
-  virtual void log_proxy_warning(std::string_view /*evidence*/) {}
+  virtual void log_l7_proxy_detected(std::string_view /*evidence*/) {}
 };
 
 inline constexpr std::string_view kL7ProxyErrorMessage =
@@ -47,7 +47,7 @@ inline constexpr std::string_view kL7ProxyErrorMessage =
 class Service {
  public:
   virtual ~Service() = default;
-  // Called once for a message larger than kSmallMessageBytes, with at least its first kAdmissionPrefixBytes bytes. An
+  // Called once for a message larger than kLargeMessageThresholdBytes, with at least its first kLargeMessagePeekBytes bytes. An
   // error ends the call before the rest is received.
   virtual Result<> admit_large_message(std::string_view /*path*/, std::string_view /*begun*/) { return {}; }
   // Handles a unary call. An Error is sent as the corresponding gRPC status and message.
@@ -69,8 +69,8 @@ struct ServerLimits {
 
 class Server {
  public:
-  static constexpr std::size_t kSmallMessageBytes = 16u << 10;
-  static constexpr std::size_t kAdmissionPrefixBytes = 4u << 10;
+  static constexpr std::size_t kLargeMessageThresholdBytes = 16u << 10;
+  static constexpr std::size_t kLargeMessagePeekBytes = 4u << 10;
 
   struct Options {
     std::string host = "127.0.0.1";

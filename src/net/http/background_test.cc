@@ -89,7 +89,7 @@ struct HttpBackground : ServerTest {
 TEST_F(HttpBackground, OneConnectionGetsEachResponseFromTheRightThreadInOrder) {
   RawClient client(port());
   client.send(request_for("/expensive") + request_for("/cheap") + request_for("/deferred") +
-              request_for("/cheap?" + std::string(Server::kSmallRequestBytes, 'a')) + request_for("/cheap"));
+              request_for("/cheap?" + std::string(Server::kMaxInlineRequestBytes, 'a')) + request_for("/cheap"));
   for (const char* expected : {"background", "home", "reads", "reads", "home"})
     EXPECT_EQ(client.read_response().body, expected);
 }
@@ -100,7 +100,7 @@ TEST_F(HttpBackground, RequestThatHoldsItsThreadDelaysNoCheapOne) {
   EXPECT_EQ(cheap.round_trip(request_for("/cheap")).body, "home");
   EXPECT_EQ(cheap.round_trip(request_for("/large")).body, *large);
   EXPECT_EQ(cheap.round_trip(request_for("/deferred")).body, "reads");
-  EXPECT_EQ(cheap.round_trip(request_for("/cheap?" + std::string(Server::kSmallRequestBytes, 'a'))).body, "reads");
+  EXPECT_EQ(cheap.round_trip(request_for("/cheap?" + std::string(Server::kMaxInlineRequestBytes, 'a'))).body, "reads");
   EXPECT_EQ(decode_gzip(cheap.round_trip(request_for("/large", "Accept-Encoding: gzip\r\n")).body), *large);
   go_on();
   EXPECT_EQ(expensive.read_response().body, "done");

@@ -97,7 +97,7 @@ void Connection::evict() {
   transport_.socket().cancel(ignored);
 }
 
-unsigned Connection::eviction_priority() const {
+unsigned Connection::eviction_cost() const {
   if (evicted_) return kNeverEvictPriority;
   switch (phase_) {
     case Phase::idle:
@@ -119,7 +119,7 @@ unsigned Connection::eviction_priority() const {
 SteadyTime Connection::on_long_poll_started() {
   manager_->watch_for_disconnect(*this);
   const std::chrono::milliseconds max_wait = manager_->limits().max_long_poll_timeout;
-  return started_at_ + std::min(max_wait, proxy_long_poll_limit(*request_).value_or(max_wait));
+  return started_at_ + std::min(max_wait, proxy_long_poll_timeout(*request_).value_or(max_wait));
 }
 
 bool Connection::detect_long_running_handler() {
@@ -128,7 +128,7 @@ bool Connection::detect_long_running_handler() {
 
 void Connection::move_to(ConnectionManager& manager, asio::io_context& context) {
   manager_ = &manager;
-  transport_.move_to(context);
+  transport_.rebind_to(context);
   if (!transport_.socket().is_open()) aborted_ = true;
   enter_phase(Phase::handling, {});
 }
@@ -142,10 +142,10 @@ Task<> Connection::run() {
     if (!pending_response_) co_await linger();
     co_return;
   }
-  co_await resume();
+  co_await resume_after_move();
 }
 
-Task<> Connection::resume() {
+Task<> Connection::resume_after_move() {
   SteadyTime now = manager_->now();
   while ((keep_alive_ || request_) && !aborted_) {
     ReceiveResult received = ReceiveResult::complete;
@@ -160,8 +160,8 @@ Task<> Connection::resume() {
         break;
       }
       co_await wait_for_socket();
-      if (phase_ == Phase::body && !error_ && !manager_->write_limiter().try_acquire())
-        co_await manager_->write_limiter().acquire();
+      if (phase_ == Phase::body && !error_ && !manager_->write_request_limiter().try_acquire())
+        co_await manager_->write_request_limiter().acquire();
       received = error_ ? handle_wait_error() : receive();
     }
     if (received == ReceiveResult::closed) co_return;
@@ -170,8 +170,8 @@ Task<> Connection::resume() {
     if (received == ReceiveResult::rejected) {
       send_rejection();
     } else if (const Handler* handler = route_request()) {
-      if (request_->method == Method::put && !offloaded_ && !manager_->write_limiter().try_acquire()) {
-        co_await manager_->write_limiter().acquire();
+      if (request_->method == Method::put && !offloaded_ && !manager_->write_request_limiter().try_acquire()) {
+        co_await manager_->write_request_limiter().acquire();
         if (aborted_) co_return;
       }
       try {
@@ -180,8 +180,8 @@ Task<> Connection::resume() {
           offloaded_ = true;
           co_return;
         }
-        if (needs_secret_guard(*request_, response)) {
-          co_await manager_->options().secret_guard(*request_, response);
+        if (needs_secret_response_filter(*request_, response)) {
+          co_await manager_->options().secret_response_filter(*request_, response);
         } else if (manager_->options().compression_enabled && is_compressible(response)) {
           response.add_header("Vary", "Accept-Encoding");
           if (request_->preferred_encoding != ContentEncoding::identity)

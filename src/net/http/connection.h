@@ -32,12 +32,12 @@ class Connection final : private LongPollObserver {
   // Serves the connection until it ends, or until a request has to go to the background thread.
   Task<> run();
   // Continues after move_to(). On the background thread it ends after one response.
-  Task<> resume();
+  Task<> resume_after_move();
 
   // These support handing the connection to another thread. Call them only while its coroutine is not running.
-  ConnectionManager& owner() const { return owner_; }  // Returns the manager that accepted it.
+  ConnectionManager& owning_manager() const { return owner_; }  // Returns the manager that accepted it.
   bool has_offloaded_request() const { return offloaded_ && request_ && !aborted_; }
-  bool is_bounded_cost_read() const { return bounded_cost_read_; }  // Selects the background server for reads.
+  bool is_cheap_read_request() const { return cheap_read_request_; }  // Selects the background server for reads.
   void move_to(ConnectionManager& manager, asio::io_context& context);
   bool is_aborted() const { return aborted_; }
   void mark_aborted() { aborted_ = true; }
@@ -51,12 +51,12 @@ class Connection final : private LongPollObserver {
   void close_when_idle();
   void abort();  // Closes the socket and cancels the handler, after a disconnect or the shutdown deadline.
   // Closes this connection to free a slot for a new one.
-  // REQUIRES: eviction_priority() != kNeverEvictPriority
+  // REQUIRES: eviction_cost() != kNeverEvictPriority
   void evict();
   // The eviction priority ranks how much work closing would lose, starting at 0 for an idle connection. It is
   // kNeverEvictPriority while a handler runs, or if the connection was already evicted.
   static constexpr unsigned kNeverEvictPriority = 4;
-  unsigned eviction_priority() const;
+  unsigned eviction_cost() const;
   SteadyTime deadline() const { return deadline_; }
   // Returns true if the same handler was running at the previous call, which makes a disconnect check worthwhile.
   bool detect_long_running_handler();
@@ -150,7 +150,7 @@ class Connection final : private LongPollObserver {
   bool aborted_ = false;
   bool seen_by_sweep_ = false;  // See detect_long_running_handler().
   bool offloaded_ = false;  // The current request is going to a background thread, or has been on one.
-  bool bounded_cost_read_ = false;
+  bool cheap_read_request_ = false;
   bool admitted_ = false;  // The current request has passed admit_large_body.
 };
 

@@ -100,10 +100,10 @@ void ConnectionManager::on_connection_done(std::list<Connection>::iterator conne
   // Its descriptor may be closed, and in use again.
   const auto watched = static_cast<std::size_t>(std::exchange(connection->watched_fd, -1));
   if (watched < watched_by_fd_.size() && watched_by_fd_[watched] == &*connection) watched_by_fd_[watched] = nullptr;
-  if (&connection->owner() != this) return hand_off(connection, connection->owner());
+  if (&connection->owning_manager() != this) return hand_off(connection, connection->owning_manager());
   if (!connection->has_offloaded_request()) return remove(connection);
   ++offloaded_count_;
-  hand_off(connection, connection->is_bounded_cost_read() ? *background_read_manager_ : *background_manager_);
+  hand_off(connection, connection->is_cheap_read_request() ? *background_read_manager_ : *background_manager_);
 }
 
 // Moves the node of the list, so the connection keeps its address.
@@ -118,21 +118,21 @@ void ConnectionManager::hand_off(std::list<Connection>::iterator connection, Con
 void ConnectionManager::adopt(std::list<Connection> list_node) {
   const auto connection = list_node.begin();
   connections_.splice(connections_.end(), list_node);
-  if (&connection->owner() != this) {
+  if (&connection->owning_manager() != this) {
     // After stop(), nothing would enforce timeouts here, so the owner handles the request itself.
-    if (stopping_) return hand_off(connection, connection->owner());
+    if (stopping_) return hand_off(connection, connection->owning_manager());
   } else {
     --offloaded_count_;
     if (aborted_ || connection->is_aborted()) return remove(connection);
   }
-  serve(connection, connection->resume());
+  serve(connection, connection->resume_after_move());
 }
 
 Task<> ConnectionManager::compress_response(const Request& request, Response& response) {
-  if (response.config_release() != nullptr && options().release_compressor)
-    return options().release_compressor(request, response);
+  if (response.body_release() != nullptr && options().compress_release_response)
+    return options().compress_release_response(request, response);
   constexpr std::size_t kMaxInlineBytes = 16u << 10;  // about 0.1 ms
-  if (!can_offload() || response.body().size() <= kMaxInlineBytes) {
+  if (!can_offload_requests() || response.body().size() <= kMaxInlineBytes) {
     http::compress_body(response, request.preferred_encoding);
     return []() -> Task<> { co_return; }();
   }
@@ -151,14 +151,14 @@ bool ConnectionManager::try_evict_connection(bool health_probe_only) {
   std::unordered_map<std::string, std::vector<Connection*>> by_network;
   for (Connection& connection : connections_) {
     if (connection.is_health_probe_only() == health_probe_only &&
-        connection.eviction_priority() != Connection::kNeverEvictPriority)
+        connection.eviction_cost() != Connection::kNeverEvictPriority)
       by_network[client_network(connection.remote_address())].push_back(&connection);
   }
   if (by_network.empty()) return false;
   auto& candidates =
       std::ranges::max_element(by_network, {}, [](const auto& entry) { return entry.second.size(); })->second;
   const auto order = [](const Connection* connection) {
-    return std::pair(connection->eviction_priority(), connection->deadline());
+    return std::pair(connection->eviction_cost(), connection->deadline());
   };
   const std::size_t count = std::clamp<std::size_t>(candidates.size() / kEvictionDivisor, 1, kMaxEvictionBatch);
   std::ranges::partial_sort(candidates, candidates.begin() + static_cast<std::ptrdiff_t>(count), {}, order);

@@ -43,9 +43,9 @@ class ConnectionManager {
   Task<> run_disconnect_watcher();  // Runs until cancelled.
   void set_router(const Router& router) { router_ = &router; }
   // These implement the corresponding methods of Server.
-  void set_background_managers(ConnectionManager& general_manager, ConnectionManager& read_manager) {
+  void set_background_managers(ConnectionManager& general_manager, ConnectionManager& cheap_read_manager) {
     background_manager_ = &general_manager;
-    background_read_manager_ = &read_manager;
+    background_read_manager_ = &cheap_read_manager;
   }
   void disable_keep_alive() { keep_alive_disabled_ = true; }
   Task<> stop(SteadyTime deadline);
@@ -71,9 +71,9 @@ class ConnectionManager {
   // All connections share these scratch buffers, so their contents do not survive a wait.
   std::array<char, kReadBufferBytes>& read_buffer() { return read_buffer_; }
   std::string& response_head_buffer() { return response_head_buffer_; }
-  bool can_offload() const { return background_manager_ != nullptr && !stopping_; }
+  bool can_offload_requests() const { return background_manager_ != nullptr && !stopping_; }
   // Limits the time spent on receiving request bodies and on PUT handlers, so that they cannot starve reads.
-  TimeSliceLimiter& write_limiter() { return write_limiter_; }
+  TimeSliceLimiter& write_request_limiter() { return write_request_limiter_; }
   Task<> compress_response(const Request& request, Response& response);  // REQUIRES: is_compressible(response)
 
  private:
@@ -104,7 +104,7 @@ class ConnectionManager {
   ResourceUsage& usage_;
   const Clock& clock_;
   const std::chrono::milliseconds sweep_interval_;
-  TimeSliceLimiter write_limiter_{context_, clock_, std::chrono::microseconds(300)};
+  TimeSliceLimiter write_request_limiter_{context_, clock_, std::chrono::microseconds(300)};
   std::list<Connection> connections_;
   ConnectionManager* background_manager_ = nullptr;
   ConnectionManager* background_read_manager_ = nullptr;  // Set together with background_manager_.

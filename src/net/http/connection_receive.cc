@@ -123,7 +123,7 @@ Connection::ReceiveResult Connection::parse(std::string_view input, std::size_t&
   request_->transport = &transport_;
   request_->long_poll_observer_ = this;
   request_->from_trusted_proxy = from_trusted_proxy_;
-  request_->has_proxy_header = has_proxy_header_;
+  request_->uses_proxy_protocol = has_proxy_header_;
   if (const ExternalUrl& url = owner_.options().external_url; !url.origin.empty()) {
     request_->configured_external_url = &url;
     strip_path_prefix(request_->target, url.path);
@@ -154,7 +154,7 @@ Connection::ReceiveResult Connection::parse(std::string_view input, std::size_t&
 bool Connection::reserve_body_memory() {
   const std::uint64_t size = request_->body.size();
   const std::size_t header = request_->header_bytes();
-  const bool large = std::max(size, parser_->declared_body_size()) > Server::kSmallBodyBytes;
+  const bool large = std::max(size, parser_->declared_body_size()) > Server::kMaxSmallBodyBytes;
   if (large && !admitted_) {
     if (const auto& admit = manager_->options().admit_large_body) {
       manager_->router().match(*request_);  // the error names the route
@@ -205,7 +205,7 @@ Connection::ReceiveResult Connection::reject(RequestError rejection) {
 
 // An invalid request may be the PROXY header of a proxy that is not trusted.
 Connection::ReceiveResult Connection::reject_request_line(std::string_view line, RequestError rejection) {
-  if (!from_trusted_proxy_ && is_proxy_header(line)) {
+  if (!from_trusted_proxy_ && is_proxy_protocol_header(line)) {
     manager_->log_untrusted_proxy(remote_address_);
     rejection = {400, errors::ProxyNotTrusted{.address = remote_address_}};
   }

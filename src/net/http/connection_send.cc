@@ -21,7 +21,7 @@ constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::string_view kLastChunk = "0\r\n\r\n";
 
 Response error_response(unsigned status, const Error& error, std::string_view request_id) {
-  return Response::error(status, restore_error(status_to_error_code(status), error.reason, error.values, error.message),
+  return Response::error(status, error_from_fields(status_to_error_code(status), error.reason, error.values, error.message),
                          request_id);
 }
 
@@ -65,11 +65,11 @@ const Handler* Connection::route_request() {
   if (match.handler != nullptr) {
     if (!offloaded_ && manager_->options().on_health_probe && manager_->is_health_probe_path(match.pattern))
       manager_->options().on_health_probe(*request_);
-    if (offloaded_ || !manager_->can_offload()) return match.handler;
-    bounded_cost_read_ =
+    if (offloaded_ || !manager_->can_offload_requests()) return match.handler;
+    cheap_read_request_ =
         match.cost == HandlerCost::bounded && request_->method != Method::put;  // long polls can be POST
     offloaded_ = match.cost == HandlerCost::unbounded ||
-                 request_->target.size() + request_->body.size() > Server::kSmallRequestBytes;
+                 request_->target.size() + request_->body.size() > Server::kMaxInlineRequestBytes;
     if (offloaded_) return nullptr;
     request_->deferral_ = Request::DeferralState::allowed;
     return match.handler;

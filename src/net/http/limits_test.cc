@@ -27,7 +27,7 @@ struct HttpLimits : ServerTest {
   unsigned rejection(std::string_view bytes, bool late = false) {
     RawClient client(port());
     client.send(bytes);
-    if (late) advance_until_readable(client);
+    if (late) advance_clock_until_readable(client);
     const RawResponse response = client.read_response();
     EXPECT_EQ(response.header("Connection"), "close") << bytes.substr(0, 200);
     EXPECT_EQ(response.header("Content-Type"), "application/json") << bytes.substr(0, 200);
@@ -238,7 +238,7 @@ TEST_F(HttpLimits, StartsATimeoutWithItsPhaseAndNotWithTheLastSweep) {
   client.send("GET /hello HTTP/1.1\r\n");
   clock.advance(std::chrono::seconds(1100));
   release.set_value();
-  advance_and_sweep(milliseconds(40));
+  advance_clock_and_check_timeouts(milliseconds(40));
   EXPECT_EQ(client.round_trip("Host: a\r\n\r\n").status, 200U);
 }
 
@@ -254,7 +254,7 @@ TEST_F(HttpLimits, ClosesIdleConnectionsWithoutAResponse) {
   RawClient never(port()), once(port());
   EXPECT_EQ(once.round_trip("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").status, 200U);
   for (RawClient* client : {&never, &once}) {
-    advance_until_readable(*client);
+    advance_clock_until_readable(*client);
     EXPECT_TRUE(client->is_at_eof());
   }
 }
@@ -282,7 +282,7 @@ TEST_F(HttpLimits, RenewsTheTimeoutForEachPartOfALargeResponse) {
   for (int i = 0; i < 16; ++i) {
     EXPECT_EQ(client.read_bytes(4u << 20).size(), 4u << 20);
     connection_count();  // the kernel has accepted connections for the free places
-    advance_and_sweep(milliseconds(40));
+    advance_clock_and_check_timeouts(milliseconds(40));
   }
   EXPECT_EQ(client.round_trip("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n").body, "hello");
 }
@@ -328,7 +328,7 @@ TEST_F(HttpLimits, ChecksPermissionBeforeAcceptingALargeBody) {
     return fail(Code::unauthenticated, "who are you?");
   };
   start();
-  constexpr auto kSmall = Server::kSmallBodyBytes;
+  constexpr auto kSmall = Server::kMaxSmallBodyBytes;
   const std::string head = "PUT /echo HTTP/1.1\r\nHost: a\r\n";
   const std::string chunks = "Transfer-Encoding: chunked\r\n\r\n";
   const std::string large(100'000, 'x');

@@ -32,11 +32,11 @@ class MemoryReservation {
   std::uint64_t bytes() const { return bytes_; }
 
   // Grows the reservation to at least `bytes`. Returns false and changes nothing if the budget's total usage would
-  // exceed `max_bytes`. Always pass the same budget.
-  bool try_grow_to(MemoryBudget& budget, std::uint64_t bytes, std::uint64_t max_bytes) {
+  // exceed `budget_limit_bytes`. Always pass the same budget.
+  bool try_grow_to(MemoryBudget& budget, std::uint64_t bytes, std::uint64_t budget_limit_bytes) {
     if (bytes <= bytes_) return true;
     const std::uint64_t extra = bytes - bytes_;
-    if (budget.used_bytes.fetch_add(extra, std::memory_order_relaxed) + extra > max_bytes) {
+    if (budget.used_bytes.fetch_add(extra, std::memory_order_relaxed) + extra > budget_limit_bytes) {
       budget.used_bytes.fetch_sub(extra, std::memory_order_relaxed);
       return false;
     }

@@ -20,7 +20,7 @@
 namespace cc::http {
 
 // A `bounded` handler occupies its I/O thread for at most about 0.1 ms on a request of up to
-// Server::kSmallRequestBytes. It passes larger work to a worker or calls Request::try_defer_to_background().
+// Server::kMaxInlineRequestBytes. It passes larger work to a worker or calls Request::try_defer_to_background().
 enum class HandlerCost : unsigned char { unbounded, bounded };
 
 class Router {

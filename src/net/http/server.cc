@@ -21,18 +21,18 @@ struct Server::Impl {
 Server::Server(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Server::~Server() = default;
 
-Result<std::unique_ptr<Server>> Server::listen(asio::io_context& context, Options options, const Router& router,
+Result<std::unique_ptr<Server>> Server::listen(asio::io_context& io_context, Options options, const Router& router,
                                                ResourceUsage& usage, const Clock& clock) {
-  auto impl = std::make_unique<Impl>(context, std::move(options), router, usage, clock);
+  auto impl = std::make_unique<Impl>(io_context, std::move(options), router, usage, clock);
   const Options& listen_options = impl->connections.options();
   TRYV(impl->listener.open(listen_options.host, listen_options.port, listen_options.port_setting_name));
   return std::unique_ptr<Server>(new Server(std::move(impl)));
 }
 
-std::unique_ptr<Server> Server::create_background_server(asio::io_context& context, Options options,
+std::unique_ptr<Server> Server::create_background_server(asio::io_context& io_context, Options options,
                                                          const Router& router, ResourceUsage& usage,
                                                          const Clock& clock) {
-  return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(context, std::move(options), router, usage, clock)));
+  return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(io_context, std::move(options), router, usage, clock)));
 }
 
 std::uint16_t Server::port() const {

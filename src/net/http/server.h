@@ -4,7 +4,7 @@
 //
 // An expensive request must not delay the thread's other connections. Its connection therefore moves to a background
 // server, which has the same routes on another thread, and returns after the response. This happens if the route is
-// HandlerCost::unbounded, the request exceeds kSmallRequestBytes, or the handler calls
+// HandlerCost::unbounded, the request exceeds kMaxInlineRequestBytes, or the handler calls
 // Request::try_defer_to_background(). Reads on bounded routes come from applications, and get a second background
 // server so that they never wait behind other work. That server also compresses large responses.
 #pragma once
@@ -70,8 +70,8 @@ using ResponseCallback = std::function<void(std::string_view route, Method metho
 // Not thread-safe: once the I/O thread is running, call the methods only on that thread.
 class Server {
  public:
-  static constexpr std::uint64_t kSmallBodyBytes = 16u << 10;
-  static constexpr std::size_t kSmallRequestBytes = 1u << 10;  // Applies to the target and body together.
+  static constexpr std::uint64_t kMaxSmallBodyBytes = 16u << 10;
+  static constexpr std::size_t kMaxInlineRequestBytes = 1u << 10;  // Applies to the target and body together.
 
   struct Options {
     std::string host = "127.0.0.1";
@@ -79,13 +79,13 @@ class Server {
     std::string_view port_setting_name = "server.port";  // The setting to mention if listening fails.
     ServerLimits limits;
     bool compression_enabled = true;
-    // If set, compresses responses that have a Response::config_release(), which allows caching the result.
-    std::function<Task<>(const Request&, Response&)> release_compressor = {};
-    // Called before sending any response that needs_secret_guard(), and may replace it. Such responses are never
+    // If set, compresses responses that have a Response::body_release(), which allows caching the result.
+    std::function<Task<>(const Request&, Response&)> compress_release_response = {};
+    // Called before sending any response that needs_secret_response_filter(), and may replace it. Such responses are never
     // compressed. If this is null, they are replaced by a 500.
-    std::function<Task<>(const Request&, Response&)> secret_guard = {};
+    std::function<Task<>(const Request&, Response&)> secret_response_filter = {};
     std::shared_ptr<TlsContext> tls;  // Null disables TLS.
-    // Called before receiving a body larger than kSmallBodyBytes. An error rejects the request without running its
+    // Called before receiving a body larger than kMaxSmallBodyBytes. An error rejects the request without running its
     // handler.
     std::function<Result<>(const Request&)> admit_large_body;
     ResponseCallback on_response;
@@ -101,12 +101,12 @@ class Server {
     // Called before the handler on each request for one of `health_probe_paths`.
     std::function<void(const Request&)> on_health_probe{};
   };
-  // Opens the listening socket. Fails with unavailable if the port is in use. `context`, `router`, `usage` and `clock`
+  // Opens the listening socket. Fails with unavailable if the port is in use. `io_context`, `router`, `usage` and `clock`
   // must outlive the server.
-  static Result<std::unique_ptr<Server>> listen(asio::io_context& context, Options options, const Router& router,
+  static Result<std::unique_ptr<Server>> listen(asio::io_context& io_context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
   // Creates a server without a listening socket, for use with set_background_servers().
-  static std::unique_ptr<Server> create_background_server(asio::io_context& context, Options options,
+  static std::unique_ptr<Server> create_background_server(asio::io_context& io_context, Options options,
                                                           const Router& router, ResourceUsage& usage,
                                                           const Clock& clock);
   ~Server();  // REQUIRES: stop() has completed, or the io_context no longer runs.

@@ -288,7 +288,7 @@ TEST_F(HttpServer, AnswersAClientThatHasClosedItsSendingSide) {
   start();
   RawClient client(port());
   client.send(get("/hello") + get("/hello"));
-  client.finish_sending();
+  client.shutdown_write();
   EXPECT_EQ(client.read_response().body, "hello");
   EXPECT_EQ(client.read_response().body, "hello");
   EXPECT_TRUE(client.is_at_eof());

@@ -83,7 +83,7 @@ class RawClient {
     for (const char c : bytes)
       send({&c, 1});
   }
-  void finish_sending() { ::shutdown(socket_, SHUT_WR); }
+  void shutdown_write() { ::shutdown(socket_, SHUT_WR); }
   void close() {
     if (socket_ >= 0) ::close(socket_);
     socket_ = -1;
@@ -95,7 +95,7 @@ class RawClient {
   }
 
   // Appends more bytes to the buffer. Returns false if the server has closed the connection.
-  bool receive() {
+  bool fill_buffer() {
     char buffer[65536];
     const ssize_t bytes_read = ::recv(socket_, buffer, sizeof buffer, 0);
     if (bytes_read < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
@@ -108,17 +108,17 @@ class RawClient {
   std::string read_until(std::string_view delimiter) {
     for (;;) {
       if (const auto pos = received_.find(delimiter); pos != std::string::npos) return take(pos + delimiter.size());
-      if (!receive()) return take(received_.size());
+      if (!fill_buffer()) return take(received_.size());
     }
   }
   std::string read_bytes(std::size_t count) {
-    while (received_.size() < count && receive()) {
+    while (received_.size() < count && fill_buffer()) {
     }
     return take(std::min(count, received_.size()));
   }
   // Receives everything until the server closes the connection.
   std::string read_to_end() {
-    while (receive()) {
+    while (fill_buffer()) {
     }
     return take(received_.size());
   }
@@ -202,7 +202,7 @@ struct ServerTest : ::testing::Test {
   }
   // Advances the clock, and blocks until a sweep has checked all connections.
   // REQUIRES: options.limits.body_timeout <= `duration`
-  void advance_and_sweep(std::chrono::milliseconds duration) {
+  void advance_clock_and_check_timeouts(std::chrono::milliseconds duration) {
     RawClient probe(port());
     const auto before = usage.request_memory.used_bytes.load();
     probe.send("PUT /probe HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx");
@@ -211,7 +211,7 @@ struct ServerTest : ::testing::Test {
     EXPECT_EQ(probe.read_response().status, 408U);
   }
   // Advances the clock until the server sends something to `client`, or closes the connection.
-  void advance_until_readable(RawClient& client) {
+  void advance_clock_until_readable(RawClient& client) {
     wait_until([&] {
       clock.advance(std::chrono::milliseconds(20));
       return client.is_readable();

@@ -44,7 +44,7 @@ std::string render_sentinel_config(const PlaygroundSpec& spec, const std::string
 
 }  // namespace
 
-ComponentGroup make_caches(const PlaygroundSpec& spec) {
+ComponentGroup make_cache_components(const PlaygroundSpec& spec) {
   ComponentGroup group;
   const auto add = [&](const std::string& name, const char* file, std::string content) -> Component& {
     const Path directory = spec.directory / name;

@@ -7,15 +7,15 @@
 
 namespace cc::playground {
 
-std::string PlaygroundSpec::endpoint(const std::string& name) const {
-  return fmt::format("127.0.0.1:{}", port(name));
+std::string PlaygroundSpec::endpoint(const std::string& port_name) const {
+  return fmt::format("127.0.0.1:{}", port(port_name));
 }
 
-std::string PlaygroundSpec::join_endpoints(std::string_view name, unsigned count, char separator) const {
+std::string PlaygroundSpec::join_endpoints(std::string_view name_prefix, unsigned count, char separator) const {
   std::string result;
   for (unsigned number = 1; number <= count; ++number) {
     if (number > 1) result += separator;
-    result += endpoint(indexed_name(name, number));
+    result += endpoint(indexed_name(name_prefix, number));
   }
   return result;
 }
@@ -29,9 +29,9 @@ void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSp
 }
 
 ComponentGroup make_all_components(const PlaygroundSpec& spec) {
-  if (!spec.layout.full_stack) return make_nodes(spec);
+  if (!spec.layout.full_stack) return make_node_components(spec);
   ComponentGroup result;
-  for (const auto make : {make_load_balancers, make_nodes, make_databases, make_caches, make_monitoring}) {
+  for (const auto make : {make_load_balancer_components, make_node_components, make_database_components, make_cache_components, make_monitoring_components}) {
     ComponentGroup group = make(spec);
     std::ranges::move(group.components, std::back_inserter(result.components));
     std::ranges::move(group.files, std::back_inserter(result.files));

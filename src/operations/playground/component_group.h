@@ -24,11 +24,11 @@ struct PlaygroundSpec {
   // A certificate for 127.0.0.1 and localhost, shared by all servers of a full playground.
   deploy::StandaloneCertificate certificate = {};
 
-  Port port(const std::string& name) const { return layout.ports.at(name); }
+  Port port(const std::string& port_name) const { return layout.ports.at(port_name); }
   Path ca_file() const { return directory / "secrets/tls/ca.pem"; }
-  std::string endpoint(const std::string& name) const;                                      // "127.0.0.1:15432"
+  std::string endpoint(const std::string& port_name) const;                                      // "127.0.0.1:15432"
   // Joins the endpoints of the components numbered 1 to `count`, such as "node1" and "node2".
-  std::string join_endpoints(std::string_view name, unsigned count, char separator) const;
+  std::string join_endpoints(std::string_view name_prefix, unsigned count, char separator) const;
 };
 
 struct ComponentFile {
@@ -50,11 +50,11 @@ struct ComponentGroup {
 inline constexpr std::string_view kDatabaseName = "config_center", kDatabaseRole = "config_center";
 inline constexpr std::string_view kRedisPrimaryName = "config-center";  // the name of Redis's primary in the Sentinels
 
-ComponentGroup make_load_balancers(const PlaygroundSpec& spec);  // HAProxy
-ComponentGroup make_nodes(const PlaygroundSpec& spec);
-ComponentGroup make_databases(const PlaygroundSpec& spec);  // PostgreSQL
-ComponentGroup make_caches(const PlaygroundSpec& spec);     // Redis, Sentinels
-ComponentGroup make_monitoring(
+ComponentGroup make_load_balancer_components(const PlaygroundSpec& spec);  // HAProxy
+ComponentGroup make_node_components(const PlaygroundSpec& spec);
+ComponentGroup make_database_components(const PlaygroundSpec& spec);  // PostgreSQL
+ComponentGroup make_cache_components(const PlaygroundSpec& spec);     // Redis, Sentinels
+ComponentGroup make_monitoring_components(
     const PlaygroundSpec& spec);  // Prometheus, Alertmanager; exporters and Grafana if installed
 
 // All components of the layout.

@@ -90,7 +90,7 @@ std::string render_roles_sql(const PlaygroundSpec& spec) {
       "GRANT pg_monitor TO {4};\n"
       "CREATE DATABASE {5} OWNER {0};\n",
       kDatabaseRole, spec.secrets.database_password, deploy::kReplicationRole, spec.secrets.replication_password,
-      deploy::kExporterRole, kDatabaseName);
+      deploy::kPostgresExporterRole, kDatabaseName);
   for (unsigned number = 2; number <= kDatabaseCount; ++number)
     text += fmt::format("SELECT pg_create_physical_replication_slot('{}');\n", indexed_name("postgres", number));
   return text;
@@ -98,7 +98,7 @@ std::string render_roles_sql(const PlaygroundSpec& spec) {
 
 }  // namespace
 
-ComponentGroup make_databases(const PlaygroundSpec& spec) {
+ComponentGroup make_database_components(const PlaygroundSpec& spec) {
   ComponentGroup group;
   for (unsigned number = 1; number <= kDatabaseCount; ++number) {
     const std::string name = indexed_name("postgres", number);

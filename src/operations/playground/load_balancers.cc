@@ -18,7 +18,7 @@ deploy::HaproxyConfig make_haproxy_config(const PlaygroundSpec& spec, const std:
       .default_server_arguments = fmt::format("ssl verify required ca-file {}", (directory / "ca.pem").string()),
       .is_edge_proxy = true};
   deploy::HaproxyProtocol nacos{
-      .name = "nacos", .is_grpc = true, .binds = {bind(deploy::nacos_grpc_port(spec.port(name)), true)}};
+      .name = "nacos", .is_grpc = true, .bind_lines = {bind(deploy::nacos_grpc_port(spec.port(name)), true)}};
   for (unsigned number = 1; number <= spec.layout.node_count; ++number) {
     const std::string node = indexed_name("node", number);
     config.nodes.push_back(
@@ -51,12 +51,12 @@ frontend statistics
       fmt::arg("tls_options", deploy::haproxy_tls_options()),
       fmt::arg("balancing", deploy::render_haproxy_sections(make_haproxy_config(spec, name, directory))),
       fmt::arg("statistics", spec.endpoint(name + ".statistics")), fmt::arg("metrics", deploy::kBalancerMetricsPath),
-      fmt::arg("page", deploy::kBalancerStatsPath), fmt::arg("backend", deploy::kBalancerBackend));
+      fmt::arg("page", deploy::kBalancerStatsPath), fmt::arg("backend", deploy::kBalancerBackendName));
 }
 
 }  // namespace
 
-ComponentGroup make_load_balancers(const PlaygroundSpec& spec) {
+ComponentGroup make_load_balancer_components(const PlaygroundSpec& spec) {
   ComponentGroup group;
   for (unsigned number = 1; number <= kBalancerCount; ++number) {
     const std::string name = indexed_name("haproxy", number);

@@ -123,7 +123,7 @@ void add_exporters(ComponentGroup& group, const PlaygroundSpec& spec) {
     add_exporter(group, spec, "prometheus-postgres-exporter", server + "-exporter", server + ".exporter",
                  "--web.listen-address",
                  {{"DATA_SOURCE_NAME", fmt::format("postgresql://{}:{}@{}/postgres?sslmode=verify-full&sslrootcert={}",
-                                                   deploy::kExporterRole, spec.secrets.database_password,
+                                                   deploy::kPostgresExporterRole, spec.secrets.database_password,
                                                    spec.endpoint(server), spec.ca_file().string())}},
                  {server});
   }
@@ -142,10 +142,10 @@ void add_grafana(ComponentGroup& group, const PlaygroundSpec& spec) {
   if (!spec.programs.contains("grafana-server")) return;
   const Path directory = spec.directory / "grafana";
   group.files.push_back({.path = directory / "provisioning/datasources/playground.yml",
-                         .content = deploy::render_datasources({}, "http://" + spec.endpoint("prometheus"),
+                         .content = deploy::render_grafana_datasources({}, "http://" + spec.endpoint("prometheus"),
                                                                "http://" + spec.endpoint("alertmanager"))});
   group.files.push_back({.path = directory / "provisioning/dashboards/playground.yml",
-                         .content = deploy::render_dashboard_provider((directory / "dashboards").string())});
+                         .content = deploy::render_grafana_dashboard_provider((directory / "dashboards").string())});
   for (deploy::TextFile& dashboard : deploy::render_dashboards({}))
     group.files.push_back({.path = directory / "dashboards" / dashboard.name, .content = std::move(dashboard.content)});
   group.components.push_back({.name = "grafana",
@@ -166,7 +166,7 @@ void add_grafana(ComponentGroup& group, const PlaygroundSpec& spec) {
 
 }  // namespace
 
-ComponentGroup make_monitoring(const PlaygroundSpec& spec) {
+ComponentGroup make_monitoring_components(const PlaygroundSpec& spec) {
   ComponentGroup group;
   add_prometheus(group, spec);
   add_alertmanager(group, spec);

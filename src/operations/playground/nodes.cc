@@ -73,7 +73,7 @@ std::string render_node_config(const PlaygroundSpec& spec, unsigned number, cons
 
 }  // namespace
 
-ComponentGroup make_nodes(const PlaygroundSpec& spec) {
+ComponentGroup make_node_components(const PlaygroundSpec& spec) {
   ComponentGroup group;
   for (unsigned number = 1; number <= spec.layout.node_count; ++number) {
     const std::string name = indexed_name("node", number);

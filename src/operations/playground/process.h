@@ -17,7 +17,7 @@ namespace cc::playground {
 Result<pid_t> spawn_process(const Component& component, const Path& log_path);
 
 struct ProcessExit {
-  ErrorValue description;       // "exit status 1", "signal 9 (Killed)"
+  MessageArg description;       // "exit status 1", "signal 9 (Killed)"
   bool self_terminated = true;  // false: ended by a signal of another process
 };
 // Returns how the process exited, or nullopt while it runs. Kills the remaining processes of its group.

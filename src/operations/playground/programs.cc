@@ -22,8 +22,8 @@
 namespace cc::playground {
 namespace {
 
-const std::array<Program, 11>& all_programs() {
-  static const std::array<Program, 11> programs{{{"haproxy", "haproxy"},
+const std::array<ExternalProgram, 11>& all_programs() {
+  static const std::array<ExternalProgram, 11> programs{{{"haproxy", "haproxy"},
                                                  {"initdb", "postgresql"},
                                                  {"postgres", "postgresql"},
                                                  {"pg_basebackup", "postgresql"},
@@ -66,9 +66,9 @@ std::vector<Path> search_directories() {
   return directories;
 }
 
-std::vector<std::string> package_names(const std::vector<Program>& programs) {
+std::vector<std::string> package_names(const std::vector<ExternalProgram>& programs) {
   std::vector<std::string> packages;
-  for (const Program& program : programs)
+  for (const ExternalProgram& program : programs)
     if (std::ranges::find(packages, program.package) == packages.end()) packages.push_back(program.package);
   return packages;
 }
@@ -85,17 +85,17 @@ Result<> run_apt(std::vector<std::string> arguments) {
 
 }  // namespace
 
-std::vector<Program> ProgramInventory::missing_programs(bool optional) const {
-  std::vector<Program> result;
+std::vector<ExternalProgram> ProgramInventory::missing_programs(bool is_optional) const {
+  std::vector<ExternalProgram> result;
   std::ranges::copy_if(missing, std::back_inserter(result),
-                       [&](const Program& program) { return program.is_optional == optional; });
+                       [&](const ExternalProgram& program) { return program.is_optional == is_optional; });
   return result;
 }
 
 ProgramInventory find_programs() {
   ProgramInventory programs;
   const std::vector<Path> directories = search_directories();
-  for (const Program& program : all_programs()) {
+  for (const ExternalProgram& program : all_programs()) {
     const auto found = std::ranges::find_if(
         directories, [&](const Path& directory) { return ::access((directory / program.name).c_str(), X_OK) == 0; });
     if (found == directories.end()) {
@@ -111,7 +111,7 @@ Result<> check_programs_installed(const ProgramInventory& programs) {
   const auto missing = programs.missing_programs(false);
   if (missing.empty()) return {};
   Error error = errors::PlaygroundProgramsMissing{};
-  for (const Program& program : missing)
+  for (const ExternalProgram& program : missing)
     error = std::move(error).with_advice(
         errors::OnIndentedLine{.text = errors::ProgramOfPackage{.program = program.name, .package = program.package}});
   const std::string packages = fmt::to_string(fmt::join(package_names(missing), " "));
@@ -119,9 +119,9 @@ Result<> check_programs_installed(const ProgramInventory& programs) {
 }
 
 Result<> install_missing_programs(const ProgramInventory& programs) {
-  std::vector<Program> to_install = programs.missing;
+  std::vector<ExternalProgram> to_install = programs.missing;
   std::erase_if(to_install,
-                [](const Program& program) { return program.package == "grafana"; });  // not a Debian package
+                [](const ExternalProgram& program) { return program.package == "grafana"; });  // not a Debian package
   if (to_install.empty()) return {};
   TRYV(run_apt({"apt-get", "update", "-qq"}));
   std::vector<std::string> command{"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-y",

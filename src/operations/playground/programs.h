@@ -9,7 +9,7 @@
 
 namespace cc::playground {
 
-struct Program {
+struct ExternalProgram {
   std::string name;     // "haproxy"
   std::string package;  // "haproxy"; as apt-get knows it
   bool is_optional = false;
@@ -17,11 +17,11 @@ struct Program {
 
 struct ProgramInventory {
   std::map<std::string, std::string> paths_by_name;  // paths of the installed programs, by name
-  std::vector<Program> missing;
+  std::vector<ExternalProgram> missing;
 
   bool contains(const std::string& name) const { return paths_by_name.contains(name); }
   const std::string& path(const std::string& name) const { return paths_by_name.at(name); }
-  std::vector<Program> missing_programs(bool optional) const;
+  std::vector<ExternalProgram> missing_programs(bool is_optional) const;
 };
 
 // Finds all programs for a full playground, in $PATH and in Debian's directories for administration programs and

@@ -147,7 +147,7 @@ void Supervisor::record_exit(std::size_t index, const ProcessExit& exit_info) {
   statuses_[index].exit_reason =
       last_log_line.empty()
           ? exit_info.description
-          : ErrorValue(errors::ProcessExitWithLog{.how = exit_info.description, .line = last_log_line});
+          : MessageArg(errors::ProcessExitWithLog{.how = exit_info.description, .line = last_log_line});
   set_state(index, ComponentState::exited);
 }
 

@@ -23,7 +23,7 @@ struct ComponentStatus {
   pid_t pid = 0;  // Zero if not running.
   unsigned restart_count = 0;             // since the start of the playground
   SteadyTime state_changed_at{};          // when it entered this state
-  std::optional<ErrorValue> exit_reason;  // after an exit: the exit status, and the last line of its log
+  std::optional<MessageArg> exit_reason;  // after an exit: the exit status, and the last line of its log
 };
 
 // Not thread-safe: all calls, including the destructor, must come from the thread that created it. If that thread

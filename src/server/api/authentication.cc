@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 #include "server/api/errors.h"
 #include "server/api/request_fingerprint.h"
 #include "server/identity/allowed_hosts.h"
@@ -46,7 +46,7 @@ Result<std::string> parse_emergency_reason(const http::Request& request) {
 // If a proxy has changed the Host header, the name used by its client is accepted as well. A web page can send such a
 // header, too, but gains nothing.
 Result<> check_host(const service::ServiceContext& services, const http::Request& request) {
-  const identity::AuthPolicy& policy = services.user_directory->policy();
+  const identity::AuthPolicy& policy = services.user_directory->auth_policy();
   if (!services.user_directory->anonymous_caller().has_permission_anywhere(Permission::read)) return {};
   for (const char* header : {"Host", "X-Forwarded-Host"}) {
     if (request.header(header).empty()) continue;
@@ -67,10 +67,10 @@ Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext
   if (!is_read_request(request)) {
     TRY(ctx.idempotency_key, parse_idempotency_key(request));
     TRY(ctx.emergency_reason, parse_emergency_reason(request));
-    if (const auto run = request.header(kPipelineHeader); !run.empty()) ctx.pipeline = parse_pipeline_header(run);
+    if (const auto run = request.header(kCiPipelineHeader); !run.empty()) ctx.ci_pipeline_run = parse_ci_pipeline_header(run);
   }
   const Timestamp now = services.clock.wall_time();
-  auto session = open_session(services, request, authorization, now);
+  auto session = authenticate_session(services, request, authorization, now);
   if (!session) {
     audit_auth_failure(services, request, session.error());
     return fail(std::move(session).error());
@@ -86,17 +86,17 @@ bool has_instance_headers(const http::Request& request) {
 }
 
 void record_request_read(service::ServiceContext& services, const http::Request& request,
-                         const service::Requester& requester, const Release& release, ReadKind kind) {
+                         const service::Requester& requester, const Release& release, ConditionalReadMode kind) {
   // A HEAD request receives no content, and a tool that requests encrypted values is only editing it.
-  if (request.method == http::Method::head || (requester.is_possibly_tool && requests_encrypted_values(request)))
+  if (request.method == http::Method::head || (requester.is_possibly_admin_tool && requests_encrypted_values(request)))
     return;
   service::record_instance_read(services, requester, release,
-                                kind == ReadKind::infer_from_header && request.header("If-None-Match").empty());
+                                kind == ConditionalReadMode::infer_from_header && request.header("If-None-Match").empty());
 }
 
 }  // namespace
 
-Result<service::SessionPtr> open_session(service::ServiceContext& services, const http::Request& request,
+Result<service::SessionPtr> authenticate_session(service::ServiceContext& services, const http::Request& request,
                                          std::string_view authorization, Timestamp now) {
   if (authorization.empty()) TRYV(check_host(services, request));
   return services.sessions.get_or_create(services.user_directory, authorization, request.remote_address, now);
@@ -107,7 +107,7 @@ bool is_read_request(const http::Request& request) {
 }
 
 void audit_auth_failure(service::ServiceContext& services, const http::Request& request, const Error& error) {
-  services.audit.record({.time = services.clock.wall_time(),
+  services.audit_writer.record({.time = services.clock.wall_time(),
                          .actor = "anonymous",
                          .client_ip = request.remote_address,
                          .request_id = request.request_id,
@@ -130,15 +130,15 @@ service::RequestContext make_unauthenticated_context(const service::ServiceConte
 }
 
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
-                                             std::string_view authorization, FingerprintSource fingerprint_source) {
+                                             std::string_view authorization, RequestFingerprintSource fingerprint_source) {
   auto ctx = authenticate_unthrottled(services, request, authorization);
   if (ctx && request.is_deferred()) return ctx;  // a read, which was counted before it was deferred
   const auto admitted =
       ctx ? ctx->session->check_rate_limit(services.clock)
           : services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now());
   if (!admitted) return fail(admitted.error());
-  if (ctx && !is_read_request(request) && fingerprint_source == FingerprintSource::request)
-    set_fingerprints(*ctx, services, request);
+  if (ctx && !is_read_request(request) && fingerprint_source == RequestFingerprintSource::request)
+    set_request_fingerprints(*ctx, services, request);
   return ctx;
 }
 
@@ -158,13 +158,13 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
                                                              service::ReadConsistency consistency) {
   // Callers without any read permission are rejected immediately: waiting, they would use the slots of other callers.
   const bool is_anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
-  if (!consistency.is_requested() || (is_anonymous && !ctx.caller->has_permission_anywhere(Permission::read)))
+  if (!consistency.has_requirements() || (is_anonymous && !ctx.caller->has_permission_anywhere(Permission::read)))
     co_return std::move(ctx);
   CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, consistency));
   CO_TRY(service::RequestContext refreshed, authenticate_unthrottled(services, request, authorization));
   refreshed.deadline = ctx.deadline;
-  refreshed.fingerprint = ctx.fingerprint;
-  refreshed.previous_fingerprint = ctx.previous_fingerprint;
+  refreshed.request_fingerprint = ctx.request_fingerprint;
+  refreshed.previous_request_fingerprint = ctx.previous_request_fingerprint;
   co_return std::move(refreshed);
 }
 
@@ -200,34 +200,34 @@ service::Requester make_requester(const http::Request& request, const identity::
           .instance_name = request.header(kInstanceHeader),
           .user_agent = request.header("User-Agent"),
           .instance = std::move(instance),
-          .is_possibly_tool = (protocol == kNativeProtocol || might_be_pipeline) && !has_instance_headers(request),
+          .is_possibly_admin_tool = (protocol == kNativeProtocolName || might_be_pipeline) && !has_instance_headers(request),
           .requested_names = {.datacenter = protocol == "consul" ? requested_datacenter(request) : std::string()}};
 }
 
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
-                          ReadKind kind, const service::RequestedNames& names) {
-  if (!service::should_record_instance_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
+                          ConditionalReadMode kind, const service::RequestedScopeNames& names) {
+  if (!service::should_record_instance_read(services, service::get_requester_id(ctx), service::hash_instance(ctx.instance),
                                             release.address_text, release.revision, services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, protocol, ctx.instance);
-  if (names != service::RequestedNames{}) requester.requested_names = names;
+  if (names != service::RequestedScopeNames{}) requester.requested_names = names;
   record_request_read(services, request, requester, release, kind);
 }
 
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
-                          const service::RequestContext& ctx, const service::SelectedSources& sources,
-                          std::string_view protocol, const service::RequestedNames& names) {
+                          const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
+                          std::string_view protocol, const service::RequestedScopeNames& names) {
   for (const ReleasePtr& release : sources.releases)
-    record_instance_read(services, request, ctx, *release, protocol, ReadKind::infer_from_header, names);
+    record_instance_read(services, request, ctx, *release, protocol, ConditionalReadMode::infer_from_header, names);
 }
 
-ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view address,
+ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view config_address,
                          std::string_view authorization, std::string_view protocol) {
-  ReleasePtr release = services.view.find(address);
+  ReleasePtr release = services.view.find(config_address);
   if (!release || release->deleted) return nullptr;
   const Timestamp now = services.clock.wall_time();
-  const auto session = open_session(services, request, authorization, now);
+  const auto session = authenticate_session(services, request, authorization, now);
   if (!session) return nullptr;
   const auto& caller = (*session)->resolve_caller(services.user_directory, now);
   if (!caller ||
@@ -238,13 +238,13 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
     instance = identify_native_instance(request, **caller);
     release = release->gray_releases->select_release(release, *instance);
   }
-  if (release->secret || release->revealed_copy) {
+  if (release->is_secret || release->revealed_copy) {
     if ((*caller)->kind != identity::Caller::Kind::access_key) return nullptr;
     if (!service::check_decryptable(release->revealed_copy ? *release->revealed_copy : *release)) return nullptr;
     service::RequestContext ctx;
     ctx.caller = *caller;
     ctx.secret_accesses = &request.secret_access_log;
-    if (!service::try_reveal_secret(ctx, release->address_text, release->number)) return nullptr;
+    if (!service::authorize_secret_reveal(ctx, release->address_text, release->number)) return nullptr;
   }
   // Must be the last check: the slow path decides whether the request is allowed, and then counts it itself.
   if (!(*session)->check_rate_limit(services.clock)) return nullptr;
@@ -256,22 +256,22 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
                                            release->revision, now)) {
     record_request_read(services, request,
                         make_requester(request, **caller, protocol, identify_native_instance(request, **caller)),
-                        *release, ReadKind::infer_from_header);
+                        *release, ConditionalReadMode::infer_from_header);
   }
   return release->revealed_copy && !requests_encrypted_values(request) ? release->revealed_copy : release;
 }
 
 bool requests_encrypted_values(const http::Request& request) {
   // Programs of 1.x send "sealed". Ignoring it would hand them plaintext where they expect ciphertext.
-  return request.header(kConfigValuesHeader) == "encrypted" || request.header(kConfigValuesHeader) == "sealed";
+  return request.header(kEncryptedValuesHeader) == "encrypted" || request.header(kEncryptedValuesHeader) == "sealed";
 }
 
-void mark_if_stale(const service::ServiceContext& services, http::Response& response) {
-  if (services.cluster->is_stale()) response.add_header("X-Config-Stale", "true");
+void mark_response_if_stale(const service::ServiceContext& services, http::Response& response) {
+  if (services.raft_cluster->is_local_node_stale()) response.add_header("X-Config-Stale", "true");
 }
 
 void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response) {
-  if (response.status <= 404 && response.header("X-Config-Stale").empty()) mark_if_stale(services, response);
+  if (response.status <= 404 && response.header("X-Config-Stale").empty()) mark_response_if_stale(services, response);
 }
 
 Task<http::Response> make_ready_task(http::Response response) {

@@ -25,18 +25,18 @@ void audit_auth_failure(service::ServiceContext& services, const http::Request& 
 
 // Returns the session for `authorization`, creating it if necessary. Rejects anonymous reads whose Host header is not a
 // known name of this node (see server/identity/allowed_hosts.h).
-Result<service::SessionPtr> open_session(service::ServiceContext& services, const http::Request& request,
+Result<service::SessionPtr> authenticate_session(service::ServiceContext& services, const http::Request& request,
                                          std::string_view authorization, Timestamp now);
 
 // Selects who sets RequestContext::fingerprint for a write. The handler must do so if the raw body does not identify
 // the request.
-enum class FingerprintSource : unsigned char { request, handler };
+enum class RequestFingerprintSource : unsigned char { request, handler };
 
 // Authenticates a request and returns its context. Authentication failures are audited. Fails with exhausted if the
 // caller is over its rate limit, so call it only once per request.
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
                                              std::string_view authorization,
-                                             FingerprintSource fingerprint_source = FingerprintSource::request);
+                                             RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
 // Returns a context whose caller and session are null.
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
                                                      const http::Request& request);
@@ -60,7 +60,7 @@ InstanceIdentity identify_client_instance(const http::Request& request, const id
 // Like identify_client_instance(), except that a user who sends neither header gets the main release.
 InstanceIdentity identify_native_instance(const http::Request& request, const identity::Caller& caller);
 
-inline constexpr std::string_view kNativeProtocol = "config-center";  // a value of Instance::protocol
+inline constexpr std::string_view kNativeProtocolName = "config-center";  // a value of Instance::protocol
 
 // Returns the datacenter named in a Consul request, or "".
 std::string requested_datacenter(const http::Request& request);
@@ -71,32 +71,32 @@ service::Requester make_requester(const http::Request& request, const identity::
                                   std::string_view protocol, InstanceIdentity instance);
 
 // Whether a read is conditional, which implies that the instance already had some content.
-enum class ReadKind : unsigned char {
+enum class ConditionalReadMode : unsigned char {
   infer_from_header,  // it is conditional if it has If-None-Match
   conditional,
 };
 // Records that the instance in `ctx` has read `release`. Very cheap if the same read was recorded recently.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
-                          ReadKind kind = ReadKind::infer_from_header, const service::RequestedNames& names = {});
+                          ConditionalReadMode kind = ConditionalReadMode::infer_from_header, const service::RequestedScopeNames& names = {});
 // Records a read of every config in a merged response.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
-                          const service::RequestContext& ctx, const service::SelectedSources& sources,
-                          std::string_view protocol, const service::RequestedNames& names = {});
+                          const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
+                          std::string_view protocol, const service::RequestedScopeNames& names = {});
 
 // With `X-Config-Values: encrypted` ("sealed" in 1.x), a caller who may see a config's encrypted values requests them
 // as published, without decryption.
-inline constexpr std::string_view kConfigValuesHeader = "X-Config-Values";
+inline constexpr std::string_view kEncryptedValuesHeader = "X-Config-Values";
 bool requests_encrypted_values(const http::Request& request);
 
 // The fast path for reads. Returns the release without copying it if the config exists and the caller may read it.
 // Otherwise returns null, and the handler must take the slow path, which reports the error.
-ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view address,
+ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view config_address,
                          std::string_view authorization, std::string_view protocol);
 
 // Sets X-Config-Stale if the data of this node may be older than what other nodes have acknowledged.
-void mark_if_stale(const service::ServiceContext& services, http::Response& response);
-// Implements http::Server::Options::on_error_response. Calls mark_if_stale() for statuses up to 404, because a stale
+void mark_response_if_stale(const service::ServiceContext& services, http::Response& response);
+// Implements http::Server::Options::on_error_response. Calls mark_response_if_stale() for statuses up to 404, because a stale
 // node may simply not know the credential, permission or object yet.
 void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response);
 

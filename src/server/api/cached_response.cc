@@ -19,7 +19,7 @@ http::ContentEncoding select_coding(const http::Request& request, const service:
 void set_encoded_body(const service::ServiceContext& services, const http::Request& request,
                       const service::ResponseCacheKey& key, http::Response& response,
                       service::CachedResponsePtr cached) {
-  // The body may have checksums or names of secrets. If a secret access was recorded, guard_secrets() adds the header.
+  // The body may have checksums or names of secrets. If a secret access was recorded, filter_secret_response() adds the header.
   if (key.has_secrets() && !request.secret_access_log.has_value()) response.add_header("Cache-Control", "no-transform");
   if (cached->compressed)
     response.add_header("Vary", "Accept-Encoding")
@@ -29,11 +29,11 @@ void set_encoded_body(const service::ServiceContext& services, const http::Reque
 
 }  // namespace
 
-identity::Owner application_owner(const ConfigAddress& address) {
+identity::QuotaOwner application_quota_owner(const ConfigAddress& address) {
   AccessKey key;
   key.environment = address.environment;
   key.applications = {address.application};
-  return identity::Owner::from_access_key(key);
+  return identity::QuotaOwner::from_access_key(key);
 }
 
 void set_cached_body(const service::ServiceContext& services, http::Response& response,
@@ -46,7 +46,7 @@ void set_cached_body(const service::ServiceContext& services, http::Response& re
 
 bool try_set_cached_body(service::ServiceContext& services, const http::Request& request,
                          service::ResponseCacheKey& key, http::Response& response) {
-  key.set_encoding(std::to_underlying(select_coding(request, key)));
+  key.set_content_encoding(std::to_underlying(select_coding(request, key)));
   service::CachedResponsePtr cached = service::find_cached_response(services, key);
   if (!cached) return false;
   set_encoded_body(services, request, key, response, std::move(cached));
@@ -54,29 +54,29 @@ bool try_set_cached_body(service::ServiceContext& services, const http::Request&
 }
 
 Task<Result<http::Response>> make_cached_response(service::ServiceContext& services, http::Request& request,
-                                                  http::Response response, CachedBodySpec body) {
-  if (try_set_cached_body(services, request, body.cache_key, response)) co_return response;
-  const http::ContentEncoding coding = select_coding(request, body.cache_key);
+                                                  http::Response response, CachedBodySpec body_spec) {
+  if (try_set_cached_body(services, request, body_spec.cache_key, response)) co_return response;
+  const http::ContentEncoding coding = select_coding(request, body_spec.cache_key);
   const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
-    TRY(std::string text, body.build_body());
+    TRY(std::string text, body_spec.build_body());
     std::string compressed = http::compress_if_smaller(text, coding);
     if (compressed.empty()) return service::CachedResponse{.bytes = std::move(text)};
     return service::CachedResponse{.bytes = std::move(compressed), .compressed = true};
   };
   const std::uint64_t cost =
-      body.estimated_bytes * (coding == http::ContentEncoding::identity ? 1 : kCompressionCostFactor);
+      body_spec.estimated_bytes * (coding == http::ContentEncoding::identity ? 1 : kCompressionCostFactor);
   CO_TRY(service::CachedResponsePtr cached,
-         co_await service::get_or_build_response(services, body.owner, body.cache_key, cost, build));
-  set_encoded_body(services, request, body.cache_key, response, std::move(cached));
-  if (response.owned_body_size() >= service::kLargeResponseBytes)
+         co_await service::get_or_build_response(services, body_spec.quota_owner, body_spec.cache_key, cost, build));
+  set_encoded_body(services, request, body_spec.cache_key, response, std::move(cached));
+  if (response.owned_body_size() >= service::kLargeResponseThresholdBytes)
     CO_TRYV(request.reserve_response_memory(response.owned_body_size()));
   co_return response;
 }
 
 Task<> compress_response(service::ServiceContext& services, const http::Request& request, http::Response& response) {
-  const Release& release = *response.config_release();
+  const Release& release = *response.body_release();
   service::ResponseCacheKey key("content");
-  key.add_source(&release).set_encoding(std::to_underlying(request.preferred_encoding));
+  key.add_release(&release).set_content_encoding(std::to_underlying(request.preferred_encoding));
   if (key.has_secrets()) co_return;
   const bool is_from_history = release.create_revision == 0;
   if (is_from_history) key.add_parameter(release.etag);
@@ -90,8 +90,8 @@ Task<> compress_response(service::ServiceContext& services, const http::Request&
     const std::uint64_t cost = response.body().size() * kCompressionCostFactor;
     // The caller is unknown here. A published release is compressed only once, so its application is charged. History
     // reads are unbounded, so they must not evict the application's responses or fill its queue.
-    const identity::Owner owner =
-        is_from_history ? identity::Owner::from_ip(request.remote_address) : application_owner(release.address);
+    const identity::QuotaOwner owner =
+        is_from_history ? identity::QuotaOwner::from_ip(request.remote_address) : application_quota_owner(release.address);
     cached = (co_await service::get_or_build_response(services, owner, key, cost, build)).value_or(nullptr);
   }
   if (!cached || !cached->compressed) co_return;

@@ -17,21 +17,21 @@ namespace cc::api {
 // Describes a cacheable body. The result of `build_body` must depend only on what `cache_key` covers.
 struct CachedBodySpec {
   service::ResponseCacheKey cache_key;
-  identity::Owner owner;              // see service::get_or_build_response()
+  identity::QuotaOwner quota_owner;              // see service::get_or_build_response()
   std::uint64_t estimated_bytes = 0;  // before compression
   std::function<Result<std::string>()> build_body;
 };
 
 // Returns the owner of the application's access keys. If the caller is unknown, this owner is charged for work that is
 // done once per published release.
-identity::Owner application_owner(const ConfigAddress& address);
+identity::QuotaOwner application_quota_owner(const ConfigAddress& address);
 
 // Completes `response`, which already has its status and headers, with the body in an encoding that the client accepts.
 // Bodies with secrets are never compressed: their size would help an attacker who controls another part to guess them.
 //
 // Returns the errors of `build_body` and service::get_or_build_response(), or unavailable if response memory runs out.
 Task<Result<http::Response>> make_cached_response(service::ServiceContext& services, http::Request& request,
-                                                  http::Response response, CachedBodySpec body);
+                                                  http::Response response, CachedBodySpec body_spec);
 
 // Sets the body and returns true on a cache hit. Use it to avoid preparing a `build_body` that is not needed.
 bool try_set_cached_body(service::ServiceContext& services, const http::Request& request,
@@ -42,7 +42,7 @@ bool try_set_cached_body(service::ServiceContext& services, const http::Request&
 void set_cached_body(const service::ServiceContext& services, http::Response& response,
                      service::CachedResponsePtr cached);
 
-// Implements http::Server::Options::release_compressor. Leaves the response uncompressed if it has secrets, or on any
+// Implements http::Server::Options::compress_release_response. Leaves the response uncompressed if it has secrets, or on any
 // error.
 Task<> compress_response(service::ServiceContext& services, const http::Request& request, http::Response& response);
 

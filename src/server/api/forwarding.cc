@@ -11,7 +11,7 @@
 #include "net/http/proxy/external_url.h"
 #include "server/api/authentication.h"
 #include "server/api/errors.h"
-#include "server/api/guard_secrets.h"
+#include "server/api/secret_response_filter.h"
 #include "server/service/access/login.h"
 #include "store/proto/peer.pb.h"
 
@@ -80,13 +80,13 @@ bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_b
   origin.is_tls = in.encrypted();
   origin.channel_binding = in.channel();
   origin.external_url = in.url();
-  return (request.target.starts_with('/') || request.target == kForwardedGrpcTarget) &&
+  return (request.target.starts_with('/') || request.target == kForwardedGrpcRequestTarget) &&
          has_no_line_break(request.target);
 }
 
 // Returns null if the request may not come through an observer.
 const http::Handler* find_forwarded_handler(const ForwardedRequestOptions& routes, http::Request& request) {
-  if (request.target == kForwardedGrpcTarget) return routes.grpc_handler ? &routes.grpc_handler : nullptr;
+  if (request.target == kForwardedGrpcRequestTarget) return routes.grpc_handler ? &routes.grpc_handler : nullptr;
   const http::Handler* const handler = routes.router.match(request).handler;
   if (handler == nullptr || handler->target<ForwardingHandler>() == nullptr) return nullptr;
   const bool concerns_cluster =
@@ -107,7 +107,7 @@ Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const
                                             routes.resource_usage.request_memory.large_transfer_limit_bytes()))
     co_return http::Response::error(errors::NoMemoryForRequests{}, request.request_id);
   http::Response response = co_await (*handler)(request);
-  if (http::needs_secret_guard(request, response)) co_await guard_secrets(services, request, response);
+  if (http::needs_secret_response_filter(request, response)) co_await filter_secret_response(services, request, response);
   co_return response;
 }
 
@@ -157,9 +157,9 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
 }
 
 Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,
-                                           std::string observer, std::string encoded_request) {
+                                           std::string observer_name, std::string encoded_request) {
   http::ForwardingInfo origin{
-      .server_name = std::move(observer), .is_tls = false, .channel_binding = {}, .external_url = {}};
+      .server_name = std::move(observer_name), .is_tls = false, .channel_binding = {}, .external_url = {}};
   http::Request request;
   request.forwarding_info = &origin;
   request.resource_usage = &options.resource_usage;

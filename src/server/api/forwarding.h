@@ -38,12 +38,12 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
                                                        std::string password);
 
 // The target of a forwarded request whose body is a gRPC message of Nacos. No client can send it.
-inline constexpr std::string_view kForwardedGrpcTarget = "nacos-grpc";
+inline constexpr std::string_view kForwardedGrpcRequestTarget = "nacos-grpc";
 
 // What a voter needs to handle forwarded requests. The references must stay valid until it has responded.
 struct ForwardedRequestOptions {
   const http::Router& router;
-  http::Handler grpc_handler;  // for kForwardedGrpcTarget; null without Nacos
+  http::Handler grpc_handler;  // for kForwardedGrpcRequestTarget; null without Nacos
   http::ResourceUsage& resource_usage;
   std::uint64_t max_body_bytes = 0;
   // Set if the nodes use certificates. Rejects forwarded changes to members and encryption keys, so that a compromised
@@ -53,6 +53,6 @@ struct ForwardedRequestOptions {
 // Handles a request encoded by forward_to_voter(), and returns the encoded response. The observer is not trusted: the
 // request is validated again, and can reach only routes wrapped in with_voter_forwarding().
 Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,
-                                           std::string observer, std::string encoded_request);
+                                           std::string observer_name, std::string encoded_request);
 
 }  // namespace cc::api

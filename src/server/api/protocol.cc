@@ -27,7 +27,7 @@ Result<> admit_large_body(service::ServiceContext& services, const http::Request
     return credential ? admit_large_body(services, request, *credential) : Result<>();
   }
   TRY(const Authorization authorization, extract_authorization(services, request));
-  return admit_large_body(services, request, authorization.view());
+  return admit_large_body(services, request, authorization.header_value());
 }
 
 }  // namespace cc::api

@@ -8,7 +8,7 @@
 
 namespace cc::api {
 
-std::uint64_t compute_fingerprint(const http::Request& request, std::string_view secret) {
+std::uint64_t compute_request_fingerprint(const http::Request& request, std::string_view secret) {
   // No part has a line break.
   const std::string_view path = request.path();
   std::string text;
@@ -27,11 +27,11 @@ std::uint64_t compute_fingerprint(const http::Request& request, std::string_view
   return keyed_hash64(secret, text);
 }
 
-void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
+void set_request_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
                       const http::Request& request) {
-  ctx.fingerprint = compute_fingerprint(request, settings.jwt_secret);
+  ctx.request_fingerprint = compute_request_fingerprint(request, settings.jwt_secret);
   if (!settings.previous_jwt_secret.empty())
-    ctx.previous_fingerprint = compute_fingerprint(request, settings.previous_jwt_secret);
+    ctx.previous_request_fingerprint = compute_request_fingerprint(request, settings.previous_jwt_secret);
 }
 
 }  // namespace cc::api

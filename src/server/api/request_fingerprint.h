@@ -13,10 +13,10 @@ namespace cc::api {
 // with `secret`, which must be the same on all nodes, because it is stored and a body may contain a password.
 //
 // Requests without an idempotency key need a fingerprint too, because a timeout error supplies a key for the retry.
-std::uint64_t compute_fingerprint(const http::Request& request, std::string_view secret);
+std::uint64_t compute_request_fingerprint(const http::Request& request, std::string_view secret);
 
 // Sets one fingerprint per accepted secret, so that retries are recognized while security.jwt_secret is being rotated.
-void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
+void set_request_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
                       const http::Request& request);
 
 }  // namespace cc::api

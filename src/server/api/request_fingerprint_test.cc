@@ -19,7 +19,7 @@ struct Fingerprinted {
     request.body = body;
     request.add_header(header, value);
     if (has_key) request.add_header("Idempotency-Key", "once");
-    return compute_fingerprint(request, secret);
+    return compute_request_fingerprint(request, secret);
   }
 };
 

@@ -20,7 +20,7 @@ class Authorization {
   static Authorization from_header(std::string_view value) { return {value, {}}; }
   static Authorization from_token(std::string_view token) { return {{}, "Bearer " + std::string(token)}; }
 
-  std::string_view view() const { return from_cookie_.empty() ? header_ : std::string_view(from_cookie_); }
+  std::string_view header_value() const { return from_cookie_.empty() ? header_ : std::string_view(from_cookie_); }
 
  private:
   Authorization(std::string_view header, std::string from_cookie)

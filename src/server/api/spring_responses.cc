@@ -35,9 +35,9 @@ std::string_view reason_phrase(unsigned status) {
 
 }  // namespace
 
-http::Response make_empty_content_response(Format format) {
+http::Response make_empty_content_response(ConfigFormat format) {
   http::Response response(200);
-  mark_untrusted_content(response, media_type(format == Format::properties ? Format::text : format));
+  add_untrusted_content_headers(response, media_type(format == ConfigFormat::properties ? ConfigFormat::text : format));
   return response;
 }
 

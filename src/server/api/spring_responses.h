@@ -13,7 +13,7 @@ http::Response spring_error_response(const service::ServiceContext& services, co
                                      const http::Request& request);
 
 // Returns a 200 response with the headers for `format` and no body. The headers stop browsers from running scripts.
-http::Response make_empty_content_response(Format format);
+http::Response make_empty_content_response(ConfigFormat format);
 // Like make_empty_content_response(), with the unmodified content of `release` as the body.
 http::Response raw_content_response(const ReleasePtr& release);
 

@@ -11,7 +11,7 @@ namespace cc::api {
 // write a page that acts with the reader's session. MIME sniffing is already disabled for all responses.
 inline constexpr std::string_view kSandboxHeaderLine = "Content-Security-Policy: sandbox\r\n";
 
-inline http::Response& mark_untrusted_content(http::Response& response, std::string_view content_type) {
+inline http::Response& add_untrusted_content_headers(http::Response& response, std::string_view content_type) {
   return response.add_header("Content-Type", content_type).add_header_lines(kSandboxHeaderLine);
 }
 

@@ -33,7 +33,7 @@ Result<> check_privileges(Connection& connection, const std::string& server) {
 
 }  // namespace
 
-Result<std::string> check_access(const ArchiveOptions& options, const Clock& clock) {
+Result<std::string> check_primary_access(const ArchiveOptions& options, const Clock& clock) {
   const CancellableDeadline limit{.expires_at = clock.now() + std::chrono::seconds(45), .stop_token = {}};
   TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, limit));
   std::string server = primary.server().to_string();

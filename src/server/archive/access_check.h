@@ -12,6 +12,6 @@ namespace cc::archive {
 
 // Logs in at the primary, and checks the privileges of the user and the version of an existing archive. Returns the
 // address of the primary. Errors say what to do. Blocks for some seconds.
-Result<std::string> check_access(const ArchiveOptions& options, const Clock& clock);
+Result<std::string> check_primary_access(const ArchiveOptions& options, const Clock& clock);
 
 }  // namespace cc::archive

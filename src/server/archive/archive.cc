@@ -141,17 +141,17 @@ struct Archive::Impl {
     if (std::ranges::any_of(states, [](const ServerState& entry) { return entry.reachable && entry.is_primary; }))
       return {};
     const auto is_newer = [&](const state::FeedPosition& feed_position) {
-      const auto last = servers.last_known_position();
+      const auto last = servers.last_known_primary_position();
       return !last || is_behind(last->complete_up_to, feed_position);
     };
     // An unchanged record may be older than a loss of data that this node has seen.
     if ((before.cluster_id.empty() || now.min_position != before.min_position) && is_newer(now.min_position)) {
       TRY(const ArchivePosition recorded, make_position(now.min_position));
-      servers.record_position(recorded);
+      servers.record_primary_position(recorded);
     }
     for (const ServerState& replica : states) {
       if (replica.reachable && now.is_same_cluster(replica.position) && is_newer(replica.position->complete_up_to))
-        servers.record_position(*replica.position);
+        servers.record_primary_position(*replica.position);
     }
     return {};
   }
@@ -163,7 +163,7 @@ struct Archive::Impl {
     if (local.cluster_id.empty()) return {};
     LagMeasurement now{.cluster_id = local.cluster_id, .min_position = local.archive_position};
     TRYV(estimate_position(measurement(), now));
-    const auto last = servers.last_known_position();
+    const auto last = servers.last_known_primary_position();
     const state::FeedPosition feed_position = now.is_same_cluster(last) ? last->complete_up_to : state::FeedPosition();
     TRY(const state::FeedBatch missing,
         feed.read_batch(feed_position, {.max_releases = 1, .max_audit_records = 1}, {}));
@@ -216,7 +216,7 @@ ProjectionStatus Archive::status(Revision local_revision) const {
   const ConnectionPool::Stats pool_stats = impl_->pool.stats();
   ProjectionStatus status{
       .is_writer = written.running,
-      .error = written.error,
+      .error = written.last_error,
       .batch_count = written.batch_count,
       .error_count = written.error_count,
       .connect_count = pool_stats.connect_count,
@@ -237,9 +237,9 @@ ProjectionStatus Archive::status(Revision local_revision) const {
     has_primary = has_primary || (server.reachable && server.is_primary);
   }
   const Impl::LagMeasurement measurement = impl_->measurement();
-  if (const auto last = impl_->servers.last_known_position(); measurement.is_same_cluster(last))
+  if (const auto last = impl_->servers.last_known_primary_position(); measurement.is_same_cluster(last))
     status.revision = last->revision;
-  if (written.running && written.error.empty() && written.position) status.revision = written.position->revision;
+  if (written.running && written.last_error.empty() && written.position) status.revision = written.position->revision;
   if (status.error.empty() && checked && !has_primary) status.error = "no primary of the archive is reachable";
   if (status.error.empty() && !written.running && measurement.stalled) status.error = state::kProjectionStalledMessage;
   status.lag_revisions = local_revision - std::min(local_revision, status.revision);
@@ -252,7 +252,7 @@ Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queri
                                                               const Deadline& deadline) {
   using Value = Page<ReleaseInfo>;
   TRY(const std::uint64_t before,
-      state::decode_numeric_cursor(page, state::kReleaseCursorKind, std::numeric_limits<std::int64_t>::max()));
+      state::decode_numeric_cursor(page, state::kReleasePageCursorTag, std::numeric_limits<std::int64_t>::max()));
   // The node knows which configs there are.
   TRY(Value local_result, local_queries.list_releases(address, page));
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
@@ -266,7 +266,7 @@ Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queri
         std::uint64_t last = from;
         for (const auto& entry : older) {
           if (found.items.size() == page.limit) {
-            found.next_cursor = state::encode_cursor(state::kReleaseCursorKind, std::to_string(last));
+            found.next_cursor = state::encode_cursor(state::kReleasePageCursorTag, std::to_string(last));
             break;
           }
           found.items.push_back(entry.item);
@@ -299,7 +299,7 @@ Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::
                                                                    const Deadline& deadline) {
   using Value = Page<AuditRecord>;
   TRY(const std::uint64_t before,
-      state::decode_numeric_cursor(page, state::kAuditCursorKind, std::numeric_limits<std::int64_t>::max()));
+      state::decode_numeric_cursor(page, state::kAuditPageCursorTag, std::numeric_limits<std::int64_t>::max()));
   std::optional<Error> local_error;
   const auto result = impl_->query<Value>(
       deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
@@ -314,7 +314,7 @@ Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::
         std::uint64_t last = from;
         for (AuditRecord& entry : query_audit_records(connection, filter, from, page.limit - found.items.size() + 1)) {
           if (found.items.size() == page.limit) {
-            found.next_cursor = state::encode_cursor(state::kAuditCursorKind, std::to_string(last));
+            found.next_cursor = state::encode_cursor(state::kAuditPageCursorTag, std::to_string(last));
             break;
           }
           last = entry.id;
@@ -353,7 +353,7 @@ Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Qu
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<Value> {
-        return query_gray_contents(connection, {address, first_release}, first_release_number, last_release_number,
+        return query_gray_content_infos(connection, {address, first_release}, first_release_number, last_release_number,
                                    kLimit);
       });
   if (result) found.insert(found.end(), result->value.begin(), result->value.end());
@@ -379,18 +379,18 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
     std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete_up_to.release_id; });
     std::erase_if(local.audit_records, [&](const auto& entry) { return entry.id > position->complete_up_to.audit_id; });
     VerifyResult result{
-        .end_position = {.release_id = std::min(local.end_position.release_id, position->complete_up_to.release_id),
+        .batch_end_position = {.release_id = std::min(local.end_position.release_id, position->complete_up_to.release_id),
                          .audit_id = std::min(local.end_position.audit_id, position->complete_up_to.audit_id)},
         .archive_position = position->complete_up_to,
         .release_count = local.releases.size(),
         .audit_record_count = local.audit_records.size(),
         .mismatches = {},
         .done = false};
-    result.done = result.end_position == position->complete_up_to || local.is_caught_up();
+    result.done = result.batch_end_position == position->complete_up_to || local.is_caught_up();
     result.mismatches = find_mismatches(
-        local.releases, query_release_range(connection, after.release_id, result.end_position.release_id));
+        local.releases, query_release_range(connection, after.release_id, result.batch_end_position.release_id));
     const auto audit_mismatches = find_mismatches(
-        local.audit_records, query_audit_range(connection, after.audit_id, result.end_position.audit_id));
+        local.audit_records, query_audit_range(connection, after.audit_id, result.batch_end_position.audit_id));
     result.mismatches.insert(result.mismatches.end(), audit_mismatches.begin(), audit_mismatches.end());
     for (const auto& [content, status] : local.gray_contents) {
       if (content->revision > position->revision) continue;
@@ -407,7 +407,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
   });
 }
 
-Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_complete,
+Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_caught_up,
                                           const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   state::FeedHead local;
@@ -422,7 +422,7 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
           return Result<std::optional<ArchivePosition>>(read_archive_position(connection));
         }));
     if (!position || position->cluster_id != local.cluster_id) return fail(errors::ArchiveNotCreated{});
-    is_ready = !require_complete || !is_behind(position->complete_up_to, local.position);
+    is_ready = !require_caught_up || !is_behind(position->complete_up_to, local.position);
     if (!is_ready && impl_->clock.now() >= give_up_at) return fail(errors::ArchiveNotComplete{});
     if (!is_ready) std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
@@ -430,7 +430,7 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
     EncryptedItem last;
     last.kind = kind;
     const auto next_rows = [&](Connection& connection) -> Result<bool> {
-      auto items = query_encrypted_items(connection, last);
+      auto items = query_next_encrypted_items(connection, last);
       if (!items) return false;
       for (EncryptedItem& item : *items) {
         const std::string before = item.bytes;

@@ -96,7 +96,7 @@ class Archive {
 
   // The result of comparing one batch of this node's history with the archive.
   struct VerifyResult {
-    state::FeedPosition end_position;  // pass it as `after` for the next batch
+    state::FeedPosition batch_end_position;  // pass it as `after` for the next batch
     state::FeedPosition archive_position;
     std::uint64_t release_count = 0, audit_record_count = 0;  // numbers of compared items
     std::vector<std::string> mismatches;
@@ -107,10 +107,10 @@ class Archive {
   Result<VerifyResult> verify_batch(const state::FeedPosition& after, const Deadline& deadline);
 
   // Calls `visitor` for each release and gray content on the primary that is encrypted or may have encrypted values,
-  // and writes back the bytes that it changes. Stops at the first error. With `require_complete`, fails with
+  // and writes back the bytes that it changes. Stops at the first error. With `require_caught_up`, fails with
   // unavailable unless the archive catches up with this node within seconds, which ensures that no old ciphertext is
   // written later.
-  Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_complete,
+  Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_caught_up,
                                    const Deadline& deadline);
 
   // Resets the archive's position, so that the leader rewrites everything the nodes still have. Older data that only

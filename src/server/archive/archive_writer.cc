@@ -64,18 +64,18 @@ void ArchiveWriter::run(const std::stop_token& stop) {
     if (written) continue;
     update_status([&](Status& status) {
       ++status.error_count;
-      status.error = written.error().message;
+      status.last_error = written.error().message;
     });
     if (progressed || written.error().message != last_logged) {
       last_logged = written.error().message;
       kLog.warn("cannot write the archive; retrying", {{"reason", last_logged}});
     }
     // Waits a fixed time: waking on commits would overload a database that is starting.
-    backoff.wait(stop);
+    backoff.sleep(stop);
   }
   update_status([](Status& status) {
     status.running = false;
-    status.error.clear();
+    status.last_error.clear();
   });
 }
 
@@ -84,7 +84,7 @@ void ArchiveWriter::wait_for_cluster_init(const std::stop_token& stop) {
   for (std::uint64_t seen_commits = 0; !stop.stop_requested();) {
     const auto latest = feed_.read_head({});
     if (latest && !latest->cluster_id.empty()) return;
-    seen_commits = commit_notifier_.wait(seen_commits, kIdlePollInterval, stop);
+    seen_commits = commit_notifier_.wait_for_notification(seen_commits, kIdlePollInterval, stop);
   }
 }
 
@@ -97,7 +97,7 @@ Result<> ArchiveWriter::migrate_schema(std::size_t server_index, const std::stop
   if (!needed) return {};
   kLog.info("creating or migrating the tables of the archive; with many records, this takes some minutes",
             {{"server", pool_.servers()[server_index].to_string()}});
-  return with_connection(kMigrationTimeout, [](Connection& connection) { return migrate(connection); });
+  return with_connection(kMigrationTimeout, [](Connection& connection) { return apply_schema_migrations(connection); });
 }
 
 Result<> ArchiveWriter::write_loop(const std::stop_token& stop) {
@@ -125,7 +125,7 @@ Result<> ArchiveWriter::write_loop(const std::stop_token& stop) {
     }
     const SteadyTime next = throttle.schedule_next_batch(started_at, latest_release_id_);
     const bool notified =
-        step == BatchResult::has_more || commit_notifier_.wait(seen_commits, kIdlePollInterval, stop) != seen_commits;
+        step == BatchResult::has_more || commit_notifier_.wait_for_notification(seen_commits, kIdlePollInterval, stop) != seen_commits;
     if (notified) interruptible_sleep(std::chrono::ceil<milliseconds>(next - clock_.now()), stop);
     if (stop.stop_requested() || (notified && clock_.now() - checked_at < kMaxCheckInterval)) continue;
     TRY(const bool unchanged, is_archive_unchanged(server_index, position, stop));
@@ -221,10 +221,10 @@ Result<bool> ArchiveWriter::is_archive_unchanged(std::size_t server_index, const
 
 void ArchiveWriter::record_position(const ArchivePosition& position) {
   max_position_ = max_position(max_position_, position.complete_up_to);
-  server_monitor_.record_position(position);
+  server_monitor_.record_primary_position(position);
   const MutexLock lock(mutex_);
   status_.position = position;
-  status_.error.clear();
+  status_.last_error.clear();
 }
 
 void ArchiveWriter::record_batch() {

@@ -27,7 +27,7 @@ class ArchiveWriter {
 
   struct Status {
     bool running = false;
-    std::string error;
+    std::string last_error;
     std::optional<ArchivePosition> position;
     std::uint64_t batch_count = 0, error_count = 0, position_regression_count = 0;
   };

@@ -20,10 +20,10 @@ constexpr auto kArchivedApplications = state::make_partial_table<Application>(
     "application", column("name", &Application::name), column("team", &Application::team),
     column("description", &Application::description), column("revision", &Application::revision),
     column("created", &Application::created_at));
-constexpr auto kArchivedClusters = state::make_partial_table<Cluster>(
-    "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
-    column("name", &Cluster::name), column("description", &Cluster::description),
-    column("revision", &Cluster::revision), column("created", &Cluster::created_at));
+constexpr auto kArchivedClusters = state::make_partial_table<ConfigCluster>(
+    "cluster", column("environment", &ConfigCluster::environment), column("application", &ConfigCluster::application),
+    column("name", &ConfigCluster::name), column("description", &ConfigCluster::description),
+    column("revision", &ConfigCluster::revision), column("created", &ConfigCluster::created_at));
 
 // Removes rows that are written again during a rebuild.
 template <class Items, class Id>
@@ -41,7 +41,7 @@ void delete_rewritten_rows(Connection& connection, const std::string& table, con
 
 void insert_releases(Connection& connection, const std::vector<state::FeedRelease>& releases) {
   using state::FeedRelease;
-  BulkInsertBuilder insert("release");
+  BulkStatementBuilder insert("release");
   insert.add_column("id", releases, &FeedRelease::id)
       .add_column("key", releases, [](const FeedRelease& entry) { return entry.release->address_text; })
       .add_columns(state::kReleaseTable, releases,
@@ -80,13 +80,13 @@ void put_configs(Connection& connection, const std::vector<state::FeedRelease>& 
 
 void put_gray_contents(Connection& connection, const std::vector<state::FeedGrayContent>& contents) {
   using Gray = state::FeedGrayContent;
-  BulkInsertBuilder insert("gray_content");
-  insert.add_column("key", contents, [](const Gray& entry) { return entry.content->address_text; })
-      .add_columns(kGrayContentTable, contents, [](const Gray& entry) -> const ReleaseInfo& { return *entry.content; })
-      .add_column("name", contents, [](const Gray& entry) { return entry.content->gray_name; })
+  BulkStatementBuilder insert("gray_content");
+  insert.add_column("key", contents, [](const Gray& entry) { return entry.release->address_text; })
+      .add_columns(kGrayContentTable, contents, [](const Gray& entry) -> const ReleaseInfo& { return *entry.release; })
+      .add_column("name", contents, [](const Gray& entry) { return entry.release->gray_name; })
       .add_column("status", contents, &Gray::status)
       .add_column("content", contents,
-                  [](const Gray& entry) { return Bytea{entry.content->content.unchecked_bytes()}; });
+                  [](const Gray& entry) { return Bytea{entry.release->content.unchecked_bytes()}; });
   connection.execute(
       "DELETE FROM gray_content WHERE (key, revision) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
       {insert.params()[0], insert.params()[1]});
@@ -94,17 +94,17 @@ void put_gray_contents(Connection& connection, const std::vector<state::FeedGray
 }
 
 void insert_audits(Connection& connection, const std::vector<AuditRecord>& audit_records) {
-  BulkInsertBuilder insert("audit");
+  BulkStatementBuilder insert("audit");
   insert.add_columns(state::kAuditTable, audit_records);
   connection.execute(insert.insert_statement(), insert.params());
 }
 
 void replace_rows(Connection& connection, const auto& table, std::size_t key_columns, const auto& records) {
-  BulkInsertBuilder insert(table.name);
+  BulkStatementBuilder insert(table.name);
   insert.add_columns(table, records);
   QueryParams keys = insert.params();
   keys.resize(key_columns);
-  connection.execute(insert.delete_missing_statement(key_columns), keys);
+  connection.execute(insert.delete_other_rows_statement(key_columns), keys);
   connection.execute(insert.upsert_statement(key_columns), insert.params());
 }
 

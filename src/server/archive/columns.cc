@@ -6,7 +6,7 @@
 
 namespace cc::archive {
 
-std::string BulkInsertBuilder::insert_statement() const {
+std::string BulkStatementBuilder::insert_statement() const {
   std::vector<std::string> selected;
   selected.reserve(columns_.size());
   for (const Column& column : columns_) {
@@ -18,7 +18,7 @@ std::string BulkInsertBuilder::insert_statement() const {
                      fmt::join(selected, ", "), unnest_expression(columns_.size()));
 }
 
-std::string BulkInsertBuilder::upsert_statement(std::size_t key_column_count) const {
+std::string BulkStatementBuilder::upsert_statement(std::size_t key_column_count) const {
   std::vector<std::string> updates;
   for (const Column& column : std::span(columns_).subspan(key_column_count))
     updates.push_back(fmt::format("{0} = excluded.{0}", column.name));
@@ -26,19 +26,19 @@ std::string BulkInsertBuilder::upsert_statement(std::size_t key_column_count) co
                      column_names(key_column_count), fmt::join(updates, ", "), table_);
 }
 
-std::string BulkInsertBuilder::delete_missing_statement(std::size_t key_column_count) const {
+std::string BulkStatementBuilder::delete_other_rows_statement(std::size_t key_column_count) const {
   return fmt::format("DELETE FROM {} WHERE ({}) NOT IN (SELECT * FROM {})", table_, column_names(key_column_count),
                      unnest_expression(key_column_count));
 }
 
-std::string BulkInsertBuilder::column_names(std::size_t column_count) const {
+std::string BulkStatementBuilder::column_names(std::size_t column_count) const {
   std::string list;
   for (std::size_t i = 0; i < column_count; ++i)
     list += fmt::format("{}{}", i == 0 ? "" : ", ", columns_[i].name);
   return list;
 }
 
-std::string BulkInsertBuilder::unnest_expression(std::size_t column_count) const {
+std::string BulkStatementBuilder::unnest_expression(std::size_t column_count) const {
   std::string list;
   for (std::size_t i = 0; i < column_count; ++i)
     list += fmt::format("{}${}::{}[]", i == 0 ? "" : ", ", i + 1, columns_[i].type);

@@ -30,7 +30,7 @@ struct SqlTraits;
 template <>
 struct SqlTraits<std::string> {
   static constexpr std::string_view kSqlType = "text";
-  static std::string to_sql(const std::string& value) { return sanitize_text(value); }
+  static std::string to_sql(const std::string& value) { return escape_invalid_text(value); }
   static std::string from_sql(const pqxx::field& field) { return field.as<std::string>(); }
 };
 template <std::integral Number>
@@ -40,10 +40,10 @@ struct SqlTraits<Number> {
   static Number from_sql(const pqxx::field& field) { return field.as<Number>(); }
 };
 template <>
-struct SqlTraits<Format> {
+struct SqlTraits<ConfigFormat> {
   static constexpr std::string_view kSqlType = "text";
-  static std::string to_sql(Format value) { return std::string(to_string(value)); }
-  static Format from_sql(const pqxx::field& field) { return parse_format(field.c_str()).value_or(Format::text); }
+  static std::string to_sql(ConfigFormat value) { return std::string(to_string(value)); }
+  static ConfigFormat from_sql(const pqxx::field& field) { return parse_format(field.c_str()).value_or(ConfigFormat::text); }
 };
 // Milliseconds, which the statements convert from and to timestamptz.
 template <>
@@ -73,11 +73,11 @@ struct SqlTraits<Bytea> {
 inline constexpr auto kGrayContentTable = state::make_partial_table<ReleaseInfo>(
     "gray_content", state::column("revision", &ReleaseInfo::revision),
     state::column("base_version", &ReleaseInfo::number), state::column("format", &ReleaseInfo::format),
-    state::column("secret", &ReleaseInfo::secret), state::column("md5", &ReleaseInfo::md5),
+    state::column("secret", &ReleaseInfo::is_secret), state::column("md5", &ReleaseInfo::md5),
     state::column("sha256", &ReleaseInfo::sha256), state::column("author", &ReleaseInfo::author),
     state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::published_at),
     state::column("size", &ReleaseInfo::size_bytes), state::column("change_request", &ReleaseInfo::change_request_id),
-    state::column("source", &ReleaseInfo::source_json));
+    state::column("source", &ReleaseInfo::provenance_json));
 
 // Returns the SELECT list that read_row() expects.
 template <class Table>
@@ -106,12 +106,12 @@ Table::Record read_row(const Table& table, const pqxx::row& row) {
 
 // One INSERT for many rows, with an array for each column. Not COPY: a leader that hangs during it would lock the
 // position forever, because PostgreSQL has no time limit for that.
-class BulkInsertBuilder {
+class BulkStatementBuilder {
  public:
-  explicit BulkInsertBuilder(std::string_view table) : table_(table) {}
+  explicit BulkStatementBuilder(std::string_view table) : table_(table) {}
 
   // Adds a column. `get_value` returns its value for an item.
-  BulkInsertBuilder& add_column(std::string_view name, const auto& items, const auto& get_value) {
+  BulkStatementBuilder& add_column(std::string_view name, const auto& items, const auto& get_value) {
     using Value = std::remove_cvref_t<decltype(std::invoke(get_value, *items.begin()))>;
     ArrayLiteralBuilder array;
     for (const auto& item : items) {
@@ -129,7 +129,7 @@ class BulkInsertBuilder {
   }
   // Adds all columns of the table. `get_record` returns a reference to the record of an item.
   template <class GetRecord = std::identity>
-  BulkInsertBuilder& add_columns(const auto& table, const auto& items, const GetRecord& get_record = {}) {
+  BulkStatementBuilder& add_columns(const auto& table, const auto& items, const GetRecord& get_record = {}) {
     table.for_each_column([&](const auto& column) {
       add_column(column.name, items, [&](const auto& item) -> const auto& { return get_record(item).*column.member; });
     });
@@ -142,7 +142,7 @@ class BulkInsertBuilder {
   std::string upsert_statement(std::size_t key_column_count) const;
   // Returns a statement that deletes the rows whose first `key_column_count` columns match no item. It takes only those
   // columns as parameters.
-  std::string delete_missing_statement(std::size_t key_column_count) const;
+  std::string delete_other_rows_statement(std::size_t key_column_count) const;
   const QueryParams& params() const { return params_; }
 
  private:

@@ -23,7 +23,7 @@ constexpr auto kNotes =
 TEST(BulkInsert, PassesAnArrayForEachColumn) {
   const std::vector<Note> notes{{.name = R"(a "b" \ {c})", .time = Timestamp(std::chrono::seconds(2)), .revision = 7},
                                 {.name = "NULL", .revision = std::nullopt}};
-  BulkInsertBuilder insert("note");
+  BulkStatementBuilder insert("note");
   insert.add_columns(kNotes, notes).add_column("bytes", notes, [](const Note&) {
     return Bytea{std::string_view("\0\xff", 2)};
   });
@@ -37,7 +37,7 @@ TEST(BulkInsert, PassesAnArrayForEachColumn) {
 
 TEST(BulkInsert, EscapesTextThatPostgresqlWouldRefuse) {
   const std::vector<Note> notes{{.name = std::string("a\0\xff", 3), .revision = 1}};
-  BulkInsertBuilder insert("note");
+  BulkStatementBuilder insert("note");
   const std::string names = insert.add_columns(kNotes, notes).params().front();
   EXPECT_FALSE(names.contains('\0'));
   EXPECT_EQ(find_invalid_utf8(names), std::string_view::npos);

@@ -187,14 +187,14 @@ void ArrayLiteralBuilder::add_null() {
   text_ += "NULL";
 }
 
-std::string sanitize_text(std::string_view text) {
+std::string escape_invalid_text(std::string_view text) {
   if (!text.contains('\0') && find_invalid_utf8(text) == std::string_view::npos) return std::string(text);
   return escape_unprintable(text);
 }
 
 Error no_primary_error(const std::vector<Error>& errors) {
   Error error =
-      errors::ArchivePrimaryUnreachable{.cause = errors.empty() ? ErrorValue("") : ErrorValue(errors.front())};
+      errors::ArchivePrimaryUnreachable{.cause = errors.empty() ? MessageArg("") : MessageArg(errors.front())};
   for (std::size_t i = 1; i < errors.size(); ++i)
     error = std::move(error).with_advice(errors::AfterSemicolon{.text = errors[i]});
   return error;

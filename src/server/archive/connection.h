@@ -92,7 +92,7 @@ class ArrayLiteralBuilder {
 };
 
 // PostgreSQL accepts neither NUL nor invalid UTF-8: such characters are escaped.
-std::string sanitize_text(std::string_view text);
+std::string escape_invalid_text(std::string_view text);
 
 struct PoolExhaustedError : std::runtime_error {
   explicit PoolExhaustedError(Error cause) : std::runtime_error(cause.message), error(std::move(cause)) {}

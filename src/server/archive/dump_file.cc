@@ -13,13 +13,13 @@ namespace {
 
 constexpr std::size_t kMaxLineBytes = 1u << 30;  // PostgreSQL's limit for a value
 
-std::unexpected<Error> dump_file_error(const ErrorValue& operation, const Path& path) {
+std::unexpected<Error> dump_file_error(const MessageArg& operation, const Path& path) {
   return fail(errors::DumpFileFailed{.doing = operation, .path = path.string(), .cause = std::strerror(errno)});
 }
 
 }  // namespace
 
-std::unexpected<Error> corrupt_dump_error(const ErrorValue& reason) {
+std::unexpected<Error> corrupt_dump_error(const MessageArg& reason) {
   return fail(errors::ArchiveDumpCorrupt{.problem = reason});
 }
 

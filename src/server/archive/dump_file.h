@@ -52,6 +52,6 @@ class DumpReader {
   GzipFile file_;
 };
 
-std::unexpected<Error> corrupt_dump_error(const ErrorValue& reason);
+std::unexpected<Error> corrupt_dump_error(const MessageArg& reason);
 
 }  // namespace cc::archive

@@ -54,7 +54,7 @@ TEST(Differences, CompareTextsAsTheArchiveStoresThem) {
   AuditRecord local;
   local.actor = "li\xff";
   AuditRecord archived = local;
-  archived.actor = sanitize_text(local.actor);
+  archived.actor = escape_invalid_text(local.actor);
   EXPECT_THAT(find_mismatches(std::vector{local}, std::vector{archived}), IsEmpty());
   archived.attempt_count = 2;
   EXPECT_THAT(find_mismatches(std::vector{local}, std::vector{archived}),

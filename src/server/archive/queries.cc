@@ -146,12 +146,12 @@ ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& c
   return content;
 }
 
-std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& cursor) {
+std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection& connection, EncryptedItem& cursor) {
   constexpr std::size_t kRowsPerQuery = 100;
   const std::string content = fmt::format(
       "CASE WHEN substr(content, 1, {}) = decode('{}', 'hex') OR position(decode('{}', 'hex') IN content) > 0 "
       "THEN encode(content, 'hex') ELSE '' END",
-      kEncryptedMagic.size(), to_hex(kEncryptedMagic), to_hex(kEncryptedValuePrefix));
+      kEncryptedContentMagic.size(), to_hex(kEncryptedContentMagic), to_hex(kEncryptedValuePrefix));
   const std::string number = std::to_string(cursor.number);
   const pqxx::result rows =
       cursor.kind == EncryptedItem::Kind::release
@@ -180,7 +180,7 @@ void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
       {item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes), sha256_hex(item.bytes)});
 }
 
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfigRef& config,
+std::vector<GrayContentInfo> query_gray_content_infos(Connection& connection, const ArchivedConfigRef& config,
                                                  ReleaseNumber first_release_number, ReleaseNumber last_release_number,
                                                  std::size_t limit) {
   const std::string select = fmt::format(

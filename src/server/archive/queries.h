@@ -36,7 +36,7 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
 // Returns the next releases or gray contents after `cursor` that are encrypted or may have encrypted values, and
 // advances `cursor` to the last row examined. Returns nullopt if no rows are left. Start with a cursor that has only
 // its kind set.
-std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& cursor);
+std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection& connection, EncryptedItem& cursor);
 // Stores the bytes of such an item, and their checksums.
 void update_encrypted_item(Connection& connection, const EncryptedItem& item);
 // Returns null if there is no such release.
@@ -45,7 +45,7 @@ ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config
 ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& config, Revision revision);
 // The latest `limit` contents of gray releases that are based on the releases `first_release_number` to
 // `last_release_number`, latest first.
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfigRef& config,
+std::vector<GrayContentInfo> query_gray_content_infos(Connection& connection, const ArchivedConfigRef& config,
                                                  ReleaseNumber first_release_number, ReleaseNumber last_release_number,
                                                  std::size_t limit);
 

@@ -40,7 +40,7 @@ Result<bool> needs_migration(Connection& connection) {
   return found != latest_schema_version();
 }
 
-Result<> migrate(Connection& connection) {
+Result<> apply_schema_migrations(Connection& connection) {
   TRY(const std::uint64_t before, read_schema_version(connection));
   if (before == latest_schema_version()) return {};
   connection.begin();

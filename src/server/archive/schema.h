@@ -15,18 +15,18 @@ namespace cc::archive {
 
 // Creates or migrates the schema in one transaction. Several nodes may call it concurrently. Fails with unavailable if
 // a newer version of the product wrote the schema.
-Result<> migrate(Connection& connection);
-// Whether migrate() would change something. Same errors as migrate().
+Result<> apply_schema_migrations(Connection& connection);
+// Whether apply_schema_migrations() would change something. Same errors as apply_schema_migrations().
 Result<bool> needs_migration(Connection& connection);
-// The current version, 0 if there is no schema. Same errors as migrate().
+// The current version, 0 if there is no schema. Same errors as apply_schema_migrations().
 Result<std::uint64_t> read_schema_version(Connection& connection);
 
-// The version that migrate() creates.
+// The version that apply_schema_migrations() creates.
 std::uint64_t latest_schema_version();
 // Fails with unavailable if `version` is newer than latest_schema_version().
 Result<> check_schema_supported(std::uint64_t version);
 
-// The steps of migrate(), for the open transaction. Tables are those of the first schema of its search_path.
+// The steps of apply_schema_migrations(), for the open transaction. Tables are those of the first schema of its search_path.
 // Waits until no other transaction creates or replaces the archive, and keeps them waiting.
 void lock_schema(Connection& connection);
 // Creates the schema config_center unless it exists.

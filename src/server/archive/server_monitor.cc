@@ -35,12 +35,12 @@ std::vector<ServerState> ServerMonitor::server_states() const {
   return states_;
 }
 
-std::optional<ArchivePosition> ServerMonitor::last_known_position() const {
+std::optional<ArchivePosition> ServerMonitor::last_known_primary_position() const {
   const MutexLock lock(mutex_);
   return last_known_position_;
 }
 
-void ServerMonitor::record_position(const ArchivePosition& position) {
+void ServerMonitor::record_primary_position(const ArchivePosition& position) {
   const MutexLock lock(mutex_);
   last_known_position_ = position;
 }

@@ -31,10 +31,10 @@ class ServerMonitor {
 
   std::vector<ServerState> server_states() const;
 
-  // Returns the position last reported by the primary or passed to record_position(), or nullopt if there was none yet.
+  // Returns the position last reported by the primary or passed to record_primary_position(), or nullopt if there was none yet.
   // A primary without an archive reports an empty position.
-  std::optional<ArchivePosition> last_known_position() const;
-  void record_position(const ArchivePosition& position);
+  std::optional<ArchivePosition> last_known_primary_position() const;
+  void record_primary_position(const ArchivePosition& position);
 
   // Checks the servers now, starting with the last known primary. Blocks. Fails with unavailable if none is a primary.
   Result<std::size_t> find_primary_index(const std::stop_token& stop);

@@ -155,8 +155,8 @@ Result<Manifest> collect_files(const CreateBackupOptions& options, const Scratch
   TRY(const FileChecksum state, compute_file_checksum(scratch.state_file(), options.stop));
   manifest.state_bytes = state.bytes;
   manifest.state_sha256 = state.sha256;
-  if (!options.dump_archive) return manifest;
-  TRY(ArchiveSummary history, options.dump_archive(scratch.state_file(), scratch.dump_file()));
+  if (!options.write_archive_dump) return manifest;
+  TRY(ArchiveSummary history, options.write_archive_dump(scratch.state_file(), scratch.dump_file()));
   std::error_code absent;
   if (std::filesystem::exists(scratch.dump_file(), absent)) {
     TRY(const FileChecksum dump, compute_file_checksum(scratch.dump_file(), options.stop));
@@ -235,7 +235,7 @@ class TarReader {
   std::unique_ptr<archive, decltype(&archive_read_free)> tar_{archive_read_new(), &archive_read_free};
 };
 
-Result<std::unique_ptr<TarReader>> open_tar(const FileRef& file, std::string_view encryption_key) {
+Result<std::unique_ptr<TarReader>> open_tar(const StorageFileRef& file, std::string_view encryption_key) {
   TRY(EncryptedFileReader reader, EncryptedFileReader::open(file, encryption_key));
   auto tar = std::make_unique<TarReader>(file.location(), std::move(reader));
   TRYV(tar->open());
@@ -261,7 +261,7 @@ Result<> discard_chunk(std::string_view) {
 }
 
 // Reads the whole file, and passes each chunk of the state and of the dump, if any, to the callbacks.
-Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk,
+Result<Manifest> read_all(const StorageFileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk,
                           const ChunkCallback& on_dump_chunk, const ProgressCallback& on_progress) {
   TRY(const auto tar, open_tar(file, encryption_key));
   TRY(Manifest manifest, read_manifest_entry(*tar));
@@ -329,7 +329,7 @@ Result<CreateBackupResult> create_backup(const CreateBackupOptions& options,
                                          const ProgressCallback& on_upload_progress) {
   TRY(const ScratchDirectory scratch, ScratchDirectory::create(options.scratch_dir));
   TRY(const Manifest manifest, collect_files(options, scratch, now));
-  const FileRef file{destination, backup_file_name(manifest)};
+  const StorageFileRef file{destination, backup_file_name(manifest)};
   TRY(const auto existing, destination->list_files());
   if (std::ranges::find(existing, file.name, &FileInfo::name) != existing.end())
     return file_exists_error(file.location());
@@ -342,7 +342,7 @@ Result<CreateBackupResult> create_backup(const CreateBackupOptions& options,
   return CreateBackupResult{.manifest = manifest, .file = file, .size_bytes = bytes};
 }
 
-Result<Manifest> read_manifest(const FileRef& file, std::string_view encryption_key) {
+Result<Manifest> read_manifest(const StorageFileRef& file, std::string_view encryption_key) {
   TRY(const auto tar, open_tar(file, encryption_key));
   return read_manifest_entry(*tar);
 }
@@ -352,16 +352,16 @@ Result<> require_archive_dump(const Manifest& manifest, const std::string& backu
   return fail(errors::BackupWithoutHistory{.backup = backup_name});
 }
 
-Result<Manifest> extract_backup(const FileRef& file, std::string_view encryption_key, const Path& state_file,
-                                const ProgressCallback& on_progress, const Path& dump) {
+Result<Manifest> extract_backup(const StorageFileRef& file, std::string_view encryption_key, const Path& state_file,
+                                const ProgressCallback& on_progress, const Path& archive_dump_file) {
   TRY(FileWriter state, FileWriter::create(state_file, 0600));
   const ChunkCallback on_state_chunk = [&](std::string_view chunk) { return state.write(chunk); };
-  if (dump.empty()) {
+  if (archive_dump_file.empty()) {
     TRY(Manifest manifest, read_all(file, encryption_key, on_state_chunk, discard_chunk, on_progress));
     TRYV(state.finish());
     return manifest;
   }
-  TRY(FileWriter dump_file, FileWriter::create(dump, 0600));
+  TRY(FileWriter dump_file, FileWriter::create(archive_dump_file, 0600));
   TRY(Manifest manifest, read_all(
                              file, encryption_key, on_state_chunk,
                              [&](std::string_view chunk) { return dump_file.write(chunk); }, on_progress));
@@ -371,7 +371,7 @@ Result<Manifest> extract_backup(const FileRef& file, std::string_view encryption
   return manifest;
 }
 
-Result<Manifest> extract_archive_dump(const FileRef& file, std::string_view encryption_key, const Path& dump_file,
+Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key, const Path& dump_file,
                                       const ProgressCallback& on_progress) {
   TRY(FileWriter out, FileWriter::create(dump_file, 0600));
   TRY(Manifest manifest,
@@ -382,7 +382,7 @@ Result<Manifest> extract_archive_dump(const FileRef& file, std::string_view encr
   return manifest;
 }
 
-Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_view encryption_key,
+Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::string_view encryption_key,
                                              const std::string& address_prefix, const Path& scratch_dir,
                                              const ProgressCallback& on_progress) {
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
@@ -391,7 +391,7 @@ Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_vi
   if (found.empty())
     return fail(
         errors::BackupHasNoConfig{.prefix = address_prefix, .revision = manifest.state_summary.position.revision});
-  TRY(const std::string wrapped, state::read_keyring_from_file(temp.state_file()));
+  TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(temp.state_file()));
   if (wrapped.empty()) return found;
   TRY(const auto keyring, encryption::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
   for (ReleasePtr& release : found) {
@@ -400,9 +400,9 @@ Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_vi
   return found;
 }
 
-Result<Manifest> verify_backup(const FileRef& file, std::string_view encryption_key, VerifyLevel level,
+Result<Manifest> verify_backup(const StorageFileRef& file, std::string_view encryption_key, VerifyLevel level,
                                const Path& scratch_dir, const ProgressCallback& on_progress,
-                               const DumpVerifier& dump_verifier, const std::stop_token& stop) {
+                               const ArchiveDumpVerifier& dump_verifier, const std::stop_token& stop) {
   if (level == VerifyLevel::checksums) return read_all(file, encryption_key, discard_chunk, discard_chunk, on_progress);
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
   TRY(const Manifest header, read_manifest(file, encryption_key));

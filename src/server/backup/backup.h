@@ -32,14 +32,14 @@ struct CreateBackupOptions {
   NodeId node_id;
   // Set if there is an archive. Returns its summary for the manifest, and may create the file `dump` to have it
   // included. `state_copy` is the state being backed up. An error aborts create_backup().
-  std::function<Result<ArchiveSummary>(const Path& state_copy, const Path& dump)> dump_archive = {};
+  std::function<Result<ArchiveSummary>(const Path& state_copy, const Path& dump)> write_archive_dump = {};
   // A stop request makes create_backup() fail with unavailable and leave no file behind.
   std::stop_token stop =
       {};
 };
 struct CreateBackupResult {
   Manifest manifest;
-  FileRef file;
+  StorageFileRef file;
   std::uint64_t size_bytes = 0;
 };
 // Writes a backup to `destination` or, if that is a directory, to a file in it named after the manifest. The file
@@ -55,21 +55,21 @@ Result<CreateBackupResult> create_backup(const CreateBackupOptions& options,
                                          const ProgressCallback& on_upload_progress = {});
 
 // Reads only the manifest, so corruption in the rest of the file goes undetected.
-Result<Manifest> read_manifest(const FileRef& file, std::string_view encryption_key);
+Result<Manifest> read_manifest(const StorageFileRef& file, std::string_view encryption_key);
 
 // Extracts the state into the new file `state_file`. Reads the whole backup, and deletes the file if a checksum does
-// not match. If `dump` is set, also extracts the archive dump there, or fails with not_found if there is none.
-Result<Manifest> extract_backup(const FileRef& file, std::string_view encryption_key, const Path& state_file,
-                                const ProgressCallback& on_progress = {}, const Path& dump = {});
+// not match. If `archive_dump_file` is set, also extracts the archive dump there, or fails with not_found if there is none.
+Result<Manifest> extract_backup(const StorageFileRef& file, std::string_view encryption_key, const Path& state_file,
+                                const ProgressCallback& on_progress = {}, const Path& archive_dump_file = {});
 // Fails with not_found unless the backup includes an archive dump. `backup_name` is used in the message.
 Result<> require_archive_dump(const Manifest& manifest, const std::string& backup_name);
 // Extracts only the dump of the archive.
-Result<Manifest> extract_archive_dump(const FileRef& file, std::string_view encryption_key, const Path& dump_file,
+Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key, const Path& dump_file,
                                       const ProgressCallback& on_progress = {});
 
 // Returns the decrypted configs under a prefix such as "dev/shop/", or with exactly that address, ordered by address.
 // Fails with not_found if there are none.
-Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_view encryption_key,
+Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::string_view encryption_key,
                                              const std::string& address_prefix, const Path& scratch_dir,
                                              const ProgressCallback& on_progress = {});
 
@@ -79,12 +79,12 @@ enum class VerifyLevel {
   rows,       // also opens the state, reads every row, and verifies the checksum of each content and the counts in the
               // manifest
 };
-using DumpVerifier = std::function<Result<>(const Manifest& manifest, const Path& dump)>;
+using ArchiveDumpVerifier = std::function<Result<>(const Manifest& manifest, const Path& dump)>;
 // Verifies the backup and returns its manifest. At VerifyLevel::rows, also passes the archive dump, if any, to
 // `dump_verifier` and propagates its error. Fails with unavailable once `stop` or the storage's stop token is
 // triggered.
-Result<Manifest> verify_backup(const FileRef& file, std::string_view encryption_key, VerifyLevel level,
+Result<Manifest> verify_backup(const StorageFileRef& file, std::string_view encryption_key, VerifyLevel level,
                                const Path& scratch_dir, const ProgressCallback& on_progress = {},
-                               const DumpVerifier& dump_verifier = {}, const std::stop_token& stop = {});
+                               const ArchiveDumpVerifier& dump_verifier = {}, const std::stop_token& stop = {});
 
 }  // namespace cc::backup

@@ -44,7 +44,7 @@ Result<std::optional<Timestamp>> read_marker_time(Storage& storage, const std::v
   return marked_bytes && time && *marked_bytes == file.size_bytes ? std::optional(*time) : std::nullopt;
 }
 
-Result<std::uint64_t> stored_file_size(const FileRef& file) {
+Result<std::uint64_t> stored_file_size(const StorageFileRef& file) {
   TRY(const auto files, file.storage->list_files());
   const auto found = std::ranges::find(files, file.name, &FileInfo::name);
   if (found == files.end()) return fail(errors::BackupFileNotFound{.file = file.location()});
@@ -112,18 +112,18 @@ void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timelin
   });
 }
 
-Result<> mark_verified(const FileRef& file, Timestamp now) {
+Result<> mark_verified(const StorageFileRef& file, Timestamp now) {
   TRY(const std::uint64_t bytes, stored_file_size(file));
   return file.storage->put_text(marker_name(file.name, kVerifiedSuffix), format_marker(bytes, now));
 }
 
-Result<> mark_restore_tested(const FileRef& file, Timestamp now) {
+Result<> mark_restore_tested(const StorageFileRef& file, Timestamp now) {
   TRYV(mark_verified(file, now));
   TRY(const std::uint64_t bytes, stored_file_size(file));
   return file.storage->put_text(marker_name(file.name, kRestoredSuffix), format_marker(bytes, now));
 }
 
-Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination,
+Result<std::uint64_t> download_backup(const StorageFileRef& file, const Path& destination,
                                       const ProgressCallback& on_progress) {
   TRY(const std::uint64_t bytes, stored_file_size(file));
   TRY(FileWriter out, FileWriter::create(destination, 0600));

@@ -19,7 +19,7 @@
 namespace cc::backup {
 
 struct StoredBackup {
-  FileRef file;
+  StorageFileRef file;
   std::uint64_t size_bytes = 0;
   std::optional<Manifest> manifest;  // nullopt if unreadable; see `read_error`
   std::string read_error;
@@ -49,12 +49,12 @@ void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timelin
 
 // These record a full verification or a successful trial restore in a file next to the backup. They fail with not_found
 // if the backup does not exist.
-Result<> mark_verified(const FileRef& file, Timestamp now);
-Result<> mark_restore_tested(const FileRef& file, Timestamp now);
+Result<> mark_verified(const StorageFileRef& file, Timestamp now);
+Result<> mark_restore_tested(const StorageFileRef& file, Timestamp now);
 
 // Downloads the file to `destination`, which must not exist. After an error there is no file `destination`. Returns its
 // size.
-Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination,
+Result<std::uint64_t> download_backup(const StorageFileRef& file, const Path& destination,
                                       const ProgressCallback& on_progress = {});
 
 struct RetentionPolicy {

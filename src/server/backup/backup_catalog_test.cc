@@ -133,7 +133,7 @@ TEST(Folder, RemovesNotesWithoutABackup) {
 
 TEST(Folder, RemembersVerificationUntilTheBackupIsReplaced) {
   const TempDirectory temp;
-  const FileRef file = make_local_file_ref(temp.path() / "one.ccbackup");
+  const StorageFileRef file = make_local_file_ref(temp.path() / "one.ccbackup");
   EXPECT_EQ(mark_verified(file, kNow).error().code, Code::not_found);
   ASSERT_TRUE(file.storage->put_text(file.name, "a backup that can be read"));
   ASSERT_TRUE(mark_restore_tested(file, kNow));

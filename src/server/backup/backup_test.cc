@@ -50,7 +50,7 @@ class BackupTest : public testing::Test {
     apply(command);
   }
   void apply(const log::Command& command) {
-    ASSERT_TRUE(state_->apply(state_->position().applied_index + 1, command.SerializeAsString()));
+    ASSERT_TRUE(state_->apply(state_->applied_position().applied_index + 1, command.SerializeAsString()));
     ASSERT_TRUE(state_->commit());
   }
   Result<CreateBackupResult> create_test_backup(const Path& to, std::string_view key = kKey) {
@@ -68,7 +68,7 @@ class BackupTest : public testing::Test {
       if (!dump.empty()) TRYV(write_file(to, dump));
       return history;
     };
-    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .dump_archive = callback},
+    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .write_archive_dump = callback},
                          file_, key, Timestamp());
   }
   // Packs a tar with these names and adds the checksum of an unencrypted backup.
@@ -178,7 +178,7 @@ TEST_F(BackupTest, StopsTheVerification) {
                                   stop.get_token());
   ASSERT_FALSE(rows);
   EXPECT_EQ(rows.error().code, Code::unavailable);
-  const FileRef in_storage{make_local_storage(file_.parent_path(), stop.get_token()), file_.filename().string()};
+  const StorageFileRef in_storage{make_local_storage(file_.parent_path(), stop.get_token()), file_.filename().string()};
   EXPECT_EQ(verify_backup(in_storage, kKey, VerifyLevel::checksums, scratch_).error().code, Code::unavailable);
   EXPECT_FALSE(std::filesystem::exists(scratch_));
 }
@@ -261,15 +261,15 @@ TEST_F(BackupTest, RecordsWhereTheArchiveIsAndItsPosition) {
 }
 
 TEST_F(BackupTest, RecordsWhyThePositionOfTheArchiveIsUnknown) {
-  ASSERT_TRUE(backed_up_with({.hosts = "db1", .database = "history", .port = 5432, .error = "does not answer"}));
-  EXPECT_EQ(verified(file_).value().archive->error, "does not answer");
+  ASSERT_TRUE(backed_up_with({.hosts = "db1", .database = "history", .port = 5432, .position_read_error = "does not answer"}));
+  EXPECT_EQ(verified(file_).value().archive->position_read_error, "does not answer");
 }
 
 TEST_F(BackupTest, FailsIfItsArchiveCannotBeDumped) {
   const auto callback = [](const Path&, const Path&) {
     return Result<ArchiveSummary>(fail(Code::unavailable, "no database"));
   };
-  const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .dump_archive = callback},
+  const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .write_archive_dump = callback},
                                      file_, kKey, Timestamp());
   EXPECT_THAT(created.error().message, HasSubstr("no database"));
   EXPECT_THAT(files(), IsEmpty());

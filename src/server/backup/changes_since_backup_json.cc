@@ -26,11 +26,11 @@ std::string base64_member(const json::object& object, std::string_view name) {
   return from_base64(string_member(object, name)).value();
 }
 
-std::set<state::AccessSnapshot::RoleGrant> read_role_grants(const json::array& items) {
-  std::set<state::AccessSnapshot::RoleGrant> grants;
+std::set<state::AccessControlSnapshot::RoleGrant> read_role_grants(const json::array& items) {
+  std::set<state::AccessControlSnapshot::RoleGrant> grants;
   for (const json::value& item : items) {
     const json::object& grant = item.as_object();
-    grants.insert(state::AccessSnapshot::RoleGrant{.grantee = string_member(grant, "user"),
+    grants.insert(state::AccessControlSnapshot::RoleGrant{.grantee = string_member(grant, "user"),
                                                    .role = string_member(grant, "role"),
                                                    .environment = string_member(grant, "environment"),
                                                    .application = string_member(grant, "application"),
@@ -39,7 +39,7 @@ std::set<state::AccessSnapshot::RoleGrant> read_role_grants(const json::array& i
   return grants;
 }
 
-json::array role_grants_to_json(const std::set<state::AccessSnapshot::RoleGrant>& grants) {
+json::array role_grants_to_json(const std::set<state::AccessControlSnapshot::RoleGrant>& grants) {
   json::array items;
   for (const auto& grant : grants) {
     items.push_back(json::object{{"user", grant.grantee},
@@ -51,15 +51,15 @@ json::array role_grants_to_json(const std::set<state::AccessSnapshot::RoleGrant>
   return items;
 }
 
-state::AccessSnapshot read_access(const json::object& object) {
-  state::AccessSnapshot access;
+state::AccessControlSnapshot read_access(const json::object& object) {
+  state::AccessControlSnapshot access;
   for (const json::value& item : object.at("users").as_array()) {
     const json::object& user = item.as_object();
     access.accounts_by_name[string_member(user, "name")] = {
         .created_at_ms = user.at("created_ms").to_number<std::int64_t>(),
         .disabled = user.at("disabled").as_bool(),
         .password_hash = base64_member(user, "sealed"),
-        .groups = string_member(user, "groups"),
+        .encoded_groups = string_member(user, "groups"),
         .disabled_by_directory = user.at("disabled_by_directory").as_bool(),
         .external_id = string_member(user, "account")};
   }
@@ -70,29 +70,29 @@ state::AccessSnapshot read_access(const json::object& object) {
     access.owner_team_by_resource.emplace(std::string(item.key()), string_member(owners, item.key()));
   for (const json::value& item : object.at("team_members").as_array()) {
     const json::object& member = item.as_object();
-    access.team_members.insert(state::AccessSnapshot::TeamMembership{.team = string_member(member, "team"),
+    access.team_members.insert(state::AccessControlSnapshot::TeamMembership{.team = string_member(member, "team"),
                                                                      .is_group = member.at("is_group").as_bool(),
-                                                                     .name = string_member(member, "name"),
+                                                                     .member_name = string_member(member, "name"),
                                                                      .is_admin = member.at("admin").as_bool()});
   }
   for (const json::value& item : object.at("keys").as_array()) {
     const json::object& key = item.as_object();
     access.access_keys_by_id[string_member(key, "id")] = {.encrypted_key = base64_member(key, "sealed"),
-                                                          .applications = string_member(key, "applications")};
+                                                          .encoded_applications = string_member(key, "applications")};
   }
   for (const json::value& item : object.at("subscriptions").as_array())
     access.subscription_hashes.insert(std::string(item.as_string()));
   for (const json::value& item : object.at("anonymous_read").as_array())
     access.anonymous_read_scopes.insert(std::string(item.as_string()));
   for (const json::value& item : object.at("withdrawn").as_array())
-    access.withdrawn_request_numbers.insert(item.to_number<std::uint64_t>());
+    access.withdrawn_change_request_numbers.insert(item.to_number<std::uint64_t>());
   for (const json::value& item : object.at("sent_back").as_array())
-    access.sent_back_request_numbers.insert(item.to_number<std::uint64_t>());
+    access.sent_back_change_request_numbers.insert(item.to_number<std::uint64_t>());
   access.wrapped_keyring = base64_member(object, "keyring");
   return access;
 }
 
-json::object access_to_json(const state::AccessSnapshot& access) {
+json::object access_to_json(const state::AccessControlSnapshot& access) {
   json::array users;
   json::array members;
   json::array keys;
@@ -101,17 +101,17 @@ json::object access_to_json(const state::AccessSnapshot& access) {
                                  {"created_ms", user.created_at_ms},
                                  {"disabled", user.disabled},
                                  {"disabled_by_directory", user.disabled_by_directory},
-                                 {"groups", user.groups},
+                                 {"groups", user.encoded_groups},
                                  {"account", user.external_id},
                                  {"sealed", to_base64(user.password_hash)}});
   }
   for (const auto& member : access.team_members) {
     members.push_back(json::object{
-        {"team", member.team}, {"is_group", member.is_group}, {"name", member.name}, {"admin", member.is_admin}});
+        {"team", member.team}, {"is_group", member.is_group}, {"name", member.member_name}, {"admin", member.is_admin}});
   }
   for (const auto& [id, key] : access.access_keys_by_id)
     keys.push_back(
-        json::object{{"id", id}, {"sealed", to_base64(key.encrypted_key)}, {"applications", key.applications}});
+        json::object{{"id", id}, {"sealed", to_base64(key.encrypted_key)}, {"applications", key.encoded_applications}});
   json::object out;
   out["users"] = std::move(users);
   out["grants"] = role_grants_to_json(access.grants);
@@ -124,8 +124,8 @@ json::object access_to_json(const state::AccessSnapshot& access) {
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscription_hashes.begin(), access.subscription_hashes.end());
   out["anonymous_read"] = json::array(access.anonymous_read_scopes.begin(), access.anonymous_read_scopes.end());
-  out["withdrawn"] = json::array(access.withdrawn_request_numbers.begin(), access.withdrawn_request_numbers.end());
-  out["sent_back"] = json::array(access.sent_back_request_numbers.begin(), access.sent_back_request_numbers.end());
+  out["withdrawn"] = json::array(access.withdrawn_change_request_numbers.begin(), access.withdrawn_change_request_numbers.end());
+  out["sent_back"] = json::array(access.sent_back_change_request_numbers.begin(), access.sent_back_change_request_numbers.end());
   out["keyring"] = to_base64(access.wrapped_keyring);
   return out;
 }
@@ -153,7 +153,7 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
                                       .deleted = config.at("deleted").as_bool(),
                                       .author = string_member(config, "author"),
                                       .time = time_member(config, "time"),
-                                      .gray_only = config.at("only_gray").as_bool()});
+                                      .only_gray_releases_changed = config.at("only_gray").as_bool()});
   }
   for (const json::value& item : object.at("others").as_array()) {
     const json::object& other = item.as_object();
@@ -183,7 +183,7 @@ json::object to_json(const state::ChangesSinceBackup& changes) {
                        {"deleted", config.deleted},
                        {"author", config.author},
                        {"time", format_timestamp(config.time)},
-                       {"only_gray", config.gray_only}});
+                       {"only_gray", config.only_gray_releases_changed}});
   }
   for (const auto& other : changes.non_config_changes) {
     others.push_back({{"action", other.action},

@@ -9,7 +9,7 @@
 namespace cc::backup {
 
 // `detail` is a localized phrase or a library's error text.
-inline std::unexpected<Error> corruption_error(const std::string& location, const ErrorValue& detail) {
+inline std::unexpected<Error> corruption_error(const std::string& location, const MessageArg& detail) {
   return fail(errors::BackupCorrupt{.backup = location, .how = detail});
 }
 

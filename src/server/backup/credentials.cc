@@ -7,12 +7,12 @@
 
 namespace cc::backup {
 
-Result<std::string> normalize_credentials(std::string_view type, std::string_view credentials) {
+Result<std::string> normalize_credentials(std::string_view storage_type, std::string_view credentials) {
   boost::system::error_code error;
   const boost::json::value parsed = boost::json::parse(credentials, error);
-  if (error || !parsed.is_object() || type == "local") return std::string(credentials);
+  if (error || !parsed.is_object() || storage_type == "local") return std::string(credentials);
   boost::json::object remaining = parsed.get_object();
-  if (type == "gcs" && !remaining.contains("access_key_id")) return std::string(credentials);
+  if (storage_type == "gcs" && !remaining.contains("access_key_id")) return std::string(credentials);
   const auto take = [&](std::string_view name) {
     const boost::json::value* value = remaining.if_contains(name);
     if (value == nullptr || !value->is_string()) return std::string();
@@ -20,7 +20,7 @@ Result<std::string> normalize_credentials(std::string_view type, std::string_vie
     remaining.erase(name);
     return text;
   };
-  if (type == "azure") {
+  if (storage_type == "azure") {
     std::string connection_string = take("connection_string");
     if (!connection_string.empty() && remaining.empty()) return connection_string;
     const std::string name = take("account_name"), key = take("account_key"), token = take("sas_token");

@@ -118,7 +118,7 @@ Result<> EncryptedFileWriter::finish() {
 // --- reading ---
 
 struct EncryptedFileReader::Impl {
-  explicit Impl(FileRef from) : file(std::move(from)) {}
+  explicit Impl(StorageFileRef from) : file(std::move(from)) {}
   ~Impl() { sodium_memzero(&state, sizeof(state)); }
 
   // Appends up to `size` bytes to `to`; fewer at the end of the file.
@@ -142,7 +142,7 @@ struct EncryptedFileReader::Impl {
   Result<std::string_view> next_encrypted();
   Result<std::string_view> next_plain();
 
-  const FileRef file;
+  const StorageFileRef file;
   std::string fetched;       // bytes of the file up to `offset`
   std::size_t consumed = 0;  // number of these that were returned
   std::uint64_t offset = 0;
@@ -158,7 +158,7 @@ EncryptedFileReader::EncryptedFileReader(std::unique_ptr<Impl> impl) : impl_(std
 EncryptedFileReader::~EncryptedFileReader() = default;
 EncryptedFileReader::EncryptedFileReader(EncryptedFileReader&&) noexcept = default;
 
-Result<EncryptedFileReader> EncryptedFileReader::open(const FileRef& file, std::string_view encryption_key) {
+Result<EncryptedFileReader> EncryptedFileReader::open(const StorageFileRef& file, std::string_view encryption_key) {
   const std::string location = file.location();
   auto impl = std::make_unique<Impl>(file);
   std::string& header = impl->in;

@@ -41,7 +41,7 @@ class EncryptedFileReader {
  public:
   // Fails with corruption if the file is not a backup, and with invalid_argument if it is encrypted and
   // `encryption_key` is empty or does not match.
-  static Result<EncryptedFileReader> open(const FileRef& file, std::string_view encryption_key);
+  static Result<EncryptedFileReader> open(const StorageFileRef& file, std::string_view encryption_key);
   ~EncryptedFileReader();
   EncryptedFileReader(EncryptedFileReader&&) noexcept;
   EncryptedFileReader& operator=(EncryptedFileReader&&) = delete;

@@ -109,7 +109,7 @@ std::shared_ptr<Storage> make_local_storage(const Path& directory, const std::st
   return std::make_shared<LocalStorage>(directory, stop);
 }
 
-FileRef make_local_file_ref(const Path& path) {
+StorageFileRef make_local_file_ref(const Path& path) {
   return {.storage = make_local_storage(path.has_parent_path() ? path.parent_path() : Path(".")),
           .name = path.filename().string()};
 }

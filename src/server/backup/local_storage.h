@@ -16,6 +16,6 @@ inline constexpr std::string_view kTempSuffix = ".unfinished";  // suffix of a f
 // `stop`: see open_storage().
 std::shared_ptr<Storage> make_local_storage(const Path& directory, const std::stop_token& stop = {});
 
-FileRef make_local_file_ref(const Path& path);
+StorageFileRef make_local_file_ref(const Path& path);
 
 }  // namespace cc::backup

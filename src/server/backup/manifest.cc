@@ -19,8 +19,8 @@ constexpr std::string_view kChecksumField = ",\"manifest_sha256\":\"";
 
 json::object to_manifest_json(const ArchiveSummary& history) {
   json::object out{{"hosts", history.hosts}, {"port", history.port}, {"database", history.database}};
-  if (!history.error.empty()) {
-    out["trouble"] = history.error;
+  if (!history.position_read_error.empty()) {
+    out["trouble"] = history.position_read_error;
     return out;
   }
   out["revision"] = history.revision;
@@ -51,7 +51,7 @@ ArchiveSummary parse_archive_summary(const json::object& object) {
                      .database = get_string(object, "database"),
                      .port = object.at("port").to_number<std::uint16_t>()};
   if (object.contains("trouble")) {
-    out.error = get_string(object, "trouble");
+    out.position_read_error = get_string(object, "trouble");
     return out;
   }
   out.revision = get_uint(object, "revision");

@@ -23,7 +23,7 @@ int try_lock_directory(const Path& directory) {
 
 }  // namespace
 
-void for_each_abandoned_directory(const Path& parent, const std::function<void(const Path&)>& callback) {
+void for_each_abandoned_scratch_dir(const Path& parent, const std::function<void(const Path&)>& callback) {
   std::error_code error;
   for (std::filesystem::directory_iterator it(parent, error), end; !error && it != end; it.increment(error)) {
     if (!it->path().filename().string().starts_with(kPrefix)) continue;
@@ -35,7 +35,7 @@ void for_each_abandoned_directory(const Path& parent, const std::function<void(c
 }
 
 Result<ScratchDirectory> ScratchDirectory::create(const Path& parent) {
-  for_each_abandoned_directory(parent, [](const Path& abandoned) {
+  for_each_abandoned_scratch_dir(parent, [](const Path& abandoned) {
     std::error_code ignored;
     std::filesystem::remove_all(abandoned, ignored);
   });

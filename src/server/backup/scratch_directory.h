@@ -11,7 +11,7 @@
 namespace cc::backup {
 
 // Calls `callback` for each directory that no running process uses, and locks the directory meanwhile.
-void for_each_abandoned_directory(const Path& parent, const std::function<void(const Path&)>& callback);
+void for_each_abandoned_scratch_dir(const Path& parent, const std::function<void(const Path&)>& callback);
 
 // Movable.
 class ScratchDirectory {

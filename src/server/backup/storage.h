@@ -1,5 +1,5 @@
 // The interface to where backups are stored: a directory, or a prefix in an object store's bucket. Functions that read
-// or write a backup take a FileRef, which can also refer to a local file (local_storage.h).
+// or write a backup take a StorageFileRef, which can also refer to a local file (local_storage.h).
 #pragma once
 
 #include <chrono>
@@ -44,7 +44,7 @@ class Storage {
   virtual Result<> remove_stale_uploads() = 0;
 };
 
-struct FileRef {
+struct StorageFileRef {
   std::shared_ptr<Storage> storage;
   std::string name;
   std::string location() const { return storage->location(name); }

@@ -29,7 +29,7 @@ bool grant_overlaps(std::string_view granted, std::string_view requested) {
 // Whether an application can be read without a credential there. "": any.
 bool is_public_anywhere(const Caller& caller, std::string_view environment, std::string_view application) {
   if (!caller.public_applications) return false;
-  const auto is_public = [&](const PublicApplications::value_type& entry) {
+  const auto is_public = [&](const PublicEnvironmentsByApplication::value_type& entry) {
     return environment.empty() || std::ranges::find(entry.second, environment) != entry.second.end();
   };
   if (application.empty()) return std::ranges::any_of(*caller.public_applications, is_public);
@@ -37,7 +37,7 @@ bool is_public_anywhere(const Caller& caller, std::string_view environment, std:
   return it != caller.public_applications->end() && is_public(*it);
 }
 
-ErrorValue describe_permission(Permission permission) {
+MessageArg describe_permission(Permission permission) {
   switch (permission) {
     case Permission::read:
       return errors::ActionRead{};
@@ -95,7 +95,7 @@ bool has_grant(const Caller& caller, Permission permission, const Predicate& app
 // any.
 bool has_owner_grant(const Caller& caller, Permission permission, std::string_view environment,
                      std::string_view application, const std::string& config) {
-  if (!caller.config_teams || application != caller.shared_application || !applies_to_owned_configs(permission))
+  if (!caller.config_teams || application != caller.shared_application || !applies_to_team_shared_configs(permission))
     return false;
   const auto owns = [&](const std::string& team) {
     if (config.empty())
@@ -103,7 +103,7 @@ bool has_owner_grant(const Caller& caller, Permission permission, std::string_vi
     const auto it = caller.config_teams->find(config);
     return it != caller.config_teams->end() && it->second == team;
   };
-  return has_grant(caller, permission, [&](const Scope& granted) {
+  return has_grant(caller, permission, [&](const AccessScope& granted) {
     return !granted.team.empty() && grant_overlaps(granted.environment, environment) && owns(granted.team);
   });
 }
@@ -113,7 +113,7 @@ LocalizedMessage access_key_hint(const Caller& key, Permission permission) {
   if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
     const Role role = key.grants.front().role;
     const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
-    const ErrorValue scope = key.describe_scope(key.grants.front().scope);
+    const MessageArg scope = key.describe_scope(key.grants.front().scope);
     if (others == 0) return errors::KeyHasRole{.role = to_string(role), .scope = scope};
     return errors::KeyHasRoleInSeveral{.role = to_string(role), .scope = scope, .count = others};
   }
@@ -127,7 +127,7 @@ LocalizedMessage access_key_hint(const Caller& key, Permission permission) {
 std::vector<std::string> list_key_ids(const Caller& workload) {
   constexpr std::size_t kMaxListedKeys = 5;
   std::vector<std::string> ids;
-  for (const CallerPtr& key : workload.key_callers) {
+  for (const CallerPtr& key : workload.access_key_callers) {
     ids.push_back(ids.size() < kMaxListedKeys ? key->name.substr(key->name.find(':') + 1) : "…");
     if (ids.size() > kMaxListedKeys) break;
   }
@@ -166,7 +166,7 @@ std::string_view Caller::application_team(std::string_view application) const {
   return it == application_teams->end() ? std::string_view() : std::string_view(it->second);
 }
 
-std::string_view Caller::sole_application() const {
+std::string_view Caller::access_key_application() const {
   if (kind != Kind::access_key) return {};
   std::string_view found;
   for (const Grant& grant : grants) {
@@ -184,7 +184,7 @@ bool Caller::has_permission(Permission permission, std::string_view environment,
   if (permission == Permission::read && !environment.empty() && !application.empty() &&
       is_public_anywhere(*this, environment, application))
     return true;
-  return has_grant(*this, permission, [&](const Scope& granted) {
+  return has_grant(*this, permission, [&](const AccessScope& granted) {
     return grant_covers(granted.environment, environment) && grant_covers(granted.application, application) &&
            matches_team(*this, application, granted.team);
   });
@@ -201,32 +201,32 @@ bool Caller::has_permission_anywhere(Permission permission, std::string_view env
   if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
   if (permission == Permission::read && is_public_anywhere(*this, environment, application)) return true;
   if (has_owner_grant(*this, permission, environment, application, {})) return true;
-  return has_grant(*this, permission, [&](const Scope& granted) {
+  return has_grant(*this, permission, [&](const AccessScope& granted) {
     return grant_overlaps(granted.environment, environment) && grant_overlaps(granted.application, application) &&
            (application.empty() || matches_team(*this, application, granted.team));
   });
 }
 
-bool Caller::has_permission_in_entire_scope(Permission permission, const Scope& scope) const {
+bool Caller::has_permission_in_entire_scope(Permission permission, const AccessScope& scope) const {
   if (kind == Kind::system) return true;
   const std::string_view team = scope.team.empty() ? application_team(scope.application) : scope.team;
-  return has_grant(*this, permission, [&](const Scope& granted) {
+  return has_grant(*this, permission, [&](const AccessScope& granted) {
     return grant_covers(granted.environment, scope.environment) &&
            grant_covers(granted.application, scope.application) && grant_covers(granted.team, team);
   });
 }
 
-bool Caller::has_permission_anywhere_in_scope(Permission permission, const Scope& scope) const {
+bool Caller::has_permission_anywhere_in_scope(Permission permission, const AccessScope& scope) const {
   if (kind == Kind::system) return true;
   if (scope.team.empty()) return has_permission_anywhere(permission, scope.environment, scope.application);
-  return has_grant(*this, permission, [&](const Scope& granted) {
+  return has_grant(*this, permission, [&](const AccessScope& granted) {
     if (!grant_overlaps(granted.environment, scope.environment)) return false;
     return granted.application.empty() ? grant_covers(granted.team, scope.team)
                                        : application_team(granted.application) == scope.team;
   });
 }
 
-ErrorValue Caller::describe_scope(const Scope& scope) const {
+MessageArg Caller::describe_scope(const AccessScope& scope) const {
   if (scope.application.empty() || scope.application != shared_application) return localize_scope(scope);
   if (scope.environment.empty()) return errors::SharedApplication{};
   return errors::SharedApplicationIn{.environment = scope.environment};
@@ -235,17 +235,17 @@ ErrorValue Caller::describe_scope(const Scope& scope) const {
 Result<> Caller::require_permission(Permission permission, std::string_view environment,
                                     std::string_view application) const {
   if (has_permission(permission, environment, application)) return {};
-  const Scope scope{.environment = std::string(environment), .application = std::string(application), .team = {}};
-  const bool is_global = scope == Scope{};
-  const ErrorValue action = describe_permission(permission), scope_text = describe_scope(scope);
+  const AccessScope scope{.environment = std::string(environment), .application = std::string(application), .team = {}};
+  const bool is_global = scope == AccessScope{};
+  const MessageArg action = describe_permission(permission), scope_text = describe_scope(scope);
   if (kind == Kind::anonymous) {
     return fail(errors::LoginRequired{.action = action});
   }
-  if (!key_callers.empty()) {
-    const ErrorValue scoped_action = is_global ? action : errors::ActionInScope{.action = action, .scope = scope_text};
+  if (!access_key_callers.empty()) {
+    const MessageArg scoped_action = is_global ? action : errors::ActionInScope{.action = action, .scope = scope_text};
     const Caller* original = this;
-    while (original->narrowed_from)
-      original = original->narrowed_from.get();
+    while (original->original_caller)
+      original = original->original_caller.get();
     if (original->has_permission(permission, environment, application))
       return fail(errors::WorkloadChangeNeedsOneKey{.name = list_key_ids(*this).front(), .action = scoped_action});
     return fail(errors::WorkloadKeysMissingPermission{.action = scoped_action, .names = list_key_ids(*original)});
@@ -261,40 +261,40 @@ Result<> Caller::require_permission(Permission permission, std::string_view envi
   return fail(errors::UserMissingPermissionInScope{.name = name, .action = action, .scope = scope_text, .role = role});
 }
 
-Caller merge_key_callers(std::vector<CallerPtr> key_callers) {
+Caller merge_access_key_callers(std::vector<CallerPtr> key_callers) {
   Caller merged = *key_callers.front();
   if (key_callers.size() == 1) return merged;
   merged.grants = merge_grants(key_callers);
   merged.can_read_secrets = false;
-  std::set<Owner> owners;
+  std::set<QuotaOwner> owners;
   for (const CallerPtr& key : key_callers) {
-    owners.insert(key->owner({}));
+    owners.insert(key->quota_owner({}));
     if (key->expires_at != Timestamp{} && (merged.expires_at == Timestamp{} || key->expires_at < merged.expires_at))
       merged.expires_at = key->expires_at;
   }
-  merged.key_owner = Owner::combine(owners);
-  merged.key_callers = std::move(key_callers);
+  merged.access_key_quota_owner = QuotaOwner::combine(owners);
+  merged.access_key_callers = std::move(key_callers);
   return merged;
 }
 
-void narrow_to_authorized_keys(CallerPtr& caller, Permission permission, std::string_view environment,
+void narrow_to_authorized_access_keys(CallerPtr& caller, Permission permission, std::string_view environment,
                                std::string_view application) {
-  if (caller->key_callers.size() < 2 || !is_write_permission(permission)) return;
+  if (caller->access_key_callers.size() < 2 || !is_write_permission(permission)) return;
   const auto is_denied = [&](const CallerPtr& key) {
     return !key->has_permission(permission, environment, application);
   };
-  if (std::ranges::none_of(caller->key_callers, is_denied) || std::ranges::all_of(caller->key_callers, is_denied))
+  if (std::ranges::none_of(caller->access_key_callers, is_denied) || std::ranges::all_of(caller->access_key_callers, is_denied))
     return;
   Caller narrowed = *caller;
-  std::erase_if(narrowed.key_callers, is_denied);
-  narrowed.name = narrowed.key_callers.front()->name;
-  narrowed.grants = merge_grants(narrowed.key_callers);
+  std::erase_if(narrowed.access_key_callers, is_denied);
+  narrowed.name = narrowed.access_key_callers.front()->name;
+  narrowed.grants = merge_grants(narrowed.access_key_callers);
   for (const Grant& grant : caller->grants) {
     if (grant.role == Role::secrets) narrowed.grants.push_back(grant);
     if (role_allows(grant.role, Permission::read))
       narrowed.grants.push_back({.role = Role::viewer, .scope = grant.scope});
   }
-  narrowed.narrowed_from = caller;
+  narrowed.original_caller = caller;
   caller = std::make_shared<const Caller>(std::move(narrowed));
 }
 

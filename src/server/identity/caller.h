@@ -13,13 +13,13 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/roles.h"
-#include "server/identity/owner.h"
+#include "server/identity/quota_owner.h"
 
 namespace cc::identity {
 
-using ApplicationTeams = std::unordered_map<std::string, std::string>;  // application → team
+using TeamByApplication = std::unordered_map<std::string, std::string>;  // application → team
 // Maps each application that anyone may read to its Application::anonymous_read_environments. No list is empty.
-using PublicApplications = std::map<std::string, std::vector<std::string>, std::less<>>;
+using PublicEnvironmentsByApplication = std::map<std::string, std::vector<std::string>, std::less<>>;
 
 // Once built, a Caller is shared as an immutable CallerPtr, which any thread may read.
 struct Caller {
@@ -32,28 +32,28 @@ struct Caller {
   Timestamp expires_at{};          // expiry of the credential; the caller must not be used after it
   Timestamp renewable_until{};  // tokens only; see TokenClaims
   std::string token_public_key{};  // tokens only; the key that verified the token
-  std::shared_ptr<const ApplicationTeams> application_teams;
+  std::shared_ptr<const TeamByApplication> application_teams;
   bool allow_anonymous_read = false;   // setting security.anonymous_read; not for secret configs
   bool can_read_secrets = false;  // for access keys; a delegated key has `secrets` grants instead
-  std::string workload_description{};  // workloads only; see Workload::description
+  std::string workload_description{};  // workloads only; see WorkloadIdentity::description
   std::string shared_application{};    // setting security.shared_application
-  std::string workload_source{};  // workloads only; see Workload::release_source
-  std::optional<Owner> key_owner{};  // access keys only; see Owner::from_access_key()
+  std::string workload_source{};  // workloads only; see WorkloadIdentity::release_source
+  std::optional<QuotaOwner> access_key_quota_owner{};  // access keys only; see QuotaOwner::from_access_key()
   // If a workload matches several access keys, this holds the caller for each, by priority. The merged caller has the
   // name of the first and the grants of all.
-  std::vector<std::shared_ptr<const Caller>> key_callers{};
-  std::shared_ptr<const Caller> narrowed_from{};  // the original, set by narrow_to_authorized_keys()
+  std::vector<std::shared_ptr<const Caller>> access_key_callers{};
+  std::shared_ptr<const Caller> original_caller{};  // the original, set by narrow_to_authorized_access_keys()
   std::vector<std::string> access_key_names{};  // every key that a workload matches, even redundant ones
   std::shared_ptr<const TeamByConfigName> config_teams{};  // users only; teams owning shared configs, or null
-  std::shared_ptr<const PublicApplications> public_applications{};  // may be null
+  std::shared_ptr<const PublicEnvironmentsByApplication> public_applications{};  // may be null
 
   // Returns true if `actor` names this caller. A workload matches the name of each of its access keys.
   bool matches_actor(std::string_view actor) const;
 
   // Returns the owner whose quotas this caller uses. `client_ip` matters only for anonymous callers.
-  Owner owner(std::string_view client_ip) const {
-    if (key_owner) return *key_owner;
-    return kind == Kind::anonymous ? Owner::from_ip(client_ip) : Owner::from_user(name);
+  QuotaOwner quota_owner(std::string_view client_ip) const {
+    if (access_key_quota_owner) return *access_key_quota_owner;
+    return kind == Kind::anonymous ? QuotaOwner::from_ip(client_ip) : QuotaOwner::from_user(name);
   }
 
   // Returns the application's team, or "" if it has none or does not exist.
@@ -61,7 +61,7 @@ struct Caller {
 
   // Returns the application if the caller is an access key for exactly one, not counting the shared application.
   // Otherwise returns "".
-  std::string_view sole_application() const;
+  std::string_view access_key_application() const;
 
   // Returns true if the caller has the permission in the given scope. An empty environment or application requires a
   // grant that is not limited to one.
@@ -75,25 +75,25 @@ struct Caller {
   bool has_permission_anywhere(Permission permission, std::string_view environment = {},
                                std::string_view application = {}) const;
   // Returns true if the caller has the permission throughout the scope, as is needed to grant roles there.
-  bool has_permission_in_entire_scope(Permission permission, const Scope& scope) const;
+  bool has_permission_in_entire_scope(Permission permission, const AccessScope& scope) const;
   // Like has_permission_anywhere(), but `scope` may name a team.
-  bool has_permission_anywhere_in_scope(Permission permission, const Scope& scope) const;
+  bool has_permission_anywhere_in_scope(Permission permission, const AccessScope& scope) const;
   // Like has_permission(), but fails with permission_denied, naming the permission, the scope and a role that grants
   // it. Anonymous callers get unauthenticated instead.
   Result<> require_permission(Permission permission, std::string_view environment = {},
                               std::string_view application = {}) const;
   // Describes a scope without a team for an error message. The shared application is described rather than named.
-  ErrorValue describe_scope(const Scope& scope) const;
+  MessageArg describe_scope(const AccessScope& scope) const;
 };
 using CallerPtr = std::shared_ptr<const Caller>;
 
 // Builds the caller for a workload that matches all these access keys. `key_callers` must not be empty.
-Caller merge_key_callers(std::vector<CallerPtr> key_callers);
+Caller merge_access_key_callers(std::vector<CallerPtr> key_callers);
 
 // Restricts a workload that matches several access keys to those that have `permission`, because a change has a single
 // actor, who must be allowed all of it. The other keys still grant reads. Does nothing for other callers, for read-only
 // permissions, or if no key has the permission. The new caller keeps the old one alive, so references to it stay valid.
-void narrow_to_authorized_keys(CallerPtr& caller, Permission permission, std::string_view environment,
+void narrow_to_authorized_access_keys(CallerPtr& caller, Permission permission, std::string_view environment,
                                std::string_view application);
 
 }  // namespace cc::identity

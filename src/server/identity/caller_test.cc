@@ -21,7 +21,7 @@ Caller user_with(std::vector<Grant> grants) {
           .name = "ann",
           .grants = std::move(grants),
           .application_teams =
-              std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}, {"ledger", "finance"}})};
+              std::make_shared<const TeamByApplication>(TeamByApplication{{"shop", "sales"}, {"ledger", "finance"}})};
 }
 
 TEST(Caller, ChangesTheSharedConfigsThatItsTeamOwns) {
@@ -129,8 +129,8 @@ TEST(Caller, GetsAnErrorWithPermissionPlaceAndSufficientRole) {
   const auto refused = user_with({grant(Role::viewer)}).require_permission(Permission::publish, "prod", "shop");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
-  const ErrorValue shop = localize_scope(Scope{.environment = "prod", .application = "shop", .team = {}});
-  const ErrorValue publish = errors::ActionPublish{};
+  const MessageArg shop = localize_scope(AccessScope{.environment = "prod", .application = "shop", .team = {}});
+  const MessageArg publish = errors::ActionPublish{};
   EXPECT_EQ(refused.error().message, english_message(errors::UserMissingPermissionInScope{
                                          .name = "ann", .action = publish, .scope = shop, .role = "publisher"}));
   EXPECT_EQ(user_with({}).require_permission(Permission::manage_users).error().message,

@@ -28,7 +28,7 @@ bool audience_contains(const json::value* audience, std::string_view client) {
 }
 
 Result<Timestamp> claim_time(const json::object& claims, std::string_view name) {
-  if (const auto time = get_time_member(claims, name)) return *time;
+  if (const auto time = find_timestamp_claim(claims, name)) return *time;
   return id_token_error(errors::IdTokenMissingClaim{.claim = name});
 }
 

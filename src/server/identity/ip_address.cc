@@ -103,11 +103,11 @@ bool IpRanges::contains(std::string_view ip) const noexcept {
          });
 }
 
-std::string client_network(std::string_view ip) {
+std::string client_network_prefix(std::string_view ip) {
   return prefix_hex(ip, 16, 8);
 }
 
-std::string isp_network(std::string_view ip) {
+std::string coarse_network_prefix(std::string_view ip) {
   return prefix_hex(ip, kV4Offset + 2, 4);
 }
 

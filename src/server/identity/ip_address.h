@@ -33,11 +33,11 @@ class IpRanges {
 
 // The network of one client: an IPv4 address, or the /64 of an IPv6 address. For comparison, not for display. Invalid
 // addresses are returned unchanged.
-std::string client_network(std::string_view ip);
+std::string client_network_prefix(std::string_view ip);
 
 // The network of one provider, from which an attacker may have many addresses: the /16 of an IPv4 address, or the /32
 // of an IPv6 address.
-std::string isp_network(std::string_view ip);
+std::string coarse_network_prefix(std::string_view ip);
 
 bool is_ip_address(std::string_view text) noexcept;
 

@@ -43,14 +43,14 @@ TEST(AddressRange, MatchesIpv4MappedAddressesAndSeparatesFamilies) {
 }
 
 TEST(Networks, DependOnTheSizeThatAClientAndItsProviderHave) {
-  EXPECT_EQ(client_network("10.1.2.3"), client_network("::ffff:10.1.2.3"));
-  EXPECT_NE(client_network("10.1.2.3"), client_network("10.1.2.4"));
-  EXPECT_EQ(isp_network("10.1.2.3"), isp_network("10.1.200.3"));
-  EXPECT_NE(isp_network("10.1.2.3"), isp_network("10.2.2.3"));
-  EXPECT_EQ(client_network("2001:db8:1:2::5"), client_network("2001:db8:1:2:9::5"));
-  EXPECT_EQ(isp_network("2001:db8:1::5"), isp_network("2001:db8:ffff::5"));
-  EXPECT_NE(isp_network("2001:db8::5"), isp_network("2001:db9::5"));
-  EXPECT_EQ(isp_network("a device"), "a device");
+  EXPECT_EQ(client_network_prefix("10.1.2.3"), client_network_prefix("::ffff:10.1.2.3"));
+  EXPECT_NE(client_network_prefix("10.1.2.3"), client_network_prefix("10.1.2.4"));
+  EXPECT_EQ(coarse_network_prefix("10.1.2.3"), coarse_network_prefix("10.1.200.3"));
+  EXPECT_NE(coarse_network_prefix("10.1.2.3"), coarse_network_prefix("10.2.2.3"));
+  EXPECT_EQ(client_network_prefix("2001:db8:1:2::5"), client_network_prefix("2001:db8:1:2:9::5"));
+  EXPECT_EQ(coarse_network_prefix("2001:db8:1::5"), coarse_network_prefix("2001:db8:ffff::5"));
+  EXPECT_NE(coarse_network_prefix("2001:db8::5"), coarse_network_prefix("2001:db9::5"));
+  EXPECT_EQ(coarse_network_prefix("a device"), "a device");
 }
 
 TEST(AddressRange, ContainsNoInvalidAddress) {
@@ -81,13 +81,13 @@ TEST(AddressRange, RejectsHiddenTextAfterAZeroByte) {
 }
 
 TEST(Network, IsAnIpv4AddressOrAnIpv6PrefixOf64Bits) {
-  EXPECT_EQ(client_network("10.0.0.1"), client_network("::ffff:10.0.0.1"));
-  EXPECT_NE(client_network("10.0.0.1"), client_network("10.0.0.2"));
-  EXPECT_EQ(client_network("2001:db8:1:2::1"), client_network("2001:db8:1:2:ffff:ffff:ffff:ffff"));
-  EXPECT_EQ(client_network("fe80::1%eth0"), client_network("fe80::2"));
-  EXPECT_NE(client_network("2001:db8:1:2::1"), client_network("2001:db8:1:3::1"));
-  EXPECT_NE(client_network("::1"), client_network("0.0.0.0"));
-  EXPECT_EQ(client_network("no address"), "no address");
+  EXPECT_EQ(client_network_prefix("10.0.0.1"), client_network_prefix("::ffff:10.0.0.1"));
+  EXPECT_NE(client_network_prefix("10.0.0.1"), client_network_prefix("10.0.0.2"));
+  EXPECT_EQ(client_network_prefix("2001:db8:1:2::1"), client_network_prefix("2001:db8:1:2:ffff:ffff:ffff:ffff"));
+  EXPECT_EQ(client_network_prefix("fe80::1%eth0"), client_network_prefix("fe80::2"));
+  EXPECT_NE(client_network_prefix("2001:db8:1:2::1"), client_network_prefix("2001:db8:1:3::1"));
+  EXPECT_NE(client_network_prefix("::1"), client_network_prefix("0.0.0.0"));
+  EXPECT_EQ(client_network_prefix("no address"), "no address");
 }
 
 }  // namespace

@@ -19,11 +19,11 @@ std::string append_code_signature(std::string_view content, std::string_view cha
 
 }  // namespace
 
-std::string compute_code_challenge(std::string_view verifier) {
+std::string compute_pkce_challenge(std::string_view verifier) {
   return to_base64url(sha256(verifier));
 }
 
-bool is_code_challenge(std::string_view text) {
+bool is_valid_pkce_challenge(std::string_view text) {
   const auto bytes = from_base64url(text);
   return bytes && bytes->size() == 32 && to_base64url(*bytes) == text;
 }
@@ -52,7 +52,7 @@ std::optional<LoginCode> parse_login_code(std::string_view signed_code) {
 std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier,
                                            std::string_view secret, Timestamp now) {
   const std::string expected =
-      append_code_signature(signed_code.substr(0, signed_code.find('.')), compute_code_challenge(verifier), secret);
+      append_code_signature(signed_code.substr(0, signed_code.find('.')), compute_pkce_challenge(verifier), secret);
   if (secret.empty() || !constant_time_equals(signed_code, expected)) return std::nullopt;
   auto code = parse_login_code(signed_code);
   if (code && code->issued_at + kLoginCodeLifetime <= now) return std::nullopt;

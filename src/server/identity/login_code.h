@@ -24,8 +24,8 @@ struct LoginCode {
 };
 
 // Computes the PKCE challenge with the S256 method.
-std::string compute_code_challenge(std::string_view verifier);
-bool is_code_challenge(std::string_view text);
+std::string compute_pkce_challenge(std::string_view verifier);
+bool is_valid_pkce_challenge(std::string_view text);
 
 std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret);
 // Returns nullopt unless the code was signed with `secret` for this verifier's challenge, and is valid at `now`.

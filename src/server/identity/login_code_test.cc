@@ -9,18 +9,18 @@ class LoginCodeTest : public testing::Test {
  protected:
   std::string sign(const std::string& user, const std::string& server = "https://config.example") const {
     return sign_login_code({.server_url = server, .user = user, .token_epoch = 7, .issued_at = now},
-                           compute_code_challenge("mine"), "secret");
+                           compute_pkce_challenge("mine"), "secret");
   }
   const Timestamp now{std::chrono::seconds(1'700'000'000)};
 };
 
 // RFC 7636, appendix B.
 TEST_F(LoginCodeTest, HaveAPkceChallenge) {
-  const std::string challenge = compute_code_challenge("dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk");
+  const std::string challenge = compute_pkce_challenge("dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk");
   EXPECT_EQ(challenge, "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
-  EXPECT_TRUE(is_code_challenge(challenge));
-  EXPECT_FALSE(is_code_challenge(""));
-  EXPECT_FALSE(is_code_challenge(challenge + "A"));
+  EXPECT_TRUE(is_valid_pkce_challenge(challenge));
+  EXPECT_FALSE(is_valid_pkce_challenge(""));
+  EXPECT_FALSE(is_valid_pkce_challenge(challenge + "A"));
 }
 
 TEST_F(LoginCodeTest, NameTheUserAndTheServer) {

@@ -57,7 +57,7 @@ bool verify_bcrypt(const char* hash, std::string_view password) {
 
 }  // namespace
 
-Result<> validate_password(std::string_view password, std::string_view user) {
+Result<> validate_password_strength(std::string_view password, std::string_view user) {
   if (password.size() < kMinPasswordBytes || password.size() > kMaxPasswordBytes) {
     return fail(errors::PasswordLengthInvalid{});
   }
@@ -83,7 +83,7 @@ Result<std::string> hash_password(std::string_view password) {
   return std::string(out.data());
 }
 
-Result<> validate_imported_hash(std::string_view hash) {
+Result<> validate_imported_password_hash(std::string_view hash) {
   if (is_bcrypt(hash)) return {};
   return fail(errors::PasswordHashInvalid{});
 }

@@ -9,7 +9,7 @@
 
 namespace cc::identity {
 
-PasswordChecker::PasswordChecker(Lockout& lockout, const Clock& clock, VerifyFunction verify)
+PasswordChecker::PasswordChecker(LoginLockout& lockout, const Clock& clock, VerifyFunction verify)
     : lockout_(lockout), clock_(clock), verify_(std::move(verify)), hmac_key_(random_bytes(32)) {}
 
 // The cache is consulted only here, where a miss is always hashed and counted. If it were consulted before a request is

@@ -17,7 +17,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "base/result.h"
-#include "server/identity/lockout.h"
+#include "server/identity/login_lockout.h"
 #include "server/identity/password.h"
 
 namespace cc::identity {
@@ -31,9 +31,9 @@ class PasswordChecker {
   using VerifyFunction = std::function<bool(std::string_view hash, std::string_view password)>;
 
   // `lockout` and `clock` must outlive it. `verify` must not throw.
-  PasswordChecker(Lockout& lockout, const Clock& clock, VerifyFunction verify = verify_password);
+  PasswordChecker(LoginLockout& lockout, const Clock& clock, VerifyFunction verify = verify_password);
 
-  // Blocks while hashing, so call it on a worker. Fails if Lockout::check_not_locked() does, even for a cached
+  // Blocks while hashing, so call it on a worker. Fails if LoginLockout::check_not_locked() does, even for a cached
   // password. `client_id` is the IP or device that failures count against. Pass an empty `hash` if the user cannot log
   // in.
   Result<Outcome> check(std::string_view user, std::string_view client_id, std::string_view hash,
@@ -46,7 +46,7 @@ class PasswordChecker {
   };
   void evict_expired() REQUIRES(mutex_);
 
-  Lockout& lockout_;
+  LoginLockout& lockout_;
   const Clock& clock_;
   const VerifyFunction verify_;
   const std::string hmac_key_;

@@ -19,7 +19,7 @@ class PasswordCheckerTest : public testing::Test {
   }
 
   ManualClock clock;
-  Lockout lockout{clock};
+  LoginLockout lockout{clock};
   std::atomic<int> hashes = 0;
   PasswordChecker checker{lockout, clock, [this](std::string_view hash, std::string_view password) {
                             ++hashes;
@@ -35,7 +35,7 @@ TEST_F(PasswordCheckerTest, HashesACorrectPasswordOnceForAllThreadsAndAddresses)
       threads.emplace_back([this, i] { EXPECT_TRUE(check("right", "hash of right", "10.0.0." + std::to_string(i))); });
   }
   EXPECT_EQ(hashes, 1);
-  EXPECT_TRUE(lockout.is_known_login("ann", "10.0.0.7"));
+  EXPECT_TRUE(lockout.has_previous_login("ann", "10.0.0.7"));
 }
 
 TEST_F(PasswordCheckerTest, ForgetsAPasswordAlthoughItIsUsed) {

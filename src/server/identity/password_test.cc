@@ -43,15 +43,15 @@ TEST(Password, TakesAsLongToCheckWithTheDummyHashWhichNeverMatches) {
 }
 
 TEST(Password, NeedsEightBytesOfText) {
-  EXPECT_TRUE(validate_password("3k9Wq7xz"));
-  EXPECT_TRUE(validate_password("密码密码"));
+  EXPECT_TRUE(validate_password_strength("3k9Wq7xz"));
+  EXPECT_TRUE(validate_password_strength("密码密码"));
   std::string max_length_password;
   while (max_length_password.size() < 256)
     max_length_password += std::to_string(max_length_password.size());
-  EXPECT_TRUE(validate_password(max_length_password.substr(0, 256)));
+  EXPECT_TRUE(validate_password_strength(max_length_password.substr(0, 256)));
   for (const std::string& bad : {std::string("1234567"), std::string(257, 'x'), std::string("\xff\xfe 345678"),
                                  std::string("1234\0005678", 9)}) {
-    const auto refused = validate_password(bad);
+    const auto refused = validate_password_strength(bad);
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, Code::invalid_argument);
     EXPECT_EQ(refused.error().message.find(bad), std::string::npos);
@@ -62,14 +62,14 @@ TEST(Password, RejectsCommonPasswords) {
   for (const char* common :
        {"password", "Password1", "P@ssw0rd", "12345678", "iloveyou", "qwertyuiop", "1q2w3e4r", "admin123", "changeme",
         "aaaaaaaa", "abcabcabc", "19900101", "config-center", "Nacos123"}) {
-    const auto refused = validate_password(common);
+    const auto refused = validate_password_strength(common);
     ASSERT_FALSE(refused) << common;
     EXPECT_EQ(refused.error().code, Code::invalid_argument);
     EXPECT_THAT(refused.error(), HasReason("password_too_weak"));
   }
-  EXPECT_FALSE(validate_password("wangxiaoming1", "wangxiaoming"));
-  EXPECT_TRUE(validate_password("wangxiaoming1", "li"));
-  EXPECT_TRUE(validate_password("correct horse battery staple"));
+  EXPECT_FALSE(validate_password_strength("wangxiaoming1", "wangxiaoming"));
+  EXPECT_TRUE(validate_password_strength("wangxiaoming1", "li"));
+  EXPECT_TRUE(validate_password_strength("correct horse battery staple"));
 }
 
 }  // namespace

@@ -32,9 +32,9 @@ std::string_view algorithm_key_type(std::string_view algorithm) {
 
 }  // namespace
 
-std::optional<json::object> decode_jwt_segment(std::string_view token, std::size_t index) {
+std::optional<json::object> decode_jwt_segment(std::string_view token, std::size_t segment_index) {
   if (std::ranges::count(token, '.') != 2) return std::nullopt;
-  if (index == 1) token.remove_prefix(token.find('.') + 1);
+  if (segment_index == 1) token.remove_prefix(token.find('.') + 1);
   const auto text = from_base64url(token.substr(0, token.find('.')));
   return text ? try_parse_json_object(*text) : std::nullopt;
 }
@@ -44,8 +44,8 @@ std::string_view get_string_member(const json::object& object, std::string_view 
   return value != nullptr && value->is_string() ? std::string_view(value->get_string()) : std::string_view();
 }
 
-std::optional<Timestamp> get_time_member(const json::object& object, std::string_view name) {
-  const json::value* const value = object.if_contains(name);
+std::optional<Timestamp> find_timestamp_claim(const json::object& claims, std::string_view name) {
+  const json::value* const value = claims.if_contains(name);
   const double seconds = value != nullptr && value->is_number() ? value->to_number<double>() : -1;
   constexpr double kMax = 253'402'300'799;  // the year 9999
   if (!(seconds >= 0 && seconds <= kMax)) return std::nullopt;
@@ -97,11 +97,11 @@ bool PublicKey::supports_algorithm(std::string_view algorithm) const {
   return algorithm_key_type(algorithm) == type_ && (algorithm_.empty() || algorithm_ == algorithm);
 }
 
-bool PublicKey::verify_signature(std::string_view token) const {
-  const auto signature = from_base64url(token.substr(token.rfind('.') + 1));
+bool PublicKey::verify_signature(std::string_view jwt) const {
+  const auto signature = from_base64url(jwt.substr(jwt.rfind('.') + 1));
   if (!signature || signature->size() != impl_->signature_bytes) return false;
   const std::unique_ptr<cjose_jws_t, decltype(&cjose_jws_release)> parsed(
-      cjose_jws_import(token.data(), token.size(), nullptr), &cjose_jws_release);
+      cjose_jws_import(jwt.data(), jwt.size(), nullptr), &cjose_jws_release);
   const bool is_valid = parsed && cjose_jws_verify(parsed.get(), impl_->key.get(), nullptr);
   ERR_clear_error();  // the TLS connections of this thread would take the errors for their own
   return is_valid;

@@ -14,11 +14,11 @@
 namespace cc::identity {
 
 // Decodes a token's header (index 0) or claims (index 1) without verifying anything.
-std::optional<boost::json::object> decode_jwt_segment(std::string_view token, std::size_t index);
+std::optional<boost::json::object> decode_jwt_segment(std::string_view token, std::size_t segment_index);
 // Returns "" if the member is missing or not a string.
 std::string_view get_string_member(const boost::json::object& object, std::string_view name);
 // Reads a time in possibly fractional Unix seconds. Returns nullopt if the member is missing or invalid.
-std::optional<Timestamp> get_time_member(const boost::json::object& object, std::string_view name);
+std::optional<Timestamp> find_timestamp_claim(const boost::json::object& claims, std::string_view name);
 
 // Returns true for RS256, PS256, ES256 and their longer variants, and false for "none" and shared-key algorithms.
 bool is_public_key_algorithm(std::string_view algorithm);
@@ -32,7 +32,7 @@ class PublicKey {
   const std::string& id() const { return id_; }
   bool supports_algorithm(std::string_view algorithm) const;
   // Requires supports_algorithm() for the algorithm in the token's header. Keys and URLs in that header are ignored.
-  bool verify_signature(std::string_view token) const;
+  bool verify_signature(std::string_view jwt) const;
   bool operator==(const PublicKey& other) const { return jwk_ == other.jwk_; }
 
  private:

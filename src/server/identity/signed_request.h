@@ -15,7 +15,7 @@ namespace cc::identity {
 struct SignedRequest {
   std::string_view timestamp;  // milliseconds since 1970
   std::string_view signature;
-  std::span<const std::string> targets;  // "/path?query"; clients sign different forms
+  std::span<const std::string> candidate_request_targets;  // "/path?query"; clients sign different forms
 };
 
 // Maximum difference between the request's timestamp and now.
@@ -23,7 +23,7 @@ constexpr std::chrono::seconds kMaxSignatureSkew{60};
 
 std::string sign_request_target(std::string_view key, std::string_view timestamp, std::string_view target);
 
-// The key among `keys` that has signed one of the targets; null if there is none or the timestamp is too old.
-const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> keys, Timestamp now);
+// The key among `access_keys` that has signed one of the targets; null if there is none or the timestamp is too old.
+const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> access_keys, Timestamp now);
 
 }  // namespace cc::identity

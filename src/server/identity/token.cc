@@ -74,11 +74,11 @@ std::string issue_token(const TokenClaims& claims, std::string_view secret) {
                           {"exp", numeric_date(claims.expires_at)},
                           {"renewable_until", numeric_date(claims.renewable_until)}};
   std::string token = make_jwt_header(derive_public_key(secret)) + to_base64url(json::serialize(body));
-  return token + "." + sign_with_secret(secret, token);
+  return token + "." + sign_with_derived_key(secret, token);
 }
 
 Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
-                                 std::chrono::milliseconds lifetime, Timestamp now) {
+                                 std::chrono::milliseconds max_lifetime, Timestamp now) {
   const auto invalid = fail(errors::TokenInvalid{});
   if (token.size() > kMaxTokenBytes || std::ranges::count(token, '.') != 2) return invalid;
   const std::string_view signed_part = strip_signature(token);
@@ -96,8 +96,8 @@ Result<TokenClaims> verify_token(std::string_view token, std::span<const std::st
   if (!user || !id || !epoch || !issued_at || !claimed_expiry) return invalid;
   // A date far ahead would extend the token's life. But a node whose clock is hours behind must not reject all new
   // tokens.
-  if (*issued_at > now + std::max<std::chrono::milliseconds>(lifetime, kVoterClockSkew)) return invalid;
-  const Timestamp expires_at = std::min<Timestamp>(*claimed_expiry, *issued_at + lifetime);
+  if (*issued_at > now + std::max<std::chrono::milliseconds>(max_lifetime, kVoterClockSkew)) return invalid;
+  const Timestamp expires_at = std::min<Timestamp>(*claimed_expiry, *issued_at + max_lifetime);
   if (expires_at <= now) return invalid;
   return TokenClaims{
       .user = *user,
@@ -106,8 +106,8 @@ Result<TokenClaims> verify_token(std::string_view token, std::span<const std::st
       .issued_at = *issued_at,
       .expires_at = expires_at,
       .renewable_until = std::clamp<Timestamp>(find_time_claim(*body, "renewable_until").value_or(Timestamp{}),
-                                               expires_at, *issued_at + kMaxTokenLifetimesPerLogin * lifetime),
-      .public_key = *key};
+                                               expires_at, *issued_at + kMaxSessionToTokenTtlRatio * max_lifetime),
+      .verifying_public_key = *key};
 }
 
 std::string_view strip_signature(std::string_view token) {
@@ -118,17 +118,17 @@ bool key_id_matches_secret(std::string_view unsigned_token, std::string_view sec
   return !secret.empty() && unsigned_token.starts_with(make_jwt_header(derive_public_key(secret)));
 }
 
-Result<std::string> compute_secret_proof(std::string_view unsigned_token, std::string_view secret,
+Result<std::string> compute_challenge_response(std::string_view unsigned_token, std::string_view secret,
                                          std::string_view challenge) {
   const std::size_t dot = unsigned_token.find('.');
   if (secret.empty() || unsigned_token.size() > kMaxTokenBytes || dot == std::string_view::npos ||
       !decode_json_segment(unsigned_token.substr(0, dot)) || !decode_json_segment(unsigned_token.substr(dot + 1))) {
     return fail(errors::InvalidTokenClaims{});
   }
-  return compute_proof(sign_with_secret(secret, unsigned_token), challenge);
+  return compute_proof(sign_with_derived_key(secret, unsigned_token), challenge);
 }
 
-std::string expected_secret_proof(std::string_view token, std::string_view challenge) {
+std::string expected_challenge_response(std::string_view token, std::string_view challenge) {
   return compute_proof(token.substr(std::min(token.size(), token.rfind('.') + 1)), challenge);
 }
 

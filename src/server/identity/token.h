@@ -17,10 +17,10 @@ namespace cc::identity {
 
 // The subject of a token that a holder of the secret signs for itself. It is not a valid user name, and has the
 // `operator` role.
-inline constexpr std::string_view kSecretHolderSubject = "cluster:secret";
+inline constexpr std::string_view kClusterSecretTokenSubject = "cluster:secret";
 
 // A password login can be renewed for this many token lifetimes, so that a stolen token eventually expires.
-inline constexpr int kMaxTokenLifetimesPerLogin = 7;
+inline constexpr int kMaxSessionToTokenTtlRatio = 7;
 
 struct TokenClaims {
   std::string user;
@@ -29,22 +29,22 @@ struct TokenClaims {
   Timestamp issued_at{};
   Timestamp expires_at{};
   Timestamp renewable_until{};  // the end of the login: no renewed token expires later
-  std::string public_key{};  // the key that verified the token; not a claim
+  std::string verifying_public_key{};  // the key that verified the token; not a claim
 };
 
 std::string issue_token(const TokenClaims& claims, std::string_view secret);
 // Fails with unauthenticated unless the token is signed by one of `public_keys` (base/crypto/signature.h) and valid at
-// `now`. Whatever it claims, it expires at most `lifetime` after it was issued, and is renewable for at most
-// kMaxTokenLifetimesPerLogin times as long.
+// `now`. Whatever it claims, it expires at most `max_lifetime` after it was issued, and is renewable for at most
+// kMaxSessionToTokenTtlRatio times as long.
 Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
-                                 std::chrono::milliseconds lifetime, Timestamp now);
+                                 std::chrono::milliseconds max_lifetime, Timestamp now);
 
 // Lets a server prove to a client that it has the secret with which the client's token was signed. Neither reveals
 // its part. `unsigned_token`: the token without its signature. The client compares the result with
-// expected_secret_proof(). Each proof is valid for one `challenge` only.
-Result<std::string> compute_secret_proof(std::string_view unsigned_token, std::string_view secret,
+// expected_challenge_response(). Each proof is valid for one `challenge` only.
+Result<std::string> compute_challenge_response(std::string_view unsigned_token, std::string_view secret,
                                          std::string_view challenge);
-std::string expected_secret_proof(std::string_view token, std::string_view challenge);
+std::string expected_challenge_response(std::string_view token, std::string_view challenge);
 std::string_view strip_signature(std::string_view token);
 // Returns true if the token claims to be signed with `secret`. The claim is not verified.
 bool key_id_matches_secret(std::string_view unsigned_token, std::string_view secret);

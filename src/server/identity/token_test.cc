@@ -22,7 +22,7 @@ TokenClaims claims() {
 
 std::string signed_token(std::string_view header, std::string_view body, std::string_view secret = kSecret) {
   const std::string part = to_base64url(header) + "." + to_base64url(body);
-  return part + "." + sign_with_secret(secret, part);
+  return part + "." + sign_with_derived_key(secret, part);
 }
 
 Result<TokenClaims> verified(std::string_view token, std::string_view secret, Timestamp now) {
@@ -140,7 +140,7 @@ TEST(Token, RejectsOtherText) {
     EXPECT_TRUE(refused(bad));
   }
   const std::string one_part = to_base64url(kBody);
-  EXPECT_TRUE(refused(one_part + "." + sign_with_secret(kSecret, one_part)));
+  EXPECT_TRUE(refused(one_part + "." + sign_with_derived_key(kSecret, one_part)));
 }
 
 TEST(AccessKey, ShowsItsIdAndIsHashedCompletely) {
@@ -159,11 +159,11 @@ TEST(Proof, MatchesWhatTheClientComputesFromItsToken) {
   const std::string token =
       issue_token({.user = "ann", .token_id = "1", .expires_at = Timestamp(std::chrono::hours(1))}, "secret");
   const std::string unsigned_part(strip_signature(token));
-  EXPECT_EQ(compute_secret_proof(unsigned_part, "secret", "a").value(), expected_secret_proof(token, "a"));
-  EXPECT_NE(compute_secret_proof(unsigned_part, "secret", "b").value(), expected_secret_proof(token, "a"));
-  EXPECT_NE(compute_secret_proof(unsigned_part, "another", "a").value(), expected_secret_proof(token, "a"));
+  EXPECT_EQ(compute_challenge_response(unsigned_part, "secret", "a").value(), expected_challenge_response(token, "a"));
+  EXPECT_NE(compute_challenge_response(unsigned_part, "secret", "b").value(), expected_challenge_response(token, "a"));
+  EXPECT_NE(compute_challenge_response(unsigned_part, "another", "a").value(), expected_challenge_response(token, "a"));
   for (const char* none : {"", ".", "access key\nadmin\n1", "a.b"})
-    EXPECT_FALSE(compute_secret_proof(none, "secret", "a")) << "nothing else is signed";
+    EXPECT_FALSE(compute_challenge_response(none, "secret", "a")) << "nothing else is signed";
 }
 
 }  // namespace

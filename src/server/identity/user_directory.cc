@@ -74,9 +74,9 @@ std::vector<const AccessKey*> to_key_pointers(const AccessKeys& keys) {
 
 }  // namespace
 
-UserDirectory::UserDirectory(Data data, AuthPolicy policy, const UserDirectory* previous)
+UserDirectory::UserDirectory(Snapshot data, AuthPolicy policy, const UserDirectory* previous)
     : organization_(new Organization{.application_teams = std::move(data.application_teams),
-                                     .content_rules = std::move(data.content_rules),
+                                     .publish_rules = std::move(data.publish_rules),
                                      .config_teams = std::move(data.config_teams),
                                      .public_applications = std::move(data.public_applications),
                                      .teams = std::move(data.teams)}),
@@ -165,27 +165,27 @@ void UserDirectory::add_applications(std::vector<std::string> names) {
 
 Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view client_ip,
                                               Timestamp now) const {
-  TRY(const Credential credential, parse_credential(authorization, client_ip, now));
+  TRY(const VerifiedCredential credential, verify_credential(authorization, client_ip, now));
   return resolve_caller(credential, client_ip, now);
 }
 
-Result<Credential> UserDirectory::parse_credential(std::string_view authorization, std::string_view client_ip,
+Result<VerifiedCredential> UserDirectory::verify_credential(std::string_view authorization, std::string_view client_ip,
                                                    Timestamp now) const {
-  if (authorization.empty()) return Credential{};
+  if (authorization.empty()) return VerifiedCredential{};
   if (authorization.size() > kMaxAuthorizationBytes || !is_bearer(authorization)) return unauthenticated_error();
   std::string_view bearer = authorization.substr(authorization.find(' ') + 1);
   while (bearer.starts_with(' '))
     bearer.remove_prefix(1);
-  if (bearer.starts_with("ck_")) return Credential{.token_claims = {}, .access_key_hash = hash_access_key(bearer)};
+  if (bearer.starts_with("ck_")) return VerifiedCredential{.token_claims = {}, .access_key_hash = hash_access_key(bearer)};
   auto claims = verify_token(bearer, policy_.token_public_keys, policy_.token_lifetime, now);
-  if (claims) return Credential{.token_claims = *std::move(claims), .access_key_hash = {}};
+  if (claims) return VerifiedCredential{.token_claims = *std::move(claims), .access_key_hash = {}};
   if (policy_.workload_verifier == nullptr) return unauthenticated_error();
-  TRY(WorkloadPtr workload, policy_.workload_verifier->verify(bearer, client_ip, now));
+  TRY(WorkloadIdentityPtr workload, policy_.workload_verifier->verify(bearer, client_ip, now));
   if (!workload) return unauthenticated_error();
-  return Credential{.token_claims = {}, .access_key_hash = {}, .workload = std::move(workload)};
+  return VerifiedCredential{.token_claims = {}, .access_key_hash = {}, .workload = std::move(workload)};
 }
 
-Result<CallerPtr> UserDirectory::resolve_caller(const Credential& credential, std::string_view client_ip, Timestamp now,
+Result<CallerPtr> UserDirectory::resolve_caller(const VerifiedCredential& credential, std::string_view client_ip, Timestamp now,
                                                 const RevokedTokens& recently_revoked) const {
   if (credential.workload) return resolve_workload(*credential.workload, client_ip, now);
   if (!credential.token_claims && credential.access_key_hash.empty()) return anonymous_;
@@ -202,11 +202,11 @@ CallerPtr UserDirectory::resolve_access_key(const std::string& hash, std::string
   return is_usable_from(key, client_ip, now) ? std::make_shared<const Caller>(make_caller(key)) : nullptr;
 }
 
-Result<CallerPtr> UserDirectory::resolve_workload(const Workload& workload, std::string_view client_ip,
+Result<CallerPtr> UserDirectory::resolve_workload(const WorkloadIdentity& workload, std::string_view client_ip,
                                                   Timestamp now) const {
   TRYV(workload.validate(now));
   const auto is_usable = [&](std::size_t index) { return is_usable_from(workload_keys_.at(index), client_ip, now); };
-  TRY(const std::vector<std::size_t> found, workload_rules_->find_matching_keys(workload, is_usable));
+  TRY(const std::vector<std::size_t> found, workload_rules_->find_matching_access_keys(workload, is_usable));
   // Anybody who creates keys can make them match, so the cost of a check is limited for each creator.
   constexpr std::size_t kMaxScopesPerCreator = 1000;
   std::map<std::string_view, std::size_t> scopes;
@@ -223,7 +223,7 @@ Result<CallerPtr> UserDirectory::resolve_workload(const Workload& workload, std:
     if (rights.emplace(key_caller.can_read_secrets, key_caller.grants).second)
       keys.push_back(std::make_shared<const Caller>(std::move(key_caller)));
   }
-  Caller caller = merge_key_callers(std::move(keys));
+  Caller caller = merge_access_key_callers(std::move(keys));
   caller.access_key_names = std::move(names);
   if (caller.expires_at == Timestamp{} || workload.expires_at < caller.expires_at)
     caller.expires_at = workload.expires_at;
@@ -234,7 +234,7 @@ Result<CallerPtr> UserDirectory::resolve_workload(const Workload& workload, std:
 
 Caller UserDirectory::make_caller(const AccessKey& key) const {
   std::vector<Grant> grants;
-  for (Scope& scope : access_key_scopes(key.environment, key.applications))
+  for (AccessScope& scope : access_key_scopes(key.environment, key.applications))
     grants.push_back({.role = key.role, .scope = std::move(scope)});
   add_shared_application(grants, policy_, key.environment);
   const bool secrets = key.role == Role::viewer && key.can_read_secrets;
@@ -255,7 +255,7 @@ Caller UserDirectory::make_caller(const AccessKey& key) const {
           .allow_anonymous_read = policy_.allow_anonymous_read,
           .can_read_secrets = secrets && !key.delegated,
           .shared_application = policy_.shared_application,
-          .key_owner = Owner::from_access_key(key),
+          .access_key_quota_owner = QuotaOwner::from_access_key(key),
           .public_applications = organization_->public_applications};
 }
 
@@ -265,9 +265,9 @@ CallerPtr UserDirectory::resolve_token(const TokenClaims& claims, Timestamp now,
       recently_revoked.contains(claims.token_id))
     return nullptr;
   // The keys of an observer change while it runs.
-  if (std::ranges::count(policy_.token_public_keys, claims.public_key) == 0) return nullptr;
+  if (std::ranges::count(policy_.token_public_keys, claims.verifying_public_key) == 0) return nullptr;
   // Without the id of the token, it cannot be renewed.
-  if (claims.user == kSecretHolderSubject) {
+  if (claims.user == kClusterSecretTokenSubject) {
     return std::make_shared<const Caller>(Caller{.kind = Caller::Kind::user,
                                                  .name = claims.user,
                                                  .grants = {{.role = Role::operator_, .scope = {}}},
@@ -282,12 +282,12 @@ CallerPtr UserDirectory::resolve_token(const TokenClaims& claims, Timestamp now,
   caller.token_id = claims.token_id;
   caller.expires_at = claims.expires_at;
   caller.renewable_until = claims.renewable_until;
-  caller.token_public_key = claims.public_key;
+  caller.token_public_key = claims.verifying_public_key;
   return std::make_shared<const Caller>(std::move(caller));
 }
 
 Caller UserDirectory::make_caller(const User& user) const {
-  std::vector<Grant> grants = memberships().effective_grants(user);
+  std::vector<Grant> grants = team_memberships().effective_grants(user);
   // Each key reads the shared application, and a key must not read more than its creator.
   for (const std::string& environment : delegated_key_environments(grants))
     add_shared_application(grants, policy_, environment);
@@ -296,7 +296,7 @@ Caller UserDirectory::make_caller(const User& user) const {
     return organization_->config_teams &&
            std::ranges::any_of(*organization_->config_teams, [&](const auto& entry) { return entry.second == team; });
   };
-  for (const GrantWithSource& held : memberships().grants_with_sources(user)) {
+  for (const GrantWithSource& held : team_memberships().grants_with_sources(user)) {
     const std::string& team = held.grant.scope.team;
     if (!team.empty() && role_allows(held.grant.role, Permission::read) && (team == held.team || owns_config(team)))
       add_shared_application(grants, policy_, held.grant.scope.environment);
@@ -359,14 +359,14 @@ const Team* UserDirectory::find_team(std::string_view name) const {
 }
 
 bool UserDirectory::requires_rollout(const std::string& environment, const std::string& application,
-                                     const std::string& config) const {
-  const auto required = organization_->content_rules.rollout_teams_by_environment.find(environment);
-  if (required == organization_->content_rules.rollout_teams_by_environment.end()) return false;
+                                     const std::string& config_name) const {
+  const auto required = organization_->publish_rules.rollout_teams_by_environment.find(environment);
+  if (required == organization_->publish_rules.rollout_teams_by_environment.end()) return false;
   const auto owner = organization_->application_teams->find(application);
   const TeamByConfigName* const shared =
       application == policy_.shared_application ? organization_->config_teams.get() : nullptr;
   return std::ranges::any_of(required->second, [&](const std::string& team) {
-    if (shared != nullptr && find_governing_team(*shared, config) == team) return true;
+    if (shared != nullptr && find_governing_team(*shared, config_name) == team) return true;
     return team.empty() || (owner != organization_->application_teams->end() && owner->second == team);
   });
 }

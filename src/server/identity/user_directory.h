@@ -25,7 +25,7 @@
 
 namespace cc::identity {
 
-struct Workload;
+struct WorkloadIdentity;
 class WorkloadRules;
 class WorkloadVerifier;
 
@@ -34,7 +34,7 @@ using AccessKeys = SharedSortedList<AccessKey, &AccessKey::id>;
 using RevokedTokens = std::unordered_map<std::string, Timestamp>;  // token id → its expiry
 
 // Settings for checking contents: server/service/checks/content_policy.h.
-struct ContentRules {
+struct ConfigPublishRules {
   using StringListMap = std::unordered_map<std::string, std::vector<std::string>>;
   StringListMap parsers_by_application;           // by application: "spring-boot@3.5"
   StringListMap refused_warnings_by_environment;  // by environment: codes, or "all"
@@ -45,10 +45,10 @@ struct ContentRules {
 
 // A parsed credential with a verified signature. It stays valid when the directory changes; the caller must be looked
 // up again.
-struct Credential {
+struct VerifiedCredential {
   std::optional<TokenClaims> token_claims;
   std::string access_key_hash;                 // of an access key
-  std::shared_ptr<const Workload> workload{};  // with none of the three, the caller is anonymous
+  std::shared_ptr<const WorkloadIdentity> workload{};  // with none of the three, the caller is anonymous
 };
 
 // Settings of a node for authentication and access.
@@ -64,19 +64,19 @@ struct AuthPolicy {
 
 class UserDirectory {
  public:
-  struct Data {
+  struct Snapshot {
     std::vector<User> users;
     std::vector<AccessKey> access_keys;
     RevokedTokens revoked_tokens;
-    std::shared_ptr<const ApplicationTeams> application_teams = std::make_shared<const ApplicationTeams>();
-    ContentRules content_rules{};
+    std::shared_ptr<const TeamByApplication> application_teams = std::make_shared<const TeamByApplication>();
+    ConfigPublishRules publish_rules{};
     std::vector<Team> teams{};                                        // ordered by name
     std::shared_ptr<const TeamByConfigName> config_teams{};           // of the shared application; null if it has none
     std::vector<std::string> applications{};                          // without those that a publish has created since
-    std::shared_ptr<const PublicApplications> public_applications{};  // may be null
+    std::shared_ptr<const PublicEnvironmentsByApplication> public_applications{};  // may be null
   };
   // Reuses the parsed workload rules of `previous`, the directory being replaced.
-  UserDirectory(Data data, AuthPolicy policy, const UserDirectory* previous = nullptr);
+  UserDirectory(Snapshot data, AuthPolicy policy, const UserDirectory* previous = nullptr);
 
   struct Update {
     // The users and keys that changed. Those missing from `users` and `access_keys` were deleted.
@@ -93,11 +93,11 @@ class UserDirectory {
 
   // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
   // unauthenticated, here and below, and do not reveal which part was wrong; for tokens of workloads, see
-  // WorkloadVerifier::verify() and WorkloadRules::find_matching_keys().
-  Result<Credential> parse_credential(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
+  // WorkloadVerifier::verify() and WorkloadRules::find_matching_access_keys().
+  Result<VerifiedCredential> verify_credential(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
   // `client_ip`: the client's, for keys that are limited to addresses. `recently_revoked`: tokens that were revoked
   // after this directory was created.
-  Result<CallerPtr> resolve_caller(const Credential& credential, std::string_view client_ip, Timestamp now,
+  Result<CallerPtr> resolve_caller(const VerifiedCredential& credential, std::string_view client_ip, Timestamp now,
                                    const RevokedTokens& recently_revoked = {}) const;
   Result<CallerPtr> authenticate(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
 
@@ -110,30 +110,30 @@ class UserDirectory {
   Caller make_caller(const User& user) const;
 
   const User* find_user(std::string_view name) const;
-  // Returns `name` if it is in Data::applications, or else the first case-insensitive match, or "".
+  // Returns `name` if it is in Snapshot::applications, or else the first case-insensitive match, or "".
   std::string_view canonical_application_name(std::string_view name) const;
   const Team* find_team(std::string_view name) const;
   const std::vector<Team>& teams() const { return organization_->teams; }  // by name
-  const MembershipIndex& memberships() const { return organization_->memberships; }
+  const TeamMembershipIndex& team_memberships() const { return organization_->memberships; }
   // Returns the application's valid access keys for the environment, except those of pipelines and workloads. IP ranges
   // are not checked. Keys that cover all applications are returned only for an empty `application`.
   std::vector<const AccessKey*> find_signing_keys(std::string_view environment, std::string_view application,
                                                   Timestamp now) const;
   const Users& users() const { return users_; }
   const AccessKeys& access_keys() const { return keys_; }
-  const std::shared_ptr<const ApplicationTeams>& application_teams() const { return organization_->application_teams; }
+  const std::shared_ptr<const TeamByApplication>& application_teams() const { return organization_->application_teams; }
   const Caller& anonymous_caller() const { return *anonymous_; }
   // Considers only Application::anonymous_read_environments, not the node's setting.
   bool allows_anonymous_read(std::string_view environment, std::string_view application) const;
-  const ContentRules& content_rules() const { return organization_->content_rules; }
-  // Consults ContentRules::rollout_teams_by_environment. `config` is the config's name.
+  const ConfigPublishRules& publish_rules() const { return organization_->publish_rules; }
+  // Consults ConfigPublishRules::rollout_teams_by_environment. `config_name` is the config's name.
   bool requires_rollout(const std::string& environment, const std::string& application,
-                        const std::string& config) const;
-  const AuthPolicy& policy() const { return policy_; }
+                        const std::string& config_name) const;
+  const AuthPolicy& auth_policy() const { return policy_; }
 
  private:
   CallerPtr resolve_access_key(const std::string& hash, std::string_view client_ip, Timestamp now) const;
-  Result<CallerPtr> resolve_workload(const Workload& workload, std::string_view client_ip, Timestamp now) const;
+  Result<CallerPtr> resolve_workload(const WorkloadIdentity& workload, std::string_view client_ip, Timestamp now) const;
   Caller make_caller(const AccessKey& key) const;
   CallerPtr resolve_token(const TokenClaims& claims, Timestamp now, const RevokedTokens& recently_revoked) const;
 
@@ -142,12 +142,12 @@ class UserDirectory {
 
   // The data that an Update never changes.
   struct Organization {
-    std::shared_ptr<const ApplicationTeams> application_teams;
-    ContentRules content_rules;
+    std::shared_ptr<const TeamByApplication> application_teams;
+    ConfigPublishRules publish_rules;
     std::shared_ptr<const TeamByConfigName> config_teams;
-    std::shared_ptr<const PublicApplications> public_applications;
+    std::shared_ptr<const PublicEnvironmentsByApplication> public_applications;
     std::vector<Team> teams;
-    MembershipIndex memberships{teams};  // points into `teams`
+    TeamMembershipIndex memberships{teams};  // points into `teams`
   };
   using KeyIndex = std::vector<std::pair<std::string_view, const AccessKey*>>;  // sorted by text, then by id
   using NameIndex = std::vector<std::pair<std::string, std::string>>;           // in lower case, and as it is; sorted

@@ -51,14 +51,14 @@ class DirectoryTest : public testing::Test {
     EXPECT_EQ(result.error().message, english_message(errors::CredentialNotAccepted{}));
   }
 
-  UserDirectory::Data content{
+  UserDirectory::Snapshot content{
       .users = {{.name = "ann",
                  .grants = {{.role = Role::publisher, .scope = {.environment = "prod"}}},
                  .token_epoch = 3},
                 {.name = "bob", .disabled = true, .token_epoch = 3}},
       .access_keys = {},
       .revoked_tokens = {},
-      .application_teams = std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}})};
+      .application_teams = std::make_shared<const TeamByApplication>(TeamByApplication{{"shop", "sales"}})};
   const GeneratedAccessKey key = generate_access_key();
 };
 
@@ -92,7 +92,7 @@ TEST_F(DirectoryTest, RejectsARevokedTokenButNotOthersOfTheUser) {
   expect_refused(token("ann"));
   EXPECT_TRUE(directory().authenticate(token("ann", 3, "t-2"), "", kRequestTime));
   const UserDirectory found = directory();
-  EXPECT_FALSE(found.resolve_caller(found.parse_credential(token("ann", 3, "t-2"), "", kRequestTime).value(), "",
+  EXPECT_FALSE(found.resolve_caller(found.verify_credential(token("ann", 3, "t-2"), "", kRequestTime).value(), "",
                                     kRequestTime, {{"t-2", kRequestTime + 1h}}))
       << "revoked since";
 }
@@ -109,8 +109,8 @@ TEST_F(DirectoryTest, RejectsTokensAfterExpiryDeletionOfTheUserOrANewEpoch) {
 
 TEST_F(DirectoryTest, ChecksVerifiedTokensWithTheCurrentDirectoryAndTime) {
   add_key();
-  const Credential token_credential = directory().parse_credential(token("ann"), "", kRequestTime).value();
-  const Credential key_credential = directory().parse_credential("Bearer " + key.plaintext, "", kRequestTime).value();
+  const VerifiedCredential token_credential = directory().verify_credential(token("ann"), "", kRequestTime).value();
+  const VerifiedCredential key_credential = directory().verify_credential("Bearer " + key.plaintext, "", kRequestTime).value();
   EXPECT_TRUE(directory().resolve_caller(token_credential, "", kRequestTime));
   EXPECT_FALSE(directory().resolve_caller(token_credential, "", kRequestTime + 1h)) << "expired";
   content.access_keys[0].allowed_ips = {"10.0.0.0/8"};
@@ -120,7 +120,7 @@ TEST_F(DirectoryTest, ChecksVerifiedTokensWithTheCurrentDirectoryAndTime) {
   content.access_keys[0].revoked = true;
   EXPECT_FALSE(directory().resolve_caller(token_credential, "", kRequestTime));
   EXPECT_FALSE(directory().resolve_caller(key_credential, "10.0.0.1", kRequestTime));
-  EXPECT_FALSE(directory().parse_credential("Bearer x.y.z", "", kRequestTime));
+  EXPECT_FALSE(directory().verify_credential("Bearer x.y.z", "", kRequestTime));
 }
 
 TEST_F(DirectoryTest, LetsAnAccessKeyReadOnlyItsApplication) {

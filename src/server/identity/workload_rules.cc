@@ -52,7 +52,7 @@ bool is_owner_pattern(std::string_view value) {
   return !value.empty() && !value.contains('*') && !value.ends_with('/') && !value.ends_with(':');
 }
 
-bool has_owner_patterns(const WorkloadRule& rule, std::string_view claim) {
+bool has_owner_patterns(const WorkloadIdentityRule& rule, std::string_view claim) {
   const auto it = rule.claims.find(std::string(claim));
   return it != rule.claims.end() && std::ranges::all_of(it->second, is_owner_pattern);
 }
@@ -64,7 +64,7 @@ bool matches_pattern(std::string_view pattern, std::string_view value) {
 }
 
 // Null if the rule matches.
-const std::string* first_mismatch(const WorkloadRule& rule, const WorkloadClaims& claims) {
+const std::string* first_mismatch(const WorkloadIdentityRule& rule, const WorkloadClaims& claims) {
   for (const auto& [name, patterns] : rule.claims) {
     const auto matches = [&](const auto& claim) {
       return std::ranges::any_of(patterns,
@@ -84,7 +84,7 @@ LocalizedMessage explain_mismatch(const std::string& claim, const WorkloadClaims
 
 }  // namespace
 
-Result<> validate_workload_rule(const WorkloadRule& rule, std::string_view owner_claim) {
+Result<> validate_workload_rule(const WorkloadIdentityRule& rule, std::string_view owner_claim) {
   std::size_t count = 0;
   for (const auto& [name, values] : rule.claims) {
     if (!is_valid_rule_text(name) || name.contains('*') || values.empty() ||
@@ -107,7 +107,7 @@ Result<> validate_workload_rule(const WorkloadRule& rule, std::string_view owner
 
 struct WorkloadRules::ParsedRule {
   std::string key_id, stored;
-  WorkloadRule rule;
+  WorkloadIdentityRule rule;
   std::vector<std::pair<std::size_t, std::string>> owners{};  // each make_owner_key(), after its hash
 };
 
@@ -115,7 +115,7 @@ std::shared_ptr<const WorkloadRules::ParsedRule> WorkloadRules::parse_rule(const
   auto stored = decode_workload_rule(key.secret_hash);
   if (!stored) return nullptr;
   ParsedRule parsed{.key_id = key.id, .stored = key.secret_hash, .rule = *std::move(stored)};
-  const WorkloadRule& rule = parsed.rule;
+  const WorkloadIdentityRule& rule = parsed.rule;
   const auto* const known =
       std::ranges::find_if(kOwnerClaims, [&](std::string_view claim) { return has_owner_patterns(rule, claim); });
   for (const auto& [claim, values] : rule.claims) {
@@ -154,7 +154,7 @@ WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const Workl
   std::ranges::sort(owner_index_, {}, &OwnerIndexEntry::hash);
 }
 
-std::vector<std::size_t> WorkloadRules::find_candidates(const Workload& workload) const {
+std::vector<std::size_t> WorkloadRules::find_candidates(const WorkloadIdentity& workload) const {
   std::vector<std::size_t> found;
   const auto add = [&](std::string_view claim, std::string_view pattern) {
     const std::string owner = make_owner_key(workload.issuer, claim, pattern);
@@ -177,15 +177,15 @@ std::vector<std::size_t> WorkloadRules::find_candidates(const Workload& workload
   return found;
 }
 
-Result<std::vector<std::size_t>> WorkloadRules::find_matching_keys(
-    const Workload& workload, const std::function<bool(std::size_t)>& is_usable) const {
+Result<std::vector<std::size_t>> WorkloadRules::find_matching_access_keys(
+    const WorkloadIdentity& workload, const std::function<bool(std::size_t)>& is_key_usable) const {
   std::vector<std::size_t> keys;
   const std::string* mismatched_claim = nullptr;
   bool matches_unusable = false;
   for (const std::size_t index : find_candidates(workload)) {
     const Entry& entry = entries_[index];
     const std::string* const mismatch = first_mismatch(entry.parsed->rule, workload.claims);
-    if (!is_usable(entry.key_index)) {
+    if (!is_key_usable(entry.key_index)) {
       matches_unusable = matches_unusable || mismatch == nullptr;
     } else if (mismatch == nullptr) {
       keys.push_back(entry.key_index);

@@ -23,7 +23,7 @@ namespace cc::identity {
 // Fails with invalid_argument if a pattern is invalid or no claim identifies the workload's owner. Other claims prove
 // nothing: all GitHub customers share an issuer, choose their audience, and have a "main" branch. `owner_claim`
 // optionally names an issuer-specific owner claim in addition to the well-known ones.
-Result<> validate_workload_rule(const WorkloadRule& rule, std::string_view owner_claim = {});
+Result<> validate_workload_rule(const WorkloadIdentityRule& rule, std::string_view owner_claim = {});
 
 // Immutable, and thread-safe.
 class WorkloadRules {
@@ -32,11 +32,11 @@ class WorkloadRules {
   // this object.
   explicit WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* previous = nullptr);
 
-  // Returns the indexes of the matching keys that pass `is_usable`, oldest first and delegated keys last. Fails with
+  // Returns the indexes of the matching keys that pass `is_key_usable`, oldest first and delegated keys last. Fails with
   // unauthenticated if there are none. The error names a mismatched claim only if the rule is for this workload's
   // owner, and never reveals a rule's values.
-  Result<std::vector<std::size_t>> find_matching_keys(const Workload& workload,
-                                                      const std::function<bool(std::size_t)>& is_usable) const;
+  Result<std::vector<std::size_t>> find_matching_access_keys(const WorkloadIdentity& workload,
+                                                      const std::function<bool(std::size_t)>& is_key_usable) const;
 
  private:
   struct ParsedRule;
@@ -50,7 +50,7 @@ class WorkloadRules {
     std::size_t entry_index;
   };
   static std::shared_ptr<const ParsedRule> parse_rule(const AccessKey& key);
-  std::vector<std::size_t> find_candidates(const Workload& workload) const;
+  std::vector<std::size_t> find_candidates(const WorkloadIdentity& workload) const;
 
   std::vector<Entry> entries_;                // in order of priority
   std::vector<OwnerIndexEntry> owner_index_;  // sorted by hash

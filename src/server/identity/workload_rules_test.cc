@@ -10,7 +10,7 @@
 namespace cc::identity {
 namespace {
 
-using RuleClaims = decltype(WorkloadRule::claims);
+using RuleClaims = decltype(WorkloadIdentityRule::claims);
 using testing::ElementsAre;
 using testing::HasSubstr;
 
@@ -35,7 +35,7 @@ std::vector<const AccessKey*> pointers_to(const std::vector<AccessKey>& keys) {
 Result<std::vector<std::size_t>> keys_for(const std::vector<AccessKey>& keys, WorkloadClaims claims,
                                           std::string issuer = "github", std::string owner_claim = "") {
   return WorkloadRules(pointers_to(keys))
-      .find_matching_keys(
+      .find_matching_access_keys(
           {.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
           [&](std::size_t key) { return !keys[key].revoked; });
 }
@@ -47,7 +47,7 @@ TEST(WorkloadRules, FollowTheKeysWhenTheyReuseParsedRules) {
   keys.insert(keys.begin(), key_with_rule({{"repository", {"acme/bill"}}}));
   const WorkloadRules after(pointers_to(keys), before.get());
   before.reset();
-  const auto found = after.find_matching_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}},
+  const auto found = after.find_matching_access_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}},
                                               [](std::size_t) { return true; });
   EXPECT_EQ(found.value(), std::vector<std::size_t>{1});
 }

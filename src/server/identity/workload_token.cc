@@ -9,7 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "base/text/text.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 #include "server/identity/errors.h"
 #include "server/identity/ip_address.h"
 
@@ -76,7 +76,7 @@ std::string ci_job_source(const WorkloadClaims& claims) {
   }
   const std::string repository = site + "/" + claim(is_gitlab ? "project_path" : "repository");
   const std::string run = claim(is_gitlab ? "job_id" : "run_id");
-  return serialize_release_source(sanitize_release_source(
+  return serialize_provenance(sanitize_provenance(
       {.repository = repository,
        .commit = claim("sha"),
        .run_url = run.empty() ? "" : repository + (is_gitlab ? "/-/jobs/" : "/actions/runs/") + run,
@@ -88,7 +88,7 @@ std::string ci_job_source(const WorkloadClaims& claims) {
 Result<std::optional<Timestamp>> time_claim(const json::object& claims, std::string_view name) {
   const json::value* const value = claims.if_contains(name);
   if (value == nullptr || value->is_null()) return std::optional<Timestamp>();
-  if (const auto time = get_time_member(claims, name)) return time;
+  if (const auto time = find_timestamp_claim(claims, name)) return time;
   return workload_token_error(errors::WorkloadClaimNotATime{.claim = name});
 }
 
@@ -100,11 +100,11 @@ Result<> check_audience(const WorkloadClaims& claims, const std::vector<std::str
   return workload_token_error(errors::WorkloadOtherAudience{.audience = first->second});
 }
 
-Result<WorkloadPtr> parse_workload(const json::object& claims, const WorkloadVerifier::Issuer& issuer,
+Result<WorkloadIdentityPtr> parse_workload(const json::object& claims, const WorkloadVerifier::Issuer& issuer,
                                    std::shared_ptr<const IssuerKey> key, const std::vector<std::string>& audiences) {
-  Workload workload{.issuer = issuer.name,
+  WorkloadIdentity workload{.issuer = issuer.name,
                     .owner_claim = issuer.owner_claim,
-                    .max_lifetime = issuer.max_lifetime,
+                    .max_token_lifetime = issuer.max_token_lifetime,
                     .signing_key = std::move(key)};
   for (const auto& claim : claims)
     flatten_claim(std::string(claim.key()), claim.value(), workload.claims);
@@ -118,10 +118,10 @@ Result<WorkloadPtr> parse_workload(const json::object& claims, const WorkloadVer
   workload.issued_at = issued_at ? issued_at : not_before;
   workload.description = describe_workload(issuer, workload.claims);
   workload.release_source = ci_job_source(workload.claims);
-  return std::make_shared<const Workload>(std::move(workload));
+  return std::make_shared<const WorkloadIdentity>(std::move(workload));
 }
 
-std::size_t workload_bytes(const Workload& workload) {
+std::size_t workload_bytes(const WorkloadIdentity& workload) {
   std::size_t bytes = sizeof workload + workload.description.size() + workload.release_source.size();
   for (const auto& [name, value] : workload.claims)
     bytes += kClaimOverheadBytes + name.size() + value.size();
@@ -130,13 +130,13 @@ std::size_t workload_bytes(const Workload& workload) {
 
 }  // namespace
 
-Result<> Workload::validate(Timestamp now) const {
+Result<> WorkloadIdentity::validate(Timestamp now) const {
   if (expires_at <= now)
     return workload_token_error(errors::WorkloadTokenExpired{.time = format_timestamp(expires_at)});
   if (not_before - kIssuerClockSkew > now) return workload_token_error(errors::IdTokenNotValidYet{});
-  if (expires_at - std::min(issued_at.value_or(now), now) > max_lifetime + kIssuerClockSkew)
-    return workload_token_error(errors::WorkloadTokenLivesTooLong{.limit = format_duration(max_lifetime)});
-  if (signing_key->withdrawn) return workload_token_error(errors::WorkloadUnknownKey{});
+  if (expires_at - std::min(issued_at.value_or(now), now) > max_token_lifetime + kIssuerClockSkew)
+    return workload_token_error(errors::WorkloadTokenLivesTooLong{.limit = format_duration(max_token_lifetime)});
+  if (signing_key->is_revoked) return workload_token_error(errors::WorkloadUnknownKey{});
   return {};
 }
 
@@ -148,19 +148,19 @@ WorkloadVerifier::WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std:
       key_sets_(issuers_.size()),
       token_cache_(kTokenCacheBytes) {}
 
-Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string_view client_ip, Timestamp now) {
+Result<WorkloadIdentityPtr> WorkloadVerifier::verify(std::string_view token, std::string_view client_ip, Timestamp now) {
   const std::string hash = sha256(token);
   {
     const MutexLock lock(mutex_);
-    const Result<WorkloadPtr>* const known = token_cache_.find(hash);
+    const Result<WorkloadIdentityPtr>* const known = token_cache_.find(hash);
     // A key that was withdrawn may have been published again.
-    if (known != nullptr && !(*known && (**known)->signing_key->withdrawn)) return *known;
+    if (known != nullptr && !(*known && (**known)->signing_key->is_revoked)) return *known;
   }
   const auto claims = decode_jwt_segment(token, 1);
   if (!claims || !claims->contains("iss")) return nullptr;
   TRY(const Signer signer, check_signature(token, get_string_member(*claims, "iss"), client_ip, now));
   // Rejections are cached too, because anyone can obtain a token signed by GitHub.
-  Result<WorkloadPtr> workload = parse_workload(*claims, issuers_[signer.issuer_index], signer.key, audiences_);
+  Result<WorkloadIdentityPtr> workload = parse_workload(*claims, issuers_[signer.issuer_index], signer.key, audiences_);
   const MutexLock lock(mutex_);
   token_cache_.put(hash, workload, workload ? workload_bytes(**workload) : token.size());
   return workload;
@@ -174,7 +174,7 @@ Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_v
 
   // Networks share counters. Hashing the time changes every second which of them collide.
   const std::int64_t second = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
-  const std::size_t slot = hash128(fmt::format("{} {}", second, client_network(client_ip))).low % kFailureCounters;
+  const std::size_t slot = hash128(fmt::format("{} {}", second, client_network_prefix(client_ip))).low % kFailureCounters;
   {
     const MutexLock lock(mutex_);
     FailureCounter& failures = signature_failures_[slot];
@@ -224,18 +224,18 @@ bool WorkloadVerifier::is_key_pending(std::size_t issuer_index, std::string_view
   return key_set.fetches_done <= first_seen;
 }
 
-void WorkloadVerifier::on_fetch_started(std::size_t issuer_index) {
+void WorkloadVerifier::on_jwks_fetch_started(std::size_t issuer_index) {
   const MutexLock lock(mutex_);
   ++key_sets_[issuer_index].fetches_started;
 }
 
-bool WorkloadVerifier::set_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys) {
+bool WorkloadVerifier::replace_issuer_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys) {
   const MutexLock lock(mutex_);
   IssuerKeySet& key_set = key_sets_[issuer_index];
   key_set.fetches_done = key_set.fetches_started;
   const std::size_t withdrawn = std::erase_if(key_set.keys, [&](const std::shared_ptr<IssuerKey>& known) {
-    known->withdrawn = std::ranges::find(keys, known->key) == keys.end();
-    return known->withdrawn.load();
+    known->is_revoked = std::ranges::find(keys, known->key) == keys.end();
+    return known->is_revoked.load();
   });
   for (const PublicKey& key : keys) {
     if (std::ranges::none_of(key_set.keys, [&](const auto& known) { return known->key == key; }))

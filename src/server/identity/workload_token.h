@@ -26,7 +26,7 @@ namespace cc::identity {
 struct IssuerKey {
   explicit IssuerKey(PublicKey public_key) : key(std::move(public_key)) {}
   const PublicKey key;
-  std::atomic<bool> withdrawn{false};  // the issuer no longer publishes it
+  std::atomic<bool> is_revoked{false};  // the issuer no longer publishes it
 };
 
 // Flattened claims. A nested claim is named by its path, such as "kubernetes.io/pod/name". An array has one entry per
@@ -34,22 +34,22 @@ struct IssuerKey {
 using WorkloadClaims = std::multimap<std::string, std::string, std::less<>>;
 
 // The contents of a token whose signature and audience are valid.
-struct Workload {
+struct WorkloadIdentity {
   std::string issuer;  // the issuer's name, not its URL
   WorkloadClaims claims;
   std::string description;       // for audit records: the issuer and the claims that name the pod or job; printable
-  std::string release_source{};  // CI jobs only; in the format of ReleaseInfo::source_json
+  std::string release_source{};  // CI jobs only; in the format of ReleaseInfo::provenance_json
   std::string owner_claim{};     // WorkloadVerifier::Issuer::owner_claim
   Timestamp not_before{}, expires_at{};
   std::optional<Timestamp> issued_at{};
-  std::chrono::milliseconds max_lifetime{};
+  std::chrono::milliseconds max_token_lifetime{};
   std::shared_ptr<const IssuerKey> signing_key;
 
-  // Fails with unauthenticated if the token has expired, is not valid yet, exceeds `max_lifetime`, or its key was
+  // Fails with unauthenticated if the token has expired, is not valid yet, exceeds `max_token_lifetime`, or its key was
   // withdrawn.
   Result<> validate(Timestamp now) const;
 };
-using WorkloadPtr = std::shared_ptr<const Workload>;
+using WorkloadIdentityPtr = std::shared_ptr<const WorkloadIdentity>;
 
 // Knows the issuers and their keys, but does no I/O: server/node/issuer_key_refresher.h fetches the keys. Thread-safe.
 class WorkloadVerifier {
@@ -58,7 +58,7 @@ class WorkloadVerifier {
     std::string name;
     std::string url;  // the `iss` claim; Kubernetes clusters often share it and differ only in their keys
     std::string owner_claim;  // optional; identifies a workload's owner, like the well-known claims
-    std::chrono::milliseconds max_lifetime;
+    std::chrono::milliseconds max_token_lifetime;
   };
   // `request_key_refresh` is called with the index of an issuer that may have a new key. It must not block or call this
   // object.
@@ -68,17 +68,17 @@ class WorkloadVerifier {
   const std::vector<Issuer>& issuers() const { return issuers_; }
 
   // Verifies the signature and audience, which takes about 0.1 ms and is cached. The caller must still call
-  // Workload::validate(). Returns null if `token` is not a JWT with an issuer.
+  // WorkloadIdentity::validate(). Returns null if `token` is not a JWT with an issuer.
   //
   // Fails with unauthenticated if the token is invalid, with unavailable while its key may yet be fetched, and with
   // exhausted while the client's network sends many invalid signatures.
-  Result<WorkloadPtr> verify(std::string_view token, std::string_view client_ip, Timestamp now);
+  Result<WorkloadIdentityPtr> verify(std::string_view token, std::string_view client_ip, Timestamp now);
 
   // Call it before each fetch of an issuer's keys. Unknown key IDs seen before this call are rejected if the next
-  // set_keys() does not supply them.
-  void on_fetch_started(std::size_t issuer_index);
+  // replace_issuer_keys() does not supply them.
+  void on_jwks_fetch_started(std::size_t issuer_index);
   // Replaces the issuer's keys. Returns true if any were withdrawn.
-  bool set_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys);
+  bool replace_issuer_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys);
 
  private:
   struct IssuerKeySet {
@@ -107,7 +107,7 @@ class WorkloadVerifier {
   const std::function<void(std::size_t)> request_key_refresh_;
   Mutex mutex_;                                                   // not held while a signature is verified
   std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);  // parallel to issuers_
-  LruCache<Result<WorkloadPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
+  LruCache<Result<WorkloadIdentityPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
   std::array<FailureCounter, kFailureCounters> signature_failures_ GUARDED_BY(mutex_){};  // by the hash of the network
 };
 

@@ -95,14 +95,14 @@ Result<> Client::check_password(const Server& server, const UserEntry& user, std
   return bound;
 }
 
-Result<AuthResult> Client::authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
+Result<AuthResult> Client::authenticate(std::string_view user_name, std::string_view password, const Deadline& deadline,
                                         const std::function<Result<>(const UserEntry&)>& pre_bind_check) {
   AuthResult result;
   TRYV(with_failover(deadline, [&](const Server& server) -> Result<> {
     TRY(const auto connection, open_connection(server, deadline));
     TRYV(bind_service_account(*connection, server));
     const UserSearcher searcher = make_searcher(*connection);
-    TRY(result.user, searcher.find_by_name(name));
+    TRY(result.user, searcher.find_by_name(user_name));
     TRYV(pre_bind_check(result.user));
     if (result.user.inactive_reason) return fail(*result.user.inactive_reason);
     TRYV(check_password(server, result.user, password, deadline));
@@ -112,8 +112,8 @@ Result<AuthResult> Client::authenticate(std::string_view name, std::string_view 
   return result;
 }
 
-Diagnosis Client::diagnose(std::string_view name, const Deadline& deadline) {
-  Diagnosis diagnosis;
+LoginDiagnosis Client::diagnose_login(std::string_view user_name, const Deadline& deadline) {
+  LoginDiagnosis diagnosis;
   const auto record_success = [&](const char* step, std::string detail) {
     diagnosis.steps.push_back({.name = step, .detail = std::move(detail)});
   };
@@ -132,7 +132,7 @@ Diagnosis Client::diagnose(std::string_view name, const Deadline& deadline) {
       record_failure("certificate", connection.error());
       continue;
     }
-    record_success("certificate", describe_certificate((*connection)->certificate()));
+    record_success("certificate", describe_certificate((*connection)->server_certificate()));
     if (const auto bound = bind_service_account(**connection, server); !bound) {
       record_failure("service_account", bound.error());
       continue;
@@ -142,7 +142,7 @@ Diagnosis Client::diagnose(std::string_view name, const Deadline& deadline) {
   }
   if (!first) return diagnosis;
   const UserSearcher searcher = make_searcher(*first);
-  const Result<UserEntry> person = searcher.find_by_name(name);
+  const Result<UserEntry> person = searcher.find_by_name(user_name);
   if (!person || person->inactive_reason) {
     record_failure("entry", person ? *person->inactive_reason : person.error());
     return diagnosis;

@@ -31,7 +31,7 @@ struct AuthResult {
 };
 
 // The steps that a user's login would take, up to the first error.
-struct Diagnosis {
+struct LoginDiagnosis {
   struct Step {
     std::string name;      // "server", "certificate", "service_account", "entry", "groups"
     std::string detail{};  // addresses, names and numbers
@@ -54,14 +54,14 @@ class Client {
   //
   // If the directory reports password changes, a rejected password is not sent again for an hour. This keeps a program
   // with an old password from locking the account.
-  Result<AuthResult> authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
+  Result<AuthResult> authenticate(std::string_view user_name, std::string_view password, const Deadline& deadline,
                                   const std::function<Result<>(const UserEntry&)>& pre_bind_check);
 
   // Calls `callback` with a searcher bound as the service account, and again for each failover.
   Result<> with_searcher(const Deadline& deadline, const std::function<Result<>(const UserSearcher&)>& callback);
 
   // Tests every server, and looks the user up on the first that works. Does not need the user's password.
-  Diagnosis diagnose(std::string_view name, const Deadline& deadline);
+  LoginDiagnosis diagnose_login(std::string_view user_name, const Deadline& deadline);
 
  private:
   Result<> with_failover(const Deadline& deadline, const std::function<Result<>(const Server&)>& callback);

@@ -227,11 +227,11 @@ Result<std::unique_ptr<Connection>> Connection::open(const Server& server, const
   // With GnuTLS, libldap names no cause. A second handshake only fetches the certificate.
   const auto unverified = connect(server, timeouts);
   if (!unverified || !(*unverified)->start_tls(options, false)) return fail(encrypted.error());
-  const std::optional<CertificateInfo> peer_certificate = (*unverified)->certificate();
+  const std::optional<CertificateInfo> peer_certificate = (*unverified)->server_certificate();
   return fail(peer_certificate ? certificate_error(server, *peer_certificate, now) : encrypted.error());
 }
 
-std::optional<CertificateInfo> Connection::certificate() const {
+std::optional<CertificateInfo> Connection::server_certificate() const {
   berval der{};
   if (ldap_get_option(handle_, LDAP_OPT_X_TLS_PEERCERT, &der) != LDAP_OPT_SUCCESS || der.bv_val == nullptr)
     return std::nullopt;

@@ -41,7 +41,7 @@ class Connection {
   // anonymous bind.
   Result<> bind(const std::string& dn, std::string_view password);
   Result<std::vector<Entry>> search(const SearchRequest& query);  // implements SearchFunction
-  std::optional<CertificateInfo> certificate() const;  // nullopt without TLS
+  std::optional<CertificateInfo> server_certificate() const;  // nullopt without TLS
 
  private:
   Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts);

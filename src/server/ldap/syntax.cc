@@ -100,7 +100,7 @@ Result<> validate_filter(std::string_view filter) {
   return {};
 }
 
-Result<> validate_attribute(std::string_view attribute) {
+Result<> validate_attribute_name(std::string_view attribute) {
   if (!attribute.empty() && std::ranges::all_of(attribute, is_name_character)) return {};
   return fail(errors::LdapAttributeInvalid{.attribute = attribute});
 }

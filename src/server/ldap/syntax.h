@@ -29,6 +29,6 @@ std::string normalize_group_name(std::string_view name);
 std::string escape_filter_value(std::string_view value);
 // Checks only that it can be joined with other filters.
 Result<> validate_filter(std::string_view filter);
-Result<> validate_attribute(std::string_view attribute);
+Result<> validate_attribute_name(std::string_view attribute);
 
 }  // namespace cc::ldap

@@ -10,7 +10,7 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
 #include "server/node/errors.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "server/node/settings/peers.h"
 #include "server/service/cluster/raft_cluster.h"
@@ -28,17 +28,17 @@ bool can_admit(const consensus::Status& status) {
   return service::accepts_writes(status) && self != status.members.end() && self->type == consensus::MemberType::voter;
 }
 
-Result<> admit_node(const AdmissionRules& rules, const consensus::Status::JoinRequest& request, consensus::Log& log,
+Result<> admit_node(const NodeAdmissionRules& rules, const consensus::Status::JoinRequest& request, consensus::Log& log,
                     const std::stop_token& stop) {
   TRY(consensus::MembershipChange change, evaluate_join_request(rules, request, log.status().members.size()));
-  LogFuture<void> added;
-  log.change_membership(std::move(change), kAdmissionTimeout, added.callback());
+  RaftFuture<void> added;
+  log.change_membership(std::move(change), kAdmissionTimeout, added.make_completion_callback());
   return added.get(stop);
 }
 
 }  // namespace
 
-Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules,
+Result<consensus::MembershipChange> evaluate_join_request(const NodeAdmissionRules& rules,
                                                           const consensus::Status::JoinRequest& request,
                                                           std::size_t member_count) {
   using Kind = consensus::MembershipChange::Kind;
@@ -54,7 +54,7 @@ Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& 
       .kind = is_voter ? Kind::add_voter : Kind::add_observer, .node_id = request.id, .address = request.address};
 }
 
-void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
+void run_admission_loop(const NodeAdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
                         const Clock& clock, const std::stop_token& stop) {
   std::map<NodeId, std::string> rejection_reasons;  // the last reason logged for each pending request
   while (!stop.stop_requested()) {

@@ -11,19 +11,19 @@
 
 namespace cc::node {
 
-struct AdmissionRules {
+struct NodeAdmissionRules {
   std::string voter_patterns, observer_patterns;  // for matches_node_pattern()
 };
 
 // Returns the membership change that adds the requesting node, or the reason for rejecting it. `member_count` is the
 // current size of the cluster.
-Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules,
+Result<consensus::MembershipChange> evaluate_join_request(const NodeAdmissionRules& rules,
                                                           const consensus::Status::JoinRequest& request,
                                                           std::size_t member_count);
 
 // Handles join requests until `stop` is requested, blocking the calling thread. Every voter admits the nodes connected
 // to it, because they may not know the leader's address.
-void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
+void run_admission_loop(const NodeAdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
                         const Clock& clock, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -57,7 +57,7 @@ void AuditFileWriter::run(const std::stop_token& stop) {
       interruptible_sleep(kAuditFileRetryDelay, stop);
     } else if (!*has_more) {
       interruptible_sleep(kAuditFileBatchDelay, stop);
-      commit_notifier_.wait(seen_count, std::chrono::minutes(1), stop);
+      commit_notifier_.wait_for_notification(seen_count, std::chrono::minutes(1), stop);
     }
   }
 }

@@ -12,15 +12,15 @@ Result<std::vector<BackendCheckResult>> check_backends(const Settings& settings,
   std::vector<BackendCheckResult> usable;
   std::vector<Error> problems;
   if (!settings.database.host.empty()) {
-    const auto primary = archive::check_access(make_archive_options(settings), clock);
-    primary ? usable.push_back({.name = "PostgreSQL", .primary_endpoint = *primary, .warning = {}})
+    const auto primary = archive::check_primary_access(make_archive_options(settings), clock);
+    primary ? usable.push_back({.backend_name = "PostgreSQL", .primary_endpoint = *primary, .warning = {}})
             : problems.push_back(primary.error());
   }
   TRY(const auto servers, make_redis_options(settings));
   if (servers) {
     const auto checked = redis::check_access(*servers, settings.cache.key_prefix, clock);
     checked ? usable.push_back(
-                  {.name = "Redis", .primary_endpoint = checked->primary_endpoint, .warning = checked->warning})
+                  {.backend_name = "Redis", .primary_endpoint = checked->primary_endpoint, .warning = checked->warning})
             : problems.push_back(checked.error());
   }
   if (problems.size() == 1) return fail(Code::conflict, problems[0]);

@@ -20,7 +20,7 @@
 #include "model/encrypted_content.h"
 #include "server/identity/password.h"
 #include "server/node/errors.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "server/node/state_machine.h"
 #include "server/service/secrets/key_rotation.h"
@@ -77,7 +77,7 @@ struct ControlContext {
 
 Result<> handle_password_reset(const ControlContext& context, std::string_view user, std::string_view password,
                                const std::stop_token& stop) {
-  TRYV(identity::validate_password(password));
+  TRYV(identity::validate_password_strength(password));
   log::Command command = make_system_command(context.clock.wall_time());
   command.set_client_ip(fmt::format("local user {}", context.peer_uid));
   log::SetPassword& set_password = *command.mutable_set_password();
@@ -205,7 +205,7 @@ Result<> check_node_health(const Path& data_dir, HealthProbe probe) {
   return send_control_request(data_dir, fmt::format("{}{}", kHealth, static_cast<char>(probe)));
 }
 
-Result<> flush_running_node(const Path& data_dir) {
+Result<> flush_state_file_if_running(const Path& data_dir) {
   const auto flushed = send_control_request(data_dir, std::string(kFlush));
   if (flushed) return {};
   const Code code = flushed.error().code;

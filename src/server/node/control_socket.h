@@ -62,6 +62,6 @@ Result<> check_node_health(const Path& data_dir, HealthProbe probe);
 
 // Blocks until the state file has every change that the node has acknowledged. Under load, the file lags by up to 250
 // ms. Succeeds if no node is running.
-Result<> flush_running_node(const Path& data_dir);
+Result<> flush_state_file_if_running(const Path& data_dir);
 
 }  // namespace cc::node

@@ -44,7 +44,7 @@ Result<> check_data_directory_version(const Path& path) {
   return {};
 }
 
-Result<DataDirectory> DataDirectory::open(const Path& path, std::chrono::milliseconds timeout) {
+Result<DataDirectory> DataDirectory::open(const Path& path, std::chrono::milliseconds lock_timeout) {
   if (auto created = make_directories(path, 0700); !created) {
     return fail(errors::DataDirectoryUnusable{.cause = created.error()});
   }
@@ -52,7 +52,7 @@ Result<DataDirectory> DataDirectory::open(const Path& path, std::chrono::millise
   const int fd = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (fd < 0) return fail(errors::DataDirectoryNotWritable{.directory = path.string(), .cause = errno_message()});
   DataDirectory directory(path, fd);
-  if (!try_lock_file(fd, timeout)) {
+  if (!try_lock_file(fd, lock_timeout)) {
     if (errno != EWOULDBLOCK) {
       return fail(errors::DataDirectoryLockFailed{.file = file.string(), .cause = errno_message()});
     }

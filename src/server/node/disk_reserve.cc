@@ -29,7 +29,7 @@ void allocate_reserve_file(const Path& file, std::uint64_t size) {
 
 }  // namespace
 
-bool adjust_disk_reserve(const Path& data_dir, std::uint64_t min_free_bytes) {
+bool create_or_release_disk_reserve(const Path& data_dir, std::uint64_t min_free_bytes) {
   const auto free = free_disk_bytes(data_dir);
   std::error_code error;
   if (!free) return false;

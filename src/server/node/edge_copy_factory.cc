@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/text/text.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 
 namespace cc::node {
 namespace {
@@ -13,8 +13,8 @@ using namespace std::chrono_literals;
 // Waits until this node's state contains everything that any node may have applied.
 bool catch_up(consensus::Log& log) {
   constexpr auto kTimeout = 2s;
-  LogFuture<void> barrier;
-  log.read_barrier(kTimeout, barrier.callback());
+  RaftFuture<void> barrier;
+  log.read_barrier(kTimeout, barrier.make_completion_callback());
   return barrier.get({}, kTimeout) && log.flush(kTimeout);
 }
 
@@ -45,7 +45,7 @@ Result<std::optional<redis::ConnectOptions>> make_redis_options(const Settings& 
 std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& redis, const Settings& settings,
                                                 const Path& state_file, EventNotifier& commit_notifier,
                                                 consensus::Log& log, const Clock& clock) {
-  const redis::EdgeCopyWriter::StateSource source{.state_file = state_file,
+  const redis::EdgeCopyWriter::Dependencies source{.state_file = state_file,
                                                   .commit_notifier = commit_notifier,
                                                   .wait_until_caught_up = [&log] { return catch_up(log); }};
   return std::make_unique<redis::EdgeCopy>(redis, settings.cache.key_prefix, source, clock);

@@ -36,7 +36,7 @@ class IdentityUpdateTest : public StateMachineFixture {
     log::Command command = commands_.make_command();
     command.mutable_revoke_token()->set_token_id(id);
     command.mutable_revoke_token()->set_user("admin");
-    command.mutable_revoke_token()->set_expires_ms(state::kStartTimeMs + 3'600'000);
+    command.mutable_revoke_token()->set_expires_ms(state::kTestClockStartMs + 3'600'000);
     return command;
   }
   // Applies them as one batch, and returns the messages to the I/O threads.
@@ -58,12 +58,12 @@ TEST_F(IdentityUpdateTest, SendOneDirectoryForSeveralChanges) {
 }
 
 TEST_F(IdentityUpdateTest, SendNothingWithoutChangesOfUsers) {
-  EXPECT_FALSE(deliver({state::CommandFactory().publish("dev/shop/default/a", "x", "text")})->user_directory);
+  EXPECT_FALSE(deliver({state::TestCommandFactory().publish("dev/shop/default/a", "x", "text")})->user_directory);
 }
 
 TEST_F(IdentityUpdateTest, ShareAllThatAChangeOfAUserHasNotTouched) {
   const auto before = deliver({put_user("li"), put_user("wu")})->user_directory;
-  const auto after = deliver({commands_.grant("li", "viewer")})->user_directory;
+  const auto after = deliver({commands_.change_grant("li", "viewer")})->user_directory;
   EXPECT_EQ(after->find_user("wu"), before->find_user("wu"));
   EXPECT_THAT(after->find_user("li")->grants, SizeIs(1));
   EXPECT_TRUE(after->is_caller_unchanged(before->make_caller(*before->find_user("wu")), *before));
@@ -78,7 +78,7 @@ std::string access_summary(const identity::UserDirectory& directory) {
                         directory.make_caller(user).grants.size());
   }
   for (const AccessKey& key : directory.access_keys()) {
-    const identity::Credential credential{.token_claims = {}, .access_key_hash = key.secret_hash};
+    const identity::VerifiedCredential credential{.token_claims = {}, .access_key_hash = key.secret_hash};
     text += fmt::format("{} {} {}\n", key.id, key.paused,
                         directory.resolve_caller(credential, "10.0.0.1", Timestamp{}).has_value());
   }
@@ -104,7 +104,7 @@ TEST_F(IdentityUpdateTest, HaveTheDirectoryThatAFullLoadGives) {
       case 2:
       case 3:
       case 4:
-        command = commands_.grant(user, "admin", "", random() % 2 == 0);
+        command = commands_.change_grant(user, "admin", "", random() % 2 == 0);
         command.mutable_change_grant()->mutable_scope()->set_application(application);
         return command;
       case 5:
@@ -133,7 +133,7 @@ TEST_F(IdentityUpdateTest, HaveTheDirectoryThatAFullLoadGives) {
     if (const StateUpdatePtr message = deliver({random_command()}); message->user_directory)
       directory = message->user_directory;
     ASSERT_EQ(access_summary(*directory),
-              access_summary(*service::make_user_directory(state_->read_identity().value(), {})));
+              access_summary(*service::make_user_directory(state_->read_identity_data().value(), {})));
   }
   EXPECT_GT(directory->access_keys().size(), 10u);
 }

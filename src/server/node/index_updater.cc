@@ -7,7 +7,7 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/system/file.h"
 #include "server/node/logger.h"
-#include "store/state/index/index_writer.h"
+#include "store/state/index/search_index_writer.h"
 
 namespace cc::node {
 namespace {
@@ -22,16 +22,16 @@ constexpr double kRebuildPauseFactor = 1;
 
 }  // namespace
 
-void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& index_lag,
+void run_search_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& search_index_lag,
                        const std::stop_token& stop) {
   using std::chrono::steady_clock;
   using Seconds = std::chrono::duration<double>;
-  state::IndexWriter writer(settings.state_file());
+  state::SearchIndexWriter writer(settings.state_file());
   std::uint64_t revision = 0;
   steady_clock::time_point revision_at = steady_clock::now();
   bool has_failed = false;
   const auto back_off = [&] {
-    index_lag = writer.count_pending_entries().value_or(std::max<std::uint64_t>(index_lag, 1));
+    search_index_lag = writer.count_pending_entries().value_or(std::max<std::uint64_t>(search_index_lag, 1));
     interruptible_sleep(kIndexRetryDelay, stop);
   };
   while (!stop.stop_requested()) {
@@ -50,7 +50,7 @@ void run_index_updater(const Settings& settings, EventNotifier& commit_notifier,
       continue;
     }
     has_failed = false;
-    index_lag = progress->pending_entry_count;
+    search_index_lag = progress->pending_entry_count;
     const steady_clock::time_point now = steady_clock::now();
     const std::uint64_t commits = revision == 0 ? 0 : progress->revision - std::min(progress->revision, revision);
     const double rate = static_cast<double>(commits) / Seconds(now - std::exchange(revision_at, now)).count();
@@ -60,7 +60,7 @@ void run_index_updater(const Settings& settings, EventNotifier& commit_notifier,
     const Seconds pause = std::min<Seconds>(Seconds(now - started_at) * pause_factor, kMaxIndexPause);
     interruptible_sleep(std::chrono::duration_cast<std::chrono::milliseconds>(pause), stop);
     if (progress->pending_entry_count != 0 || progress->is_rebuilding) continue;
-    commit_notifier.wait(seen_count, std::chrono::minutes(1), stop);
+    commit_notifier.wait_for_notification(seen_count, std::chrono::minutes(1), stop);
     interruptible_sleep(kIndexBatchDelay, stop);
   }
 }

@@ -18,7 +18,7 @@
 #include "server/api/console/documentation.h"
 #include "server/api/console/routes.h"
 #include "server/api/forwarding.h"
-#include "server/api/guard_secrets.h"
+#include "server/api/secret_response_filter.h"
 #include "server/api/nacos/routes.h"
 #include "server/api/native/routes.h"
 #include "server/api/probe/routes.h"
@@ -37,7 +37,7 @@
 namespace cc::node {
 
 identity::AuthPolicy make_auth_policy(const Settings& settings) {
-  return {.token_public_keys = token_keys(settings),
+  return {.token_public_keys = token_public_keys(settings),
           .token_lifetime = settings.security.jwt_expiration,
           .allow_anonymous_read = settings.security.anonymous_read,
           .allowed_hosts = collect_allowed_hosts(settings),
@@ -84,14 +84,14 @@ IoThread::IoThread(const IoThreadDependencies& dependencies)
                  .lockout = dependencies.lockout,
                  .password_checker = dependencies.password_checker,
                  .login_queue = dependencies.login_queue,
-                 .audit = dependencies.audit,
+                 .audit_writer = dependencies.audit,
                  .archive = dependencies.archive,
                  .edge_copy = dependencies.edge_copy,
                  .instances = &dependencies.instances,
                  .recent_metrics = &dependencies.recent_metrics,
                  .backups = &dependencies.backup_catalog,
                  .notification_options = &dependencies.notification_options,
-                 .has_retired_keys = dependencies.has_retired_keys,
+                 .has_retired_encryption_keys = dependencies.has_retired_encryption_keys,
                  .ldap = dependencies.ldap,
                  .ldap_login_queue = dependencies.ldap_login_queue},
                 io_,
@@ -101,24 +101,24 @@ IoThread::IoThread(const IoThreadDependencies& dependencies)
     if (!secret.empty()) services_.node_public_keys.push_back(derive_public_key(secret));
   }
   services_.flat_config_cache =
-      service::FlatConfigCache(per_thread_cache_bytes(service::FlatConfigCache::kDefaultMaxBytes));
+      service::FlatConfigCache(clamp_per_thread_cache_bytes(service::FlatConfigCache::kDefaultMaxBytes));
   if (dependencies.settings.limits.requests_per_user != 0 || dependencies.settings.limits.requests_per_address != 0)
     services_.sessions.set_rate_limiters(dependencies.rate_limiters);
-  services_.sessions.set_key_usage_tracker(dependencies.key_usage);
+  services_.sessions.set_key_usage_tracker(dependencies.access_key_usage);
   api::native::add_all_routes(router_, services_);
   api::probe::add_routes(router_, services_);
-  api::probe::add_proxy_probe(router_, services_, dependencies.health_check_tracker,
+  api::probe::add_proxy_probe_routes(router_, services_, dependencies.health_check_tracker,
                               {.max_body_bytes = dependencies.settings.server.max_body,
-                               .max_wait = dependencies.settings.server.max_wait,
+                               .max_long_poll_wait = dependencies.settings.server.max_wait,
                                .serves_nacos = dependencies.settings.protocols.nacos});
   const api::ProtocolOptions options{.consul_allow_empty = dependencies.settings.protocols.consul_allow_empty};
   for (const api::Protocol* protocol : api::protocols()) {
     if (is_enabled(*protocol, dependencies.settings)) protocol->add_routes(router_, services_, options);
   }
   if (dependencies.sso != nullptr) api::sso::add_routes(router_, services_, *dependencies.sso);
-  using api::console::Bundle;
-  api::console::add_routes(router_, api::console::embedded_files(Bundle::console));
-  api::console::add_documentation_routes(router_, api::console::embedded_files(Bundle::documentation));
+  using api::console::AssetBundle;
+  api::console::add_routes(router_, api::console::embedded_files(AssetBundle::console));
+  api::console::add_documentation_routes(router_, api::console::embedded_files(AssetBundle::documentation));
   add_not_ready_routes(not_ready_router_, dependencies.get_not_ready_reason);
 }
 
@@ -148,7 +148,7 @@ Result<> IoThread::admit_request(const http::Request& request) {
   if (!serving_) return fail(not_ready_error(dependencies_.get_not_ready_reason()));
   Result<> admitted = api::admit_large_body(services_, request);
   if (admitted) return admitted;
-  return fail(service::mask_stale_auth_error(services_, std::move(admitted).error()));
+  return fail(service::mask_auth_error_if_stale(services_, std::move(admitted).error()));
 }
 
 Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port,
@@ -169,12 +169,12 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
                  .idle_timeout = settings.server.idle_timeout,
                  .max_long_poll_timeout = settings.server.max_wait},
       .compression_enabled = true,
-      .release_compressor =
+      .compress_release_response =
           [this](const http::Request& request, http::Response& response) {
             return api::compress_response(services_, request, response);
           },
-      .secret_guard = [this](const http::Request& request,
-                             http::Response& response) { return api::guard_secrets(services_, request, response); },
+      .secret_response_filter = [this](const http::Request& request,
+                             http::Response& response) { return api::filter_secret_response(services_, request, response); },
       .tls = dependencies_.tls,
       .admit_large_body = [this](const http::Request& request) { return admit_request(request); },
       .on_response =
@@ -183,7 +183,7 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
             request_stats_.record(route, http::to_string(method), status, elapsed);
             const SteadyTime now = dependencies_.clock.now();
             if (elapsed) preemption_policy_.record_request(now, *elapsed);
-            if (should_listen) preemption_policy_.apply(now);
+            if (should_listen) preemption_policy_.apply_to_current_thread(now);
           },
       .on_error_response = [this](http::Response& response) { api::mark_rejection_if_stale(services_, response); },
       .health_probe_paths = {"/livez", "/readyz", "/healthz"},
@@ -225,7 +225,7 @@ Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background_
   return server_->port();
 }
 
-Result<> IoThread::init_as_background(unsigned io_thread_count) {
+Result<> IoThread::init_as_background_worker(unsigned io_thread_count) {
   services_.watch_memory.max_bytes *= io_thread_count;  // all their HTTP clients with many keys wait here
   return create_api_servers(std::nullopt);
 }
@@ -334,7 +334,7 @@ Task<> IoThread::handle_forwarded_request(std::string observer, std::string requ
                                       .deny_cluster_admin = !settings.raft.tls_certificate_file.empty()};
   if (settings.protocols.nacos) {
     if (!nacos_clients_) nacos_clients_.emplace(services_, std::make_shared<const api::nacos::NameMapping>(services_));
-    routes.grpc_handler = [this](http::Request& change) { return nacos_clients_->handle_forwarded(change); };
+    routes.grpc_handler = [this](http::Request& change) { return nacos_clients_->handle_forwarded_request(change); };
   }
   try {
     respond(co_await api::handle_forwarded_request(services_, routes, std::move(observer), std::move(request)));
@@ -363,7 +363,7 @@ Task<> IoThread::accept_when_caught_up() {
   constexpr std::chrono::milliseconds kMaxWait{2000}, kInterval{10};
   const SteadyTime deadline = dependencies_.clock.now() + kMaxWait;
   asio::steady_timer timer(io_);
-  while (serving_ && services_.cluster->status().catching_up && dependencies_.clock.now() < deadline) {
+  while (serving_ && services_.raft_cluster->status().catching_up && dependencies_.clock.now() < deadline) {
     timer.expires_after(kInterval);
     co_await timer.async_wait(asio::as_tuple(asio::deferred));
     if (shutdown_tasks_) co_return;
@@ -395,12 +395,12 @@ void IoThread::post_state_update(StateUpdatePtr update, std::function<void()> on
 void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committed_at) {
   const std::size_t waiting = view_.waiter_count();
   services_.command_version = update.command_version;
-  if (update.timeline_id) services_.timeline = *update.timeline_id;
+  if (update.timeline_id) services_.timeline_id = *update.timeline_id;
   if (update.keyring) services_.keyring = update.keyring;
   if (update.schemas) services_.schemas = update.schemas;
   if (update.user_directory) service::replace_user_directory(services_, update.user_directory);
   if (!update.revoked_tokens.empty()) service::revoke_tokens(services_, update.revoked_tokens);
-  if (update.revision > view_.revision()) service::track_propagation(services_);
+  if (update.revision > view_.revision()) service::record_pending_propagation(services_);
   services_.recent_commits.add(view_.revision(), update.revision, update.changed_resources);
   if (update.shard_loader) {
     view_.load_on_demand(update.shard_loader, update.revision);
@@ -413,11 +413,11 @@ void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committe
   for (const state::PurgedConfig& config : update.purged_configs)
     view_.remove_tombstone(config.address, config.revision);
   if (update.purged_revision) services_.purged_revision = *update.purged_revision;
-  if (update.mappings && service::replace_mappings(services_, update.mappings) && nacos_clients_)
+  if (update.mappings && service::replace_mappings_if_changed(services_, update.mappings) && nacos_clients_)
     nacos_clients_->on_mappings_changed();
   for (const std::string& name : update.deleted_environments)
     services_.read_counts->remove(name);
-  if (!update.probes.empty()) services_.recent_probes.add(update.probes);
+  if (!update.probe_ids.empty()) services_.recent_probes.add(update.probe_ids);
   // The woken watchers are already in this thread's queue, so the handler posted here runs after they have responded.
   if (view_.waiter_count() < waiting)
     asio::post(io_, [this, committed_at] { watch_latency_.observe(dependencies_.clock.now() - committed_at); });
@@ -444,17 +444,17 @@ void IoThread::revoke_tokens(const identity::RevokedTokens& tokens) {
 }
 
 void IoThread::revalidate_workload_sessions() {
-  asio::post(io_, [this] { services_.sessions.recheck_workloads(); });
+  asio::post(io_, [this] { services_.sessions.revalidate_workload_tokens(); });
 }
 
-void IoThread::start_drain(std::chrono::milliseconds duration) {
-  asio::post(io_, [this, duration] {
+void IoThread::start_drain(std::chrono::milliseconds grace_period) {
+  asio::post(io_, [this, grace_period] {
     services_.draining = true;
     for (http::Server* server : api_servers())
       server->disable_keep_alive();
     // Until load balancers have noticed the stop, they send new and redirected clients here.
     constexpr std::chrono::milliseconds kRedirectGracePeriod{2000}, kMaxDelay{10'000};
-    const auto delay = std::clamp(duration - kRedirectGracePeriod, std::chrono::milliseconds(0), kMaxDelay);
+    const auto delay = std::clamp(grace_period - kRedirectGracePeriod, std::chrono::milliseconds(0), kMaxDelay);
     if (nacos_server_) spawn_task("redirect the clients of Nacos", redirect_nacos_clients(delay));
   });
 }
@@ -463,13 +463,13 @@ Task<> IoThread::redirect_nacos_clients(std::chrono::milliseconds delay) {
   asio::steady_timer timer(io_, delay);
   co_await timer.async_wait(asio::as_tuple(asio::deferred));
   if (shutdown_tasks_) co_return;
-  if (!services_.cluster->is_single_node()) nacos_server_->stop_accepting();
+  if (!services_.raft_cluster->is_single_node()) nacos_server_->stop_accepting();
   nacos_clients_->redirect_clients();
 }
 
 void IoThread::stop(SteadyTime deadline, std::function<void()> on_stopped) {
   asio::post(io_, [this, deadline, on_stopped = std::move(on_stopped)] {
-    service::cancel_all_waits(services_);
+    service::cancel_waiting_requests(services_);
     shutdown_tasks_.emplace(io_.get_executor());
     shutdown_tasks_->spawn("stop", [](IoThread& self, SteadyTime until, std::function<void()> done) -> Task<> {
       for (http::Server* server : self.api_servers())

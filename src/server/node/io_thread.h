@@ -24,7 +24,7 @@
 #include "server/api/probe/proxy_probe.h"
 #include "server/api/sso/routes.h"
 #include "server/node/control_socket.h"
-#include "server/node/preemption_policy.h"
+#include "server/node/thread_preemption_policy.h"
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
 #include "server/notifications/options.h"
@@ -46,7 +46,7 @@ struct IoThreadDependencies {
   const state::Queries& queries;
   service::WorkerPools& workers;
   service::ResponseCache& response_cache;
-  identity::Lockout& lockout;
+  identity::LoginLockout& lockout;
   identity::PasswordChecker& password_checker;
   service::LoginQueue& login_queue;
   service::AuditWriter& audit;
@@ -57,14 +57,14 @@ struct IoThreadDependencies {
   const redis::EdgeCopy* edge_copy = nullptr;              // null without Redis
   service::RateLimiterRegistry& rate_limiters;
   service::InstanceRegistry& instances;
-  service::KeyUsageTracker& key_usage;
+  service::AccessKeyUsageTracker& access_key_usage;
   api::probe::HealthCheckTracker& health_check_tracker;
   const service::RecentMetrics& recent_metrics;
   service::BackupCatalog& backup_catalog;
   api::sso::SsoContext* sso = nullptr;  // null without single sign-on
   const notifications::Options& notification_options;
-  std::function<bool()> has_retired_keys{};
-  PreemptionPolicy::SharedDeadline& preemption_deadline;
+  std::function<bool()> has_retired_encryption_keys{};
+  ThreadPreemptionPolicy::SharedDeadline& preemption_deadline;
   ldap::Client* ldap = nullptr;  // null without LDAP
   service::LoginQueue* ldap_login_queue = nullptr;
 };
@@ -76,10 +76,10 @@ class IoThread {
   ~IoThread();  // calls join()
 
   // Opens the listening sockets for the API and for protocols with a separate port, and returns the API port. Port 0
-  // picks a free one. Call it before start(), and after init_as_background() on the two other threads.
+  // picks a free one. Call it before start(), and after init_as_background_worker() on the two other threads.
   Result<std::uint16_t> listen(std::uint16_t port, IoThread& background_thread, IoThread& large_read_thread);
   // Call it instead of listen() to make this a background thread that serves `io_thread_count` I/O threads.
-  Result<> init_as_background(unsigned io_thread_count);
+  Result<> init_as_background_worker(unsigned io_thread_count);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before start().
   Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting_name);
   // Opens the listening socket for metrics. This thread serves /livez and /readyz there, so that they do not wait
@@ -109,12 +109,12 @@ class IoThread {
   // Thread-safe. Revokes tokens ahead of the StateUpdate that will contain them.
   void revoke_tokens(const identity::RevokedTokens& tokens);
 
-  // Thread-safe. Posts a call of SessionCache::recheck_workloads().
+  // Thread-safe. Posts a call of SessionCache::revalidate_workload_tokens().
   void revalidate_workload_sessions();
 
   // Thread-safe. Makes /readyz respond with 503, and closes each connection after its next response. Requests are still
-  // served. `duration` is the time until stop() will be called.
-  void start_drain(std::chrono::milliseconds duration);
+  // served. `grace_period` is the time until stop() will be called.
+  void start_drain(std::chrono::milliseconds grace_period);
   // Thread-safe. Ends all watches, lets requests finish until `deadline`, and then runs `on_stopped` on this thread.
   void stop(SteadyTime deadline, std::function<void()> on_stopped);
   // Ends the thread, and waits for it. Work can still be posted, but never runs.
@@ -128,7 +128,7 @@ class IoThread {
   Stats stats() const;  // call it on this I/O thread
   asio::io_context& io_context() { return io_; }
   const monitoring::RequestStats& request_stats() const { return request_stats_; }
-  const CounterMap& read_counts() const { return *services_.read_counts; }
+  const CounterMap& config_read_counts() const { return *services_.read_counts; }
   const monitoring::Histogram& watch_latency() const { return watch_latency_; }
 
  private:
@@ -159,7 +159,7 @@ class IoThread {
   http::Router router_, not_ready_router_, metrics_router_;
   bool serving_ = false;
   monitoring::RequestStats request_stats_;
-  PreemptionPolicy preemption_policy_{dependencies_.preemption_deadline};
+  ThreadPreemptionPolicy preemption_policy_{dependencies_.preemption_deadline};
   monitoring::Histogram watch_latency_;  // from a commit to the response to the last watcher that it woke
   std::unique_ptr<http::Server> server_, metrics_server_;
   std::list<ProtocolListener> protocol_listeners_;

@@ -30,7 +30,7 @@ std::vector<identity::WorkloadVerifier::Issuer> to_verifier_issuers(const std::v
     result.push_back({.name = issuer.name,
                       .url = issuer.url,
                       .owner_claim = issuer.owner_claim,
-                      .max_lifetime = issuer.max_lifetime});
+                      .max_token_lifetime = issuer.max_lifetime});
   return result;
 }
 
@@ -43,7 +43,7 @@ Result<std::string> get_from_issuer(const IssuerSettings& issuer, const std::str
   }
   curl::TransferOptions options{
       .ca_file = issuer.ca_file, .timeout = kIssuerTimeout, .max_body_bytes = kMaxKeySetBytes, .stop = stop};
-  if (issuer.is_in_cluster) options.proxy = "";
+  if (issuer.is_local_kubernetes) options.proxy = "";
   TRY(curl::Response response, curl::Client().send(request, options));
   if (response.status != 200) return fail(errors::IssuerAnswered{.url = url, .status = response.status});
   return std::move(response.body);
@@ -86,7 +86,7 @@ IssuerKeyRefresher::IssuerKeyRefresher(std::vector<IssuerSettings> issuers, std:
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
     const IssuerSettings& issuer = issuers_[i];
     const auto text = read_file(issuer.jwks_file.empty() ? cache_path(issuer) : Path(issuer.jwks_file));
-    if (const auto keys = identity::PublicKey::parse_jwks(text.value_or(""))) verifier_.set_keys(i, *keys);
+    if (const auto keys = identity::PublicKey::parse_jwks(text.value_or(""))) verifier_.replace_issuer_keys(i, *keys);
   }
 }
 
@@ -131,11 +131,11 @@ void IssuerKeyRefresher::run_refresh_loop(std::size_t issuer_index, const std::s
 
 Result<> IssuerKeyRefresher::refresh(std::size_t issuer_index, const std::stop_token& stop) {
   const IssuerSettings& settings = issuers_[issuer_index];
-  verifier_.on_fetch_started(issuer_index);
+  verifier_.on_jwks_fetch_started(issuer_index);
   TRY(const std::string text, fetch_key_set(settings, stop));
   const auto keys = identity::PublicKey::parse_jwks(text);
   if (!keys) return fail(errors::IssuerKeysInvalid{.source = settings.name});
-  if (verifier_.set_keys(issuer_index, *keys)) on_key_removed_();
+  if (verifier_.replace_issuer_keys(issuer_index, *keys)) on_key_removed_();
   if (!settings.jwks_file.empty()) return {};
   if (const auto saved = save_key_set(cache_path(settings), text); !saved)
     kLog.warn("cannot save the keys of an issuer of workloads", {{"issuer", settings.name}, {"reason", saved.error()}});

@@ -8,7 +8,7 @@
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "server/node/errors.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "store/encryption/errors.h"
 #include "store/proto/command.pb.h"
@@ -31,7 +31,7 @@ KeyringMonitor::KeyringMonitor(Path data_dir, const StateMachine& state_machine,
       clock_(clock),
       oldest_key_id_(read_file(data_dir_ / kOldestKeyFile).value_or("")) {}
 
-Result<> KeyringMonitor::check_voter_has_keys() const {
+Result<> KeyringMonitor::check_voter_has_encryption_keys() const {
   const encryption::KeyringPtr keyring = state_machine_.keyring();
   if (!keyring || keyring->has_root_keys()) return {};
   const consensus::Status status = log_.status();
@@ -48,8 +48,8 @@ bool KeyringMonitor::has_retired_keys() const {
 
 Result<> KeyringMonitor::run(const std::stop_token& stop) {
   for (; !stop.stop_requested(); interruptible_sleep(kKeyringCheckInterval, stop)) {
-    if (log_.is_stale()) continue;  // it may have an old keyring, or an old list of members
-    TRYV(check_voter_has_keys());
+    if (log_.is_local_read_stale()) continue;  // it may have an old keyring, or an old list of members
+    TRYV(check_voter_has_encryption_keys());
     if (!has_retired_keys()) continue;
     if (const auto removed = purge_retired_keys(stop); !removed && !stop.stop_requested()) {
       kLog.warn("cannot remove retired keys from the files of this node yet; retrying", {{"reason", removed.error()}});

@@ -19,10 +19,10 @@ class KeyringMonitor {
   KeyringMonitor(Path data_dir, const StateMachine& state_machine, consensus::Log& log, const Clock& clock);
 
   // Fails with invalid_argument if this node is or will be a voter, and is missing keys.
-  Result<> check_voter_has_keys() const;
+  Result<> check_voter_has_encryption_keys() const;
   // Whether the log, a snapshot or SQLite's write-ahead log may still have a keyring with retired keys. Thread-safe.
   bool has_retired_keys() const;
-  // Runs until `stop` is requested, or until check_voter_has_keys() fails while the node is not stale.
+  // Runs until `stop` is requested, or until check_voter_has_encryption_keys() fails while the node is not stale.
   Result<> run(const std::stop_token& stop);
 
  private:

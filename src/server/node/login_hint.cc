@@ -30,7 +30,7 @@ std::string choose_client_host(const Settings& settings, const CertificateInfo* 
 
 }  // namespace
 
-LoginHint make_login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate) {
+CliLoginHint make_cli_login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate) {
   const std::string url = fmt::format("{}://{}", certificate == nullptr ? "http" : "https",
                                       format_host_and_port(choose_client_host(settings, certificate), port));
   std::string cli_flags = "--server " + url;

@@ -9,11 +9,11 @@
 
 namespace cc::node {
 
-struct LoginHint {
+struct CliLoginHint {
   std::string url;
   std::string cli_flags;  // --server and, with TLS, the files
 };
 // `certificate` is the one configured in server.tls, or null.
-LoginHint make_login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate);
+CliLoginHint make_cli_login_hint(const Settings& settings, std::uint16_t port, const CertificateInfo* certificate);
 
 }  // namespace cc::node

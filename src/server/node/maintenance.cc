@@ -78,7 +78,7 @@ std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestam
     if (changed && *changed <= now - age)
       found.push_back({.path = path, .size_bytes = disk_usage(path), .reason = reason});
   };
-  backup::for_each_abandoned_directory(
+  backup::for_each_abandoned_scratch_dir(
       settings.temp_dir, [&](const Path& path) { add_old(path, kAbandonedFileAge, errors::LeftoverOfBackup{}); });
   std::error_code error;
   for (std::filesystem::directory_iterator it(settings.data_dir, error), end; !error && it != end;
@@ -102,7 +102,7 @@ Result<MaintenanceResult> plan_maintenance(const Settings& settings, Timestamp n
   TRY(plan.usage_before, state::read_file_usage(state));
   plan.usage_after = plan.usage_before;
   plan.removed_files = find_obsolete_files(
-      settings, now, state::read_cluster_clock(state).value_or(state::ClusterClock()).elapsed(), write_marker);
+      settings, now, state::read_cluster_clock(state).value_or(state::ClusterClock()).uptime(), write_marker);
   return plan;
 }
 

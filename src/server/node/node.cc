@@ -32,14 +32,14 @@
 #include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/control_socket.h"
 #include "server/node/disk_reserve.h"
-#include "server/node/distributed_limits.h"
+#include "server/node/redis_limit_sync.h"
 #include "server/node/edge_copy_factory.h"
 #include "server/node/errors.h"
 #include "server/node/index_updater.h"
 #include "server/node/io_thread.h"
 #include "server/node/issuer_key_refresher.h"
 #include "server/node/keyring_monitor.h"
-#include "server/node/leader/create_cluster.h"
+#include "server/node/leader/bootstrap_cluster.h"
 #include "server/node/leader/job_list.h"
 #include "server/node/leader/leader_job_runner.h"
 #include "server/node/leader/notification_job.h"
@@ -49,7 +49,7 @@
 #include "server/node/monitoring/metrics.h"
 #include "server/node/monitoring/metrics_sampler.h"
 #include "server/node/not_ready.h"
-#include "server/node/preemption_policy.h"
+#include "server/node/thread_preemption_policy.h"
 #include "server/node/quorum_recovery.h"
 #include "server/node/settings/initial_mappings.h"
 #include "server/node/settings/ldap_options.h"
@@ -69,7 +69,7 @@ constexpr unsigned kIoThreadsPerBackgroundThread = 4;
 
 constexpr std::size_t kMaxPreloadedLogins = 10'000;  // logins from before the start that are remembered
 
-identity::Lockout::Options lockout_options(const Settings& settings) {
+identity::LoginLockout::Options lockout_options(const Settings& settings) {
   return {.max_failures = settings.security.login_failures,
           .max_total_failures = settings.security.login_failures * 10,
           .max_lock_duration = settings.security.login_lock};
@@ -82,7 +82,7 @@ std::optional<consensus::MemberType> requested_membership(const Settings& settin
 
 // A query does not wait for a log thread that hangs while other nodes work. Only a stale node reads its status.
 Result<> flush_for_query(consensus::Log& raft_log, std::chrono::milliseconds timeout) {
-  if (!raft_log.is_stale()) return raft_log.flush(timeout);
+  if (!raft_log.is_local_read_stale()) return raft_log.flush(timeout);
   if (const consensus::Status status = raft_log.status(); !status.left_behind || !status.stalled)
     return raft_log.flush(timeout);
   if (raft_log.flush(std::chrono::milliseconds(0))) return {};
@@ -154,7 +154,7 @@ struct Node::Impl {
     callbacks.on_corrupt_state(
         fmt::format("the results of the log up to entry {} differ from those of the majority of the nodes", index));
   }
-  service::FanOutSources fan_out_sources() {
+  service::FanOutDependencies fan_out_sources() {
     return {.clock = clock,
             .cluster = *raft_cluster,
             .instances = &instances,
@@ -189,12 +189,12 @@ struct Node::Impl {
   std::unique_ptr<archive::Archive> archive;    // null without an archive
   std::unique_ptr<BackupScheduler> backups;     // null if scheduled backups are disabled
   std::unique_ptr<notifications::Dispatcher> notifications;
-  identity::Lockout lockout;
+  identity::LoginLockout lockout;
   service::RateLimiterRegistry rate_limiters;
   service::InstanceRegistry instances;
-  service::KeyUsageTracker key_usage;
+  service::AccessKeyUsageTracker key_usage;
   api::probe::HealthCheckTracker health_checkers;
-  PreemptionPolicy::SharedDeadline preemption_deadline{};
+  ThreadPreemptionPolicy::SharedDeadline preemption_deadline{};
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupCatalog> backup_list;
   std::unique_ptr<api::sso::SsoContext> sso;  // null without single sign-on
@@ -203,15 +203,15 @@ struct Node::Impl {
   service::WorkerPools workers;
   asio::thread_pool metrics_worker{1};
   identity::PasswordChecker passwords{lockout, clock};
-  service::LoginQueue login_queue{lockout, workers.pool(service::WorkKind::password).get_executor(),
-                                  service::WorkerPools::kPasswordThreads};
+  service::LoginQueue login_queue{lockout, workers.pool(service::WorkKind::password_hash).get_executor(),
+                                  service::WorkerPools::kPasswordHashThreads};
   service::LoginQueue ldap_logins{lockout, workers.pool(service::WorkKind::ldap).get_executor(),
                                   service::WorkerPools::kLdapThreads};
   http::ResourceUsage usage, metrics_usage;
   std::optional<IoThreadDependencies> dependencies;
   // The background threads come first: they get each message before a thread can send them a request that expects it.
   std::vector<std::unique_ptr<IoThread>> threads;
-  std::unique_ptr<DistributedLimits> shared_limits;  // null without Redis
+  std::unique_ptr<RedisLimitSync> shared_limits;  // null without Redis
   std::optional<MaintenanceScheduler> maintenance;   // nothing if scheduled maintenance is disabled
   std::unique_ptr<AlertSender> alert_sender;         // null without alert rules
   std::uint16_t port = 0, metrics_port = 0, nacos_port = 0;
@@ -227,13 +227,13 @@ struct Node::Impl {
 };
 
 Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_peers) {
-  TRYV(resolve_pending_restore(data_dir));
-  TRY(const bool recovered, recover_if_requested(settings, data_dir));
+  TRYV(recover_interrupted_restore(data_dir));
+  TRY(const bool recovered, recover_quorum_if_requested(settings, data_dir));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const Path state_file = data_dir.path() / "state.db";
   TRY(state, state::State::open(state_file, {}, stop));
   std::error_code no_log;  // after a crash, the state of a young node can be empty
-  has_served_before = !state->position().cluster_id.empty() ||
+  has_served_before = !state->applied_position().cluster_id.empty() ||
                       (!std::filesystem::is_empty(data_dir.path() / "raft", no_log) && !no_log);
   TRY(auto issuers, load_issuers(settings.workloads.issuers));
   TRY(auto audiences, parse_audiences(settings.workloads.audiences));
@@ -245,17 +245,17 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
   TRY(log, consensus::Log::open(
                {.directory = data_dir.path() / "raft",
                 .node_id = settings.raft.node_id,
-                .address = settings.raft.address,
+                .advertise_address = settings.raft.address,
                 .site = settings.raft.site,
-                .peers = std::move(peers),
+                .initial_peers = std::move(peers),
                 .join_existing = settings.raft.join,
                 .join_as = requested_membership(settings),
                 .observer_only = settings.security.jwt_secret.empty(),
                 .restore_from_backup = !settings.backup.restore_from.empty(),
                 .fetch_state_from_peers = fetch_state_from_peers,
                 .listen_address = settings.raft.listen,
-                .secret = settings.raft.secret,
-                .previous_secret = settings.raft.previous_secret,
+                .cluster_secret = settings.raft.secret,
+                .previous_cluster_secret = settings.raft.previous_secret,
                 .encryption_public_key = encryption::derive_public_key(settings.security.encryption_key),
                 .tls_certificate_file = settings.raft.tls_certificate_file,
                 .tls_key_file = settings.raft.tls_key_file,
@@ -274,7 +274,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
                             {{"data_dir", path.string()}});
                     },
                 .clock = &clock,
-                .stop = stop},
+                .stop_token = stop},
                *state_machine,
                {.on_committed = [this](auto elapsed) { counters.commit_latency.observe(elapsed); },
                 .on_applied =
@@ -287,7 +287,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
                                                 consensus::Term term) { jobs.on_leadership_changed(is_leader, term); },
                 .on_rejected_by_peers = [this](const Error& error) { callbacks.on_fatal_error(error); },
                 .on_state_diverged = [this](auto index) { on_state_diverged(index); },
-                .on_restore_allowed = callbacks.on_restore_allowed}));
+                .on_ready_to_restore_backup = callbacks.on_bootstrap_restore_needed}));
   raft_cluster = service::make_raft_cluster(*log);
   keyring_monitor.emplace(data_dir.path(), *state_machine, *log, clock);
   queries = std::make_unique<state::Queries>(state_file,
@@ -356,20 +356,20 @@ Result<> Node::Impl::listen() {
       .edge_copy = edge.get(),
       .rate_limiters = rate_limiters,
       .instances = instances,
-      .key_usage = key_usage,
+      .access_key_usage = key_usage,
       .health_check_tracker = health_checkers,
       .recent_metrics = recent_metrics,
       .backup_catalog = *backup_list,
       .sso = sso.get(),
       .notification_options = notifications->options(),
-      .has_retired_keys = [this] { return keyring_monitor->has_retired_keys(); },
+      .has_retired_encryption_keys = [this] { return keyring_monitor->has_retired_keys(); },
       .preemption_deadline = preemption_deadline,
       .ldap = ldap.get(),
       .ldap_login_queue = &ldap_logins});
   const unsigned background_count = std::max(settings.server.workers / kIoThreadsPerBackgroundThread, 1u);
   for (unsigned i = 0; i < 2 * background_count; ++i)  // the second half is for the reads of applications
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*dependencies))
-             ->init_as_background(settings.server.workers / background_count));
+             ->init_as_background_worker(settings.server.workers / background_count));
   for (unsigned i = 0; i < settings.server.workers; ++i) {
     auto& thread = threads.emplace_back(std::make_unique<IoThread>(*dependencies));
     TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % background_count],
@@ -423,21 +423,21 @@ Result<> Node::Impl::start_serving() {
     started.set_value(std::move(result));
   });
   TRYV(started.get_future().get());
-  TRYV(keyring_monitor->check_voter_has_keys());
+  TRYV(keyring_monitor->check_voter_has_encryption_keys());
   instances.start(clock.wall_time(), has_served_before);
   log->set_query_handler([this](const NodeId& sender, std::string_view request) {
     return service::handle_peer_request(
         fan_out_sources(), request,
-        service::get_peer_environments(sender, raft_cluster->status(), state_machine->keyring().get()));
+        service::peer_secret_environments(sender, raft_cluster->status(), state_machine->keyring().get()));
   });
   TRY(const auto logins, queries->list_recent_logins(kMaxPreloadedLogins));
   for (const state::LoginRecord& login : std::views::reverse(logins))
-    lockout.add_known_login(login.user, login.client_ip);
+    lockout.record_previous_login(login.user, login.client_ip);
   issuer_keys->start([this] {
     for (const auto& thread : threads)
       thread->revalidate_workload_sessions();
   });
-  threads.front()->spawn_task("metrics", sample_metrics(metrics_sources(), recent_metrics, clock));
+  threads.front()->spawn_task("metrics", run_metrics_sampler(metrics_sources(), recent_metrics, clock));
   for (const auto& thread : threads)
     thread->start();
   log->set_forward_handler([this](const NodeId& from, std::string request, consensus::Log::ResponseCallback respond) {
@@ -481,7 +481,7 @@ void Node::Impl::start_shared_limits() {
     for (const auto& thread : threads)
       thread->revoke_tokens(tokens);
   };
-  shared_limits = std::make_unique<DistributedLimits>(*redis, settings, lockout, rate_limiters, revoke, clock);
+  shared_limits = std::make_unique<RedisLimitSync>(*redis, settings, lockout, rate_limiters, revoke, clock);
 }
 
 // Runs on the log thread.
@@ -502,7 +502,7 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
   if (shared_limits && !message->revoked_tokens.empty()) shared_limits->broadcast_revocations(message->revoked_tokens);
   if (message->mappings && !message->cluster_id.empty()) warn_about_ignored_mappings(settings, *message->mappings);
   for (const state::LoginRecord& login : message->logins)
-    lockout.add_known_login(login.user, login.client_ip);
+    lockout.record_previous_login(login.user, login.client_ip);
   for (const std::string& user : message->unlocked_users)
     lockout.unlock(user);
   auto barrier = std::make_shared<Barrier>(settings.server.workers, std::move(on_done));
@@ -522,16 +522,16 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
 
 // A job of the leader.
 void Node::Impl::run_create_cluster_job(const std::stop_token& stop) {
-  const CreateClusterOptions options{.log = *log,
+  const BootstrapClusterOptions options{.log = *log,
                                      .data_dir = data_dir.path(),
                                      .clock = clock,
                                      .admin_password = settings.admin_password,
                                      .get_cluster_id = [this] { return cluster_id(); },
                                      .encryption_keys = encryption_keys(settings),
                                      .mappings = make_initial_mappings(settings),
-                                     .token_keys = token_keys(settings)};
+                                     .token_public_keys = token_public_keys(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
-    const auto created = create_cluster(options, stop);
+    const auto created = bootstrap_cluster(options, stop);
     if (created || stop.stop_requested()) return;
     const Error& error = created.error();
     // In a single-node cluster, no other node could complete this.
@@ -593,12 +593,12 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_
     if (const auto result = node->keyring_monitor->run(stop); !result) node->callbacks.on_fatal_error(result.error());
   });
   impl->index_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
-    set_background_priority();
-    run_index_updater(node->settings, node->commit_notifier, node->counters.index_lag, stop);
+    set_thread_background_priority();
+    run_search_index_updater(node->settings, node->commit_notifier, node->counters.search_index_lag, stop);
   });
   if (impl->maintenance) {
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {
-      set_background_priority();
+      set_thread_background_priority();
       maintenance->run(stop);
     });
   }
@@ -631,7 +631,7 @@ std::uint16_t Node::metrics_port() const {
 }
 
 std::string Node::not_ready_reason() const {
-  return format_message(impl_->dependencies->get_not_ready_reason(), ErrorLanguage::english);
+  return format_message(impl_->dependencies->get_not_ready_reason(), MessageLanguage::english);
 }
 std::string Node::cluster_id() const {
   return impl_->cluster_id();
@@ -642,7 +642,7 @@ NodeId Node::leader() const {
 
 std::string Node::unhealthy_reason() const {
   const consensus::Status status = impl_->log->status();
-  return status.error.empty() ? service::describe_slowness(status) : status.error;
+  return status.error.empty() ? service::describe_raft_slowness(status) : status.error;
 }
 
 Result<> Node::reload_tls() {

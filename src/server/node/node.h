@@ -31,7 +31,7 @@ class Node {
     std::function<void(const std::string& reason)> on_corrupt_state = [](const std::string&) {};
     // Called at most once, if backup.restore_from is set, no node has data, and this node was chosen to restore. See
     // backup/bootstrap_restore.h.
-    std::function<void()> on_restore_allowed = [] {};
+    std::function<void()> on_bootstrap_restore_needed = [] {};
   };
 
   // Opens the state and the log, and starts listening. The node becomes ready once its state belongs to a cluster:

@@ -20,8 +20,8 @@ LocalizedMessage not_ready_reason(const consensus::Status& status, bool is_joini
   }
   if (status.members.empty()) {
     if (is_joining) return errors::WaitsToBeAdded{.node = status.node_id.text()};
-    if (status.wait_reason.empty()) return errors::WaitsForState{};
-    return errors::WaitsForPeers{.what = status.wait_reason};
+    if (status.bootstrap_wait_reason.empty()) return errors::WaitsForState{};
+    return errors::WaitsForPeers{.what = status.bootstrap_wait_reason};
   }
   std::vector<LocalizedMessage> others;
   for (const auto& server : status.members) {

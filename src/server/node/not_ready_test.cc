@@ -27,11 +27,11 @@ consensus::Status three_node_status() {
 }
 
 std::string waiting_text(const consensus::Status& log, bool joins) {
-  return format_message(not_ready_reason(log, joins), ErrorLanguage::english);
+  return format_message(not_ready_reason(log, joins), MessageLanguage::english);
 }
 
 TEST(WaitsFor, ReportsWhatTheLogWaitsFor) {
-  EXPECT_EQ(waiting_text({.node_id = 1, .wait_reason = "node 2 at b:1"}, false), "waiting for node 2 at b:1");
+  EXPECT_EQ(waiting_text({.node_id = 1, .bootstrap_wait_reason = "node 2 at b:1"}, false), "waiting for node 2 at b:1");
 }
 
 TEST(WaitsFor, NodeThatGetsItsFirstSnapshotDoesNotKnowTheMembersYet) {
@@ -79,7 +79,7 @@ http::Response send_request(const http::Router& router, http::Method method, std
 
 TEST(WaitingRoutes, ReportALiveProcessThatIsNotReady) {
   http::Router router;
-  add_not_ready_routes(router, [] { return not_ready_reason({.node_id = 1, .wait_reason = "node 2"}, false); });
+  add_not_ready_routes(router, [] { return not_ready_reason({.node_id = 1, .bootstrap_wait_reason = "node 2"}, false); });
   EXPECT_EQ(send_request(router, http::Method::get, "/livez").status, 200u);
   const auto ready = send_request(router, http::Method::get, "/readyz?for=writes");
   EXPECT_EQ(ready.status, 503u);

@@ -19,26 +19,26 @@ Result<DataDirectory> open_existing_data_dir(const Settings& settings) {
 }
 
 consensus::Options make_recovery_options(const Settings& settings, const DataDirectory& directory) {
-  return {.directory = directory.path() / "raft", .node_id = settings.raft.node_id, .address = settings.raft.address};
+  return {.directory = directory.path() / "raft", .node_id = settings.raft.node_id, .advertise_address = settings.raft.address};
 }
 
 }  // namespace
 
-Result<consensus::Log::EntryId> read_last_log_entry(const Settings& settings) {
+Result<consensus::Log::EntryId> read_last_log_entry_id(const Settings& settings) {
   TRY(const DataDirectory directory, open_existing_data_dir(settings));
   return consensus::Log::read_last_entry_id(make_recovery_options(settings, directory));
 }
 
-Result<std::string> read_recovery_code(const Settings& settings) {
+Result<std::string> read_quorum_recovery_code(const Settings& settings) {
   TRY(const DataDirectory directory, open_existing_data_dir(settings));
-  return consensus::Log::read_recovery_code(make_recovery_options(settings, directory));
+  return consensus::Log::read_quorum_recovery_code(make_recovery_options(settings, directory));
 }
 
-Result<bool> recover_if_requested(const Settings& settings, const DataDirectory& directory) {
+Result<bool> recover_quorum_if_requested(const Settings& settings, const DataDirectory& directory) {
   const std::string& requested_code = settings.raft.recover;
   if (!requested_code.starts_with(settings.raft.node_id.text() + ":")) return false;
   const consensus::Options options = make_recovery_options(settings, directory);
-  const auto code = consensus::Log::read_recovery_code(options);
+  const auto code = consensus::Log::read_quorum_recovery_code(options);
   if (!code && code.error().code != Code::not_found) return fail(code.error());
   if (!code || *code != requested_code) {
     kLog.info("raft.recover has no effect: it was used already, or is not of this log", {{"value", requested_code}});

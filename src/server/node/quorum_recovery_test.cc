@@ -18,7 +18,7 @@ Settings make_settings(const Path& directory) {
 TEST(Recover, RejectsAFolderWithoutALog) {
   const TempDirectory above;
   const Settings settings = make_settings(above.path() / "mistyped");
-  for (const auto& rejected : {read_last_log_entry(settings), force_new_cluster(settings)}) {
+  for (const auto& rejected : {read_last_log_entry_id(settings), force_new_cluster(settings)}) {
     ASSERT_FALSE(rejected);
     EXPECT_EQ(rejected.error().code, Code::not_found);
   }
@@ -31,7 +31,7 @@ TEST(Recover, RejectsTheFolderOfARunningNode) {
   ASSERT_TRUE(running);
   std::filesystem::create_directory(above.path() / "raft");
   const Settings settings = make_settings(above.path());
-  for (const auto& rejected : {read_last_log_entry(settings), force_new_cluster(settings)}) {
+  for (const auto& rejected : {read_last_log_entry_id(settings), force_new_cluster(settings)}) {
     ASSERT_FALSE(rejected);
     EXPECT_EQ(rejected.error().code, Code::conflict);
   }

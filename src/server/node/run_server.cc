@@ -26,7 +26,7 @@
 #include "server/node/backup/bootstrap_restore.h"
 #include "server/node/disk_reserve.h"
 #include "server/node/errors.h"
-#include "server/node/leader/create_cluster.h"
+#include "server/node/leader/bootstrap_cluster.h"
 #include "server/node/logger.h"
 #include "server/node/login_hint.h"
 #include "server/node/node.h"
@@ -98,8 +98,8 @@ void warn_if_even_cluster_size(const Settings& settings) {
 void print_startup_banner(const Node& node, const Settings& settings) {
   const std::vector<ConfiguredCertificate> certificates = node.certificates();
   const bool has_tls = !settings.server.tls_certificate_file.empty();
-  const auto [url, options] = make_login_hint(settings, node.port(), has_tls ? &certificates.front().info : nullptr);
-  const auto password = read_pending_admin_password(settings.data_dir);
+  const auto [url, options] = make_cli_login_hint(settings, node.port(), has_tls ? &certificates.front().info : nullptr);
+  const auto password = read_initial_admin_password(settings.data_dir);
   const bool on_terminal = ::isatty(STDOUT_FILENO) == 1;
   const std::string file = std::filesystem::absolute(settings.data_dir / "admin-password").lexically_normal().string();
   const std::string first_line = fmt::format("config-center {0} serves {1}, console {1}/console/\n", CC_VERSION, url);
@@ -157,7 +157,7 @@ class NodeRunner {
   std::optional<std::string> take_corruption_reason();
   Result<> quarantine(const std::string& reason);
   Result<> start_without_state();
-  Error handle_start_failure(Error error, const ErrorValue& reason);
+  Error handle_start_failure(Error error, const MessageArg& reason);
   void await_signal();
   void start_shutdown();
   void transfer_leadership_then(void (NodeRunner::*next)());
@@ -238,13 +238,13 @@ Result<> NodeRunner::start(DataDirectory data_dir, bool fetch_state) {
                          if (!corruption_reason_) corruption_reason_ = reason;
                          io_.stop();
                        },
-                   .on_restore_allowed = [=, this] { post_to_main([this] { start_restore(); }); }},
+                   .on_bootstrap_restore_needed = [=, this] { post_to_main([this] { start_restore(); }); }},
                   {}, fetch_state));
   return {};
 }
 
 void NodeRunner::serve() {
-  if (const auto result = confirm_state_replaced(settings_.data_dir); !result)
+  if (const auto result = finalize_state_quarantine(settings_.data_dir); !result)
     kLog.warn("cannot record that the state was replaced", {{"reason", result.error()}});
   warn_about_certificates();
   if (!tls_files_.empty()) watch_tls_files();
@@ -300,10 +300,10 @@ Result<> NodeRunner::start_without_state() {
 }
 
 // Returns the error to exit with after a failed start. `reason` is why the state was quarantined.
-Error NodeRunner::handle_start_failure(Error error, const ErrorValue& reason) {
+Error NodeRunner::handle_start_failure(Error error, const MessageArg& reason) {
   if (error.code != Code::corruption) return error;  // the next start can succeed
   const auto data_dir = DataDirectory::open(settings_.data_dir);
-  const Result<bool> restored = data_dir ? restore_quarantined_state(*data_dir) : fail(data_dir.error());
+  const Result<bool> restored = data_dir ? try_restore_quarantined_state(*data_dir) : fail(data_dir.error());
   if (!restored) {
     kLog.error("cannot put the corrupt state back", {{"reason", restored.error()}});
   } else if (*restored) {
@@ -383,7 +383,7 @@ void NodeRunner::on_ready(Revision revision) {
   not_ready_timer_.cancel();
   if (shutting_down_) return;
   remove_stale_admin_password(settings_.data_dir, node_->cluster_id());
-  if (waited_ && !read_pending_admin_password(settings_.data_dir) && settings_.backup.restore_from.empty()) {
+  if (waited_ && !read_initial_admin_password(settings_.data_dir) && settings_.backup.restore_from.empty()) {
     kLog.info(
         "the leader has created the cluster. The administrator's password is CONFIG_CENTER_ADMIN_PASSWORD of that "
         "node, or in the file admin-password in its data directory",
@@ -411,7 +411,7 @@ void NodeRunner::on_ready(Revision revision) {
 void NodeRunner::warn_about_certificates() {
   for (const ConfiguredCertificate& certificate : node_->certificates()) {
     if (const auto warning = certificate_expiry_warning(certificate, clock_.wall_time()))
-      kLog.warn(format_message(*warning, ErrorLanguage::english));
+      kLog.warn(format_message(*warning, MessageLanguage::english));
   }
   certificate_timer_.expires_after(std::chrono::days(1));
   certificate_timer_.async_wait([this](const boost::system::error_code& error) {
@@ -421,7 +421,7 @@ void NodeRunner::warn_about_certificates() {
 
 void NodeRunner::warn_about_host_names() {
   if (const auto warning = certificate_hostname_warning(settings_, node_->certificates()))
-    kLog.warn(format_message(*warning, ErrorLanguage::english));
+    kLog.warn(format_message(*warning, MessageLanguage::english));
 }
 
 void NodeRunner::log_missing_nodes() {
@@ -499,15 +499,15 @@ Result<int> run_server(const SettingSources& sources, const ServingCallback& on_
   constexpr std::chrono::seconds kTimeout{3};
   auto data_dir = DataDirectory::open(settings->data_dir, kTimeout);
   if (!data_dir) return report_failure(data_dir.error());
-  if (adjust_disk_reserve(data_dir->path(), settings->server.min_free_disk)) {
+  if (create_or_release_disk_reserve(data_dir->path(), settings->server.min_free_disk)) {
     kLog.error("the disk is full: the node has released its reserve to start, and serves configs; free some space",
                {{"data_dir", data_dir->path().string()}});
   }
   if (auto complete = generate_missing_secrets(*settings); !complete) return report_failure(complete.error());
   reserve_file_descriptors(*settings);
   warn_if_even_cluster_size(*settings);
-  for (const ErrorValue& warning : collect_security_warnings(*settings))
-    kLog.warn(format_message(warning, ErrorLanguage::english));
+  for (const MessageArg& warning : collect_security_warnings(*settings))
+    kLog.warn(format_message(warning, MessageLanguage::english));
 
   const SystemClock clock;
   if (auto result = NodeRunner(*settings, sources, clock, on_serving).run(*std::move(data_dir)); !result)

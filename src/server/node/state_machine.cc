@@ -13,7 +13,7 @@ namespace cc::node {
 namespace {
 
 consensus::StateMachine::AppliedPosition to_applied_position(const state::AppliedPosition& position) {
-  return {.index = position.applied_index, .crc = position.last_command_crc};
+  return {.index = position.applied_index, .command_crc = position.last_command_crc};
 }
 
 class StateSnapshot final : public consensus::StateMachine::Snapshot {
@@ -24,7 +24,7 @@ class StateSnapshot final : public consensus::StateMachine::Snapshot {
   }
   std::uint64_t size_bytes() const override { return snapshot_->size_bytes(); }
   Result<> write(const Path& file) override { return snapshot_->write_to(file); }
-  Result<> sync_in_place() override { return snapshot_->make_durable(); }
+  Result<> sync_live_state_file() override { return snapshot_->make_durable(); }
 
  private:
   std::unique_ptr<state::State::Snapshot> snapshot_;
@@ -47,7 +47,7 @@ Result<view::PackedReleasePtr> decrypt_and_pack(const encryption::Keyring* keyri
 
 }  // namespace
 
-Result<> StateMachine::start_serving(BroadcastFunction broadcast, LoadErrorCallback on_load_error) {
+Result<> StateMachine::start_serving(StateUpdateBroadcaster broadcast, LoadErrorCallback on_load_error) {
   broadcast_ = std::move(broadcast);
   return broadcast_full_state(std::move(on_load_error));
 }
@@ -64,9 +64,9 @@ Result<> StateMachine::broadcast_full_state(LoadErrorCallback on_load_error) {
   schemas_ = std::make_shared<const state::SchemaSet>();
   TRY(update->schemas, read_schemas());
   TRY(update->mappings, read_mappings());
-  TRY(const state::PurgeWatermark purged, state_.purge_watermark());
+  TRY(const state::PurgeWatermark purged, state_.get_purge_watermark());
   update->purged_revision = purged.revision;
-  const state::AppliedPosition position = state_.position();
+  const state::AppliedPosition position = state_.applied_position();
   update->revision = position.revision;
   update->command_version = position.command_version;
   update->timeline_id = state_.timeline_id();
@@ -140,7 +140,7 @@ encryption::KeyringPtr StateMachine::keyring() const {
 }
 
 std::string StateMachine::visible_cluster_id() const {
-  return keyring_ && keyring_->key_count() == 0 ? "" : state_.position().cluster_id;
+  return keyring_ && keyring_->key_count() == 0 ? "" : state_.applied_position().cluster_id;
 }
 
 Result<std::shared_ptr<const state::SchemaSet>> StateMachine::read_schemas() {
@@ -150,22 +150,22 @@ Result<std::shared_ptr<const state::SchemaSet>> StateMachine::read_schemas() {
 }
 
 Result<std::shared_ptr<const NameMappings>> StateMachine::read_mappings() {
-  TRY(NameMappings mappings, state_.read_mappings());
+  TRY(NameMappings mappings, state_.read_name_mappings());
   return std::make_shared<const NameMappings>(std::move(mappings));
 }
 
 StateMachine::AppliedPosition StateMachine::last_applied() const {
-  return to_applied_position(state_.position());
+  return to_applied_position(state_.applied_position());
 }
 
 Result<std::string> StateMachine::apply(consensus::Index index, std::string_view command) {
   return state_.apply(index, command);
 }
 
-Result<> StateMachine::deliver(std::move_only_function<void()> on_done) {
+Result<> StateMachine::deliver_to_readers(std::move_only_function<void()> on_done) {
   state::ChangeSet changes = state_.take_changes();
   // Events that were delivered before a rollback are produced again when the entries are applied again.
-  std::erase_if(changes.events, [&](const ConfigEvent& event) { return event.revision <= delivered_revision_; });
+  std::erase_if(changes.events, [&](const ConfigChangeEvent& event) { return event.revision <= delivered_revision_; });
   StateUpdatePtr update;
   if (broadcast_) {
     TRY(const bool needs_reload, update_keyring(changes));
@@ -200,20 +200,20 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
     TRY(update->mappings, read_mappings());
   }
   if (!changes.purged_configs.empty()) {
-    TRY(const state::PurgeWatermark purged, state_.purge_watermark());
+    TRY(const state::PurgeWatermark purged, state_.get_purge_watermark());
     update->purged_revision = purged.revision;
     update->purged_configs = std::move(changes.purged_configs);
   }
   update->changed_resources = std::make_shared<const ChangedResourceSet>(std::move(changes.changed_resources));
   update->logins = changes.logins;
-  for (const ConfigEvent& event : changes.events) {
+  for (const ConfigChangeEvent& event : changes.events) {
     if (!with_releases) break;
     TRY(const ReleasePtr decrypted, encryption::decrypt_release(keyring_.get(), event.release));
     update->releases.push_back(view::PackedRelease::pack(decrypted));
   }
   update->unlocked_users = changes.unlocked_users;
   update->deleted_environments = changes.deleted_environments;
-  update->probes = changes.write_probe_ids;
+  update->probe_ids = changes.write_probe_ids;
   update->revision = changes.revision;
   update->command_version = changes.command_version;
   update->timeline_id = state_.timeline_id();
@@ -227,7 +227,7 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
 void StateMachine::update_node_stats(const state::ChangeSet& changes) {
   if (changes.events.empty() && changes.deleted_environments.empty()) return;
   const MutexLock lock(node_stats_.mutex);
-  for (const ConfigEvent& event : changes.events) {
+  for (const ConfigChangeEvent& event : changes.events) {
     if (event.release->revision != event.revision) continue;  // only its gray releases have changed
     auto& counts = event.release->deleted ? node_stats_.deletes_by_environment : node_stats_.publishes_by_environment;
     ++counts[event.release->address.environment];
@@ -253,10 +253,10 @@ Result<std::unique_ptr<StateMachine::Snapshot>> StateMachine::begin_snapshot() {
   return std::make_unique<StateSnapshot>(std::move(snapshot));
 }
 
-Result<> StateMachine::restore(const Path& file) {
-  TRYV(state_.restore(file));
+Result<> StateMachine::restore(const Path& snapshot_file) {
+  TRYV(state_.restore(snapshot_file));
   commit_notifier_.notify();
-  delivered_revision_ = state_.position().revision;
+  delivered_revision_ = state_.applied_position().revision;
   if (broadcast_) return broadcast_full_state();
   return {};
 }

@@ -1,7 +1,7 @@
 // Applies committed log entries to the state, and passes the changes on to the I/O threads. Except for keyring(), it is
 // used only on the log thread.
 //
-// deliver() posts a batch's changes to every I/O thread, and proposers get their results only after the last thread has
+// deliver_to_readers() posts a batch's changes to every I/O thread, and proposers get their results only after the last thread has
 // applied them. So a client reads its own write on any thread of the node.
 #pragma once
 
@@ -45,7 +45,7 @@ struct StateUpdate {
   identity::RevokedTokens revoked_tokens;  // revoked since the latest user directory
   std::vector<state::LoginRecord> logins;           // see state::ChangeSet, here and below
   std::vector<std::string> unlocked_users, deleted_environments;
-  std::vector<std::string> probes;
+  std::vector<std::string> probe_ids;
   Revision revision = 0;
   std::uint32_t command_version = 0;  // the command version that the cluster may use
   std::string cluster_id;                  // set when the state belongs to this cluster and may be served
@@ -54,7 +54,7 @@ struct StateUpdate {
 using StateUpdatePtr = std::shared_ptr<const StateUpdate>;
 
 // Sends an update to all I/O threads. `on_done`, if set, runs once after the last of them has applied it.
-using BroadcastFunction = std::function<void(StateUpdatePtr, std::move_only_function<void()> on_done)>;
+using StateUpdateBroadcaster = std::function<void(StateUpdatePtr, std::move_only_function<void()> on_done)>;
 
 class StateMachine final : public consensus::StateMachine {
  public:
@@ -72,36 +72,36 @@ class StateMachine final : public consensus::StateMachine {
   using LoadErrorCallback = std::function<void(const Error&)>;
   // Broadcasts the current state, and from then on every change. Call it once, after the log has been opened. A large
   // state continues to load in the background; if that fails, `on_load_error` is called on an arbitrary thread.
-  Result<> start_serving(BroadcastFunction broadcast, LoadErrorCallback on_load_error = {});
+  Result<> start_serving(StateUpdateBroadcaster broadcast, LoadErrorCallback on_load_error = {});
 
   // Returns the keyring as of the last delivered command, or null if there is none. Thread-safe.
   encryption::KeyringPtr keyring() const;
 
   AppliedPosition last_applied() const override;
-  std::string cluster_id() const override { return state_.position().cluster_id; }
+  std::string cluster_id() const override { return state_.applied_position().cluster_id; }
   CommandVersions command_versions() const override {
-    return {.supported = state_.supported_command_version(), .active = state_.position().command_version};
+    return {.max_supported = state_.supported_command_version(), .active = state_.applied_position().command_version};
   }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
   std::uint64_t running_hash() const override { return state_.running_hash(); }
   bool is_allowed_on_full_disk(std::string_view command) const override {
     return state::is_allowed_on_full_disk(command);
   }
-  std::optional<std::string> correct_command_time(std::string_view command, Timestamp now) const override {
+  std::optional<std::string> restamp_command(std::string_view command, Timestamp now) const override {
     return state::restamp_command_if_skewed(command, now);
   }
-  std::string encode_proposer_suffix(const NodeId& node) const override {
-    return state::encode_proposer_suffix(node.text());
+  std::string encode_proposer_field(const NodeId& node) const override {
+    return state::encode_proposer_field(node.text());
   }
   Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& observer,
                                                 Timestamp now) const override {
     return state::sanitize_observer_command(command, observer.text(), now);
   }
-  Result<> deliver(std::move_only_function<void()> on_done) override;
+  Result<> deliver_to_readers(std::move_only_function<void()> on_done) override;
   Result<> commit() override;
   void roll_back() override;
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override;
-  Result<> restore(const Path& file) override;
+  Result<> restore(const Path& snapshot_file) override;
 
  private:
   // With `on_load_error`, it does not wait for the releases of a large state.
@@ -123,7 +123,7 @@ class StateMachine final : public consensus::StateMachine {
   std::vector<std::string> encryption_keys_;
   mutable Mutex keyring_mutex_;
   encryption::KeyringPtr keyring_;  // may be null; only the log thread may read it without keyring_mutex_
-  BroadcastFunction broadcast_;     // empty until start_serving()
+  StateUpdateBroadcaster broadcast_;     // empty until start_serving()
   std::shared_ptr<const state::SchemaSet> schemas_;
   identity::UserDirectoryPtr user_directory_;
   encryption::KeyringPtr user_directory_keyring_;  // the keyring that decrypted user_directory_

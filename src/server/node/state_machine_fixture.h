@@ -16,11 +16,11 @@ class StateMachineFixture : public testing::Test {
   // Applies the command as the next entry of the log.
   void apply(const log::Command& command) { EXPECT_TRUE(state_machine_.apply(++index_, command.SerializeAsString())); }
   void deliver() {
-    EXPECT_TRUE(state_machine_.deliver([] {}));
+    EXPECT_TRUE(state_machine_.deliver_to_readers([] {}));
   }
 
   TempDirectory directory_;
-  state::CommandFactory commands_;
+  state::TestCommandFactory commands_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
   NodeStats node_stats_;
   EventNotifier commit_notifier_;

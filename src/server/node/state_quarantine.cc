@@ -36,7 +36,7 @@ Result<> quarantine_state(const DataDirectory& directory, const std::string& rea
   return sync_directory(directory.path());
 }
 
-Result<> confirm_state_replaced(const Path& data_dir) {
+Result<> finalize_state_quarantine(const Path& data_dir) {
   const Path marker = data_dir / kQuarantineDirectory / kNotReplacedMarker;
   std::error_code error;
   if (!std::filesystem::exists(marker, error)) return {};
@@ -44,7 +44,7 @@ Result<> confirm_state_replaced(const Path& data_dir) {
   return sync_directory(marker.parent_path());
 }
 
-Result<bool> restore_quarantined_state(const DataDirectory& directory) {
+Result<bool> try_restore_quarantined_state(const DataDirectory& directory) {
   const Path quarantine_dir = directory.path() / kQuarantineDirectory;
   std::error_code error;
   if (!std::filesystem::exists(quarantine_dir / kNotReplacedMarker, error) ||

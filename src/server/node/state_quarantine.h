@@ -19,13 +19,13 @@ inline constexpr std::string_view kQuarantineDirectory = "damaged-state";  // in
 // corruption and changes nothing, because it would then start as a new node.
 Result<> quarantine_state(const DataDirectory& directory, const std::string& reason);
 
-// Call it once the node has started. After that, restore_quarantined_state() does nothing.
-Result<> confirm_state_replaced(const Path& data_dir);
+// Call it once the node has started. After that, try_restore_quarantined_state() does nothing.
+Result<> finalize_state_quarantine(const Path& data_dir);
 
 // Undoes quarantine_state() for a node that cannot obtain another state: the intact pages may be the only copy of
 // recent changes, and the fault may have been transient. Returns false if no state is awaiting replacement. The state
 // must be closed.
-Result<bool> restore_quarantined_state(const DataDirectory& directory);
+Result<bool> try_restore_quarantined_state(const DataDirectory& directory);
 
 // Returns nullopt if nothing is in quarantine.
 std::optional<Timestamp> last_quarantine_time(const Path& data_dir);

@@ -35,16 +35,16 @@ Result<AddressPolicy> parse_address_policy(std::string_view text) {
   return fail(errors::AddressPolicyInvalid{.text = text});
 }
 
-Result<> check_address_allowed(AddressPolicy policy, std::string_view address) {
+Result<> check_address_allowed(AddressPolicy policy, std::string_view ip_address) {
   static const IpRanges forbidden = IpRanges::parse(kForbiddenRanges).value();
   static const IpRanges private_ranges = IpRanges::parse(kPrivate).value();
   if (policy == AddressPolicy::unchecked) return {};
-  if (forbidden.contains(address)) return fail(errors::ReceiverLinkLocal{.address = address});
+  if (forbidden.contains(ip_address)) return fail(errors::ReceiverLinkLocal{.address = ip_address});
   if (policy == AddressPolicy::allow_loopback) return {};
-  TRY(const bool is_local, is_local_machine(address));
-  if (is_local) return fail(errors::ReceiverOnOwnMachine{.address = address});
-  if (policy == AddressPolicy::public_only && private_ranges.contains(address))
-    return fail(errors::ReceiverInPrivateNetwork{.address = address});
+  TRY(const bool is_local, is_local_machine(ip_address));
+  if (is_local) return fail(errors::ReceiverOnOwnMachine{.address = ip_address});
+  if (policy == AddressPolicy::public_only && private_ranges.contains(ip_address))
+    return fail(errors::ReceiverInPrivateNetwork{.address = ip_address});
   return {};
 }
 

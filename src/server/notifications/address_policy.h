@@ -16,8 +16,8 @@ enum class AddressPolicy {
 };
 Result<AddressPolicy> parse_address_policy(std::string_view text);  // "public", "private", "any"
 
-// Fails with permission_denied unless `policy` allows the IP `address`. Link-local and multicast addresses and cloud
+// Fails with permission_denied unless `policy` allows the IP `ip_address`. Link-local and multicast addresses and cloud
 // metadata services are allowed only with `unchecked`.
-Result<> check_address_allowed(AddressPolicy policy, std::string_view address);
+Result<> check_address_allowed(AddressPolicy policy, std::string_view ip_address);
 
 }  // namespace cc::notifications

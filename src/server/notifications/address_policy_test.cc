@@ -32,7 +32,7 @@ TEST(AddressPolicy, FollowsTheSettings) {
 }
 
 TEST(AddressPolicy, BlocksEachAddressOfTheMachineUnlessAllowed) {
-  auto [addresses, others] = list_local_addresses();
+  auto [addresses, others] = list_local_ip_addresses();
   addresses.insert(addresses.end(), others.begin(), others.end());
   ASSERT_FALSE(addresses.empty());
   for (const std::string& address : addresses) {

@@ -59,7 +59,7 @@ ChangedKey redact_changed_key(ChangedKey key, bool is_untyped) {
   return key;
 }
 
-ChangedKeyList compare_keys(const Release& before, Format format, std::string_view content) {
+ChangedKeyList compare_keys(const Release& before, ConfigFormat format, std::string_view content) {
   ChangedKeyList keys;
   if (is_encrypted(before.content.unchecked_bytes()) || is_encrypted(content) ||
       estimate_parse_cost(before.format, before.content.unchecked_bytes(), kMaxComparedBytes) > kMaxComparedBytes ||
@@ -67,7 +67,7 @@ ChangedKeyList compare_keys(const Release& before, Format format, std::string_vi
     return keys;
   auto changed = diff_keys(before.format, before.content.unchecked_bytes(), format, content);
   if (!changed) return keys;
-  const bool is_untyped = is_untyped_format(before.format) || is_untyped_format(format);
+  const bool is_untyped = is_key_value_format(before.format) || is_key_value_format(format);
   for (ChangedKey& item : *changed | std::views::take(kMaxKeys))
     keys.items.push_back(redact_changed_key(std::move(item), is_untyped));
   keys.omitted_count = changed->size() - keys.items.size();
@@ -90,12 +90,12 @@ Result<> ChangeDescriber::describe_release(ChangeEvent& change, const Deadline& 
   const AuditRecord& record = change.record;
   // Read for each message, because the config can have become secret.
   TRY(const auto found, feed_.get_config_change(record.target, record.revision, deadline));
-  change.is_secret = found.secret;
+  change.is_secret = found.is_secret;
   if (!found.after) return {};
   change.release_number = found.after->number;
   change.comment = found.after->comment;
   change.rolled_back_from = found.after->rolled_back_from;
-  if (change.record_count > 1 || found.secret || !found.before || found.after->deleted) return {};
+  if (change.record_count > 1 || found.is_secret || !found.before || found.after->deleted) return {};
   const auto compare = [&] {
     return compare_keys(*found.before, found.after->format, found.after->content.unchecked_bytes());
   };
@@ -108,7 +108,7 @@ Result<ProposedChange> ChangeDescriber::describe_proposal(const ChangeRequest& r
   ProposedChange proposal{
       .address = config.address.to_string(), .is_deletion = config.remove, .is_new = config.base_release == 0};
   TRY(const auto base, feed_.get_config_change(proposal.address, config.base_revision, deadline));
-  proposal.is_secret = base.secret || config.masked || config.secret.value_or(false);
+  proposal.is_secret = base.is_secret || config.masked || config.secret.value_or(false);
   if (proposal.is_secret || proposal.is_deletion || !base.after) return proposal;
   const auto compare = [&]() -> Result<ChangedKeyList> {
     TRY(std::string content, feed_.get_proposed_content(request, proposal.address, kMaxComparedBytes, deadline));
@@ -136,18 +136,18 @@ Result<> ChangeDescriber::describe_change_request(ChangeEvent& change, const std
     return application.empty() || address.application == application;
   });
   if (record.action == AuditAction::change_request_open) change.comment = request->description;
-  for (const ProposedConfig& config : request->configs | std::views::take(kMaxListedTargets)) {
+  for (const ProposedConfig& config : request->configs | std::views::take(kMaxChangeTargetsPerList)) {
     TRY(ProposedChange proposal, describe_proposal(*request, config, deadline));
     change.proposals.push_back(std::move(proposal));
   }
   return {};
 }
 
-Result<> ChangeDescriber::describe(ChangeEvent& change, const Subscription& subscription,
+Result<> ChangeDescriber::populate_details(ChangeEvent& change, const Subscription& subscription,
                                    const Deadline& deadline) const {
   AuditRecord& record = change.record;
   change.emergency = parse_emergency_info(record);
-  if (!includes_all_applications(subscription, record)) {
+  if (!covers_access_key_applications(subscription, record)) {
     // The details are also about the other applications.
     record.before_json.clear();
     record.after_json.clear();

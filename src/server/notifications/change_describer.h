@@ -21,7 +21,7 @@
 namespace cc::notifications {
 
 // How many configs or other targets a message names in one list.
-inline constexpr std::size_t kMaxListedTargets = 5;
+inline constexpr std::size_t kMaxChangeTargetsPerList = 5;
 
 // Empty for secret configs. Anything that is not clearly harmless is replaced by kRedactedValue.
 struct ChangedKeyList {
@@ -41,7 +41,7 @@ struct ChangeEvent {
   // In chats and mails, one event represents all records with the same commit and action (see message_batch.h).
   std::size_t record_count = 1;
   std::vector<std::string> other_targets{};  // the first few besides record.target
-  std::size_t common_prefix_length = std::string::npos;  // in bytes, across all targets
+  std::size_t targets_common_prefix_length = std::string::npos;  // in bytes, across all targets
 
   EmergencyInfo emergency{};
   std::string comment{};  // of the release, or the description of a new change request
@@ -64,7 +64,7 @@ class ChangeDescriber {
 
   // Adds the details that the subscription may see, and removes those that it may not. Blocks, for some milliseconds
   // with a large config. Fails if the state file cannot be read.
-  Result<> describe(ChangeEvent& change, const Subscription& subscription, const Deadline& deadline) const;
+  Result<> populate_details(ChangeEvent& change, const Subscription& subscription, const Deadline& deadline) const;
 
  private:
   Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const REQUIRES(mutex_);

@@ -63,19 +63,19 @@ std::string actuator_url(const std::string& address, std::string_view endpoint) 
 Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription) {
   if (keyring == nullptr) return fail(errors::ReceiverKeysNotReady{});
   Receiver receiver{
-      .receiver_type = subscription.receiver_type, .language = subscription.language, .address = {}, .secret = {}};
+      .receiver_type = subscription.receiver_type, .language = subscription.language, .endpoint = {}, .secret = {}};
   TRY(auto address,
       keyring->decrypt(receiver_encryption_context(subscription.name, "address"), subscription.receiver_address));
-  receiver.address = std::move(address.content);
+  receiver.endpoint = std::move(address.content);
   if (subscription.secret.empty()) return receiver;
   TRY(auto secret, keyring->decrypt(receiver_encryption_context(subscription.name, "secret"), subscription.secret));
   receiver.secret = std::move(secret.content);
   return receiver;
 }
 
-std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name,
-                                     std::string_view address) {
-  return keyring.encrypt(receiver_encryption_context(subscription_name, "address"), address);
+std::string encrypt_receiver_endpoint(const encryption::Keyring& keyring, std::string_view subscription_name,
+                                     std::string_view receiver_endpoint) {
+  return keyring.encrypt(receiver_encryption_context(subscription_name, "address"), receiver_endpoint);
 }
 
 std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name,
@@ -85,12 +85,12 @@ std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::str
 
 Result<> validate_receiver(const Options& options, const Receiver& receiver) {
   constexpr std::size_t kMaxAddress = 4096;
-  if (receiver.address.size() > kMaxAddress || find_invalid_utf8(receiver.address) != std::string::npos)
+  if (receiver.endpoint.size() > kMaxAddress || find_invalid_utf8(receiver.endpoint) != std::string::npos)
     return fail(errors::ReceiverAddressMalformed{});
   if (receiver.receiver_type == ReceiverType::email) {
-    TRYV(check_recipients(options, receiver.address));
+    TRYV(check_recipients(options, receiver.endpoint));
   } else {
-    TRYV(validate_url(options.outbound, receiver.address));
+    TRYV(validate_url(options.outbound, receiver.endpoint));
   }
   if (receiver.secret.empty()) return {};
   if (!supports_secret(receiver.receiver_type))
@@ -98,19 +98,19 @@ Result<> validate_receiver(const Options& options, const Receiver& receiver) {
   return receiver.receiver_type == ReceiverType::webhook ? validate_webhook_secret(receiver.secret) : Result<>();
 }
 
-std::string redact_receiver_address(ReceiverType receiver_type, const std::string& address) {
-  if (receiver_type == ReceiverType::email) return address;
-  return url_origin(address) + "/…";
+std::string redact_receiver_endpoint(ReceiverType receiver_type, const std::string& receiver_endpoint) {
+  if (receiver_type == ReceiverType::email) return receiver_endpoint;
+  return url_origin(receiver_endpoint) + "/…";
 }
 
 Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const ChangeEvent> changes,
                                                 const std::string& message_id, const std::stop_token& stop) {
   const Timestamp now = clock_.wall_time();
   PostRequest post{
-      .url = receiver.address, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
+      .url = receiver.endpoint, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
   if (receiver.receiver_type == ReceiverType::webhook) {
     post.body = render_cloud_event(changes.front(), "config-center:" + cluster_id_, message_id, options_.console_url);
-    post.headers = sign_webhook(receiver.secret, message_id, now, post.body);
+    post.headers = make_webhook_signature_headers(receiver.secret, message_id, now, post.body);
     post.headers.emplace_back("Content-Type", "application/cloudevents+json; charset=utf-8");
     return client_.post(post, stop);
   }
@@ -118,17 +118,17 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
       receiver.receiver_type == ReceiverType::spring_bus_refresh)
     post.headers = {{"Content-Type", "application/json"}};
   if (receiver.receiver_type == ReceiverType::spring_refresh) {
-    post.url = actuator_url(receiver.address, "refresh");
+    post.url = actuator_url(receiver.endpoint, "refresh");
     return client_.post_to_all_addresses(post, stop);
   }
   if (receiver.receiver_type == ReceiverType::spring_bus_refresh) {
-    post.url = actuator_url(receiver.address, "busrefresh");
+    post.url = actuator_url(receiver.endpoint, "busrefresh");
     return client_.post(post, stop);
   }
   const MessageText text = build_message_text(changes, receiver.language, options_.console_url);
   if (receiver.receiver_type == ReceiverType::email) {
     if (options_.mail_server.url.empty()) return fail(errors::MailServerUnset{});
-    const auto recipients = parse_recipients(receiver.address);
+    const auto recipients = parse_recipients(receiver.endpoint);
     return client_.send_mail(
         options_.mail_server,
         {.from = options_.mail_from,
@@ -138,7 +138,7 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
         stop);
   }
   if (receiver.receiver_type == ReceiverType::slack) post.body = render_slack_body(text, receiver.language);
-  if (receiver.receiver_type == ReceiverType::teams) post.body = render_teams_body(text, receiver.language);
+  if (receiver.receiver_type == ReceiverType::teams) post.body = render_ms_teams_body(text, receiver.language);
   if (receiver.receiver_type == ReceiverType::wecom) post.body = render_wecom_body(text, receiver.language);
   if (receiver.receiver_type == ReceiverType::dingtalk) {
     post.body = render_dingtalk_body(text, receiver.language);

@@ -22,20 +22,20 @@ namespace cc::notifications {
 struct Receiver {
   ReceiverType receiver_type = ReceiverType::webhook;
   NotificationLanguage language = NotificationLanguage::english;
-  std::string address{}, secret{};
+  std::string endpoint{}, secret{};
 };
 // Returns corruption if they cannot be decrypted.
 Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription);
 // The encrypted form in the state. The same text of the same subscription always gives the same bytes.
-std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name,
-                                     std::string_view address);
+std::string encrypt_receiver_endpoint(const encryption::Keyring& keyring, std::string_view subscription_name,
+                                     std::string_view receiver_endpoint);
 std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name,
                                     std::string_view secret);
 
 // Returns invalid_argument with the required format if the address or the secret is invalid for the message form.
 Result<> validate_receiver(const Options& options, const Receiver& receiver);
 // The address without parts that can be secret.
-std::string redact_receiver_address(ReceiverType receiver_type, const std::string& address);
+std::string redact_receiver_endpoint(ReceiverType receiver_type, const std::string& receiver_endpoint);
 
 struct DeliveryAttempt {
   DeliveryOutcome outcome;

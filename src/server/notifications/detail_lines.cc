@@ -36,10 +36,10 @@ std::string format_value(const json::value& value, NotificationLanguage language
     return text;
   }
   if (!value.is_array()) return json::serialize(value);
-  for (const json::value& item : value.get_array() | std::views::take(kMaxListedTargets))
+  for (const json::value& item : value.get_array() | std::views::take(kMaxChangeTargetsPerList))
     text += (text.empty() ? "" : ", ") + format_value(item, language);
   const std::size_t size = value.get_array().size();
-  return size > kMaxListedTargets ? fmt::format("{} {}", text, format_omitted_count(size - kMaxListedTargets, language))
+  return size > kMaxChangeTargetsPerList ? fmt::format("{} {}", text, format_omitted_count(size - kMaxChangeTargetsPerList, language))
                                   : text;
 }
 

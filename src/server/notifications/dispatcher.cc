@@ -17,7 +17,7 @@
 #include "base/log.h"
 #include "server/notifications/events.h"
 #include "server/notifications/outbound_client.h"
-#include "server/notifications/run_limiter.h"
+#include "server/notifications/delivery_job_limiter.h"
 
 namespace cc::notifications {
 namespace {
@@ -58,7 +58,7 @@ milliseconds backoff_delay(std::uint64_t attempts) {
 }
 
 bool should_deliver(const Subscription& subscription, const AuditRecord& record) {
-  return (subscription.final_audit_id == 0 || record.id <= subscription.final_audit_id) &&
+  return (subscription.stop_after_audit_id == 0 || record.id <= subscription.stop_after_audit_id) &&
          matches_subscription(subscription, record);
 }
 
@@ -84,7 +84,7 @@ Dispatcher::Dispatcher(Options options, Dependencies dependencies, const Clock& 
     : options_(std::move(options)),
       dependencies_(std::move(dependencies)),
       clock_(clock),
-      max_runs_(max_concurrent_runs(max_open_files())),
+      max_runs_(max_concurrent_delivery_jobs(max_open_files())),
       feed_(dependencies_.state_file, kFeedConnections) {}
 Dispatcher::~Dispatcher() = default;
 
@@ -112,7 +112,7 @@ void Dispatcher::run(const std::stop_token& stop) {
     channels_.clear();  // the next attempt continues with the positions in the state
     orphaned_runs_.clear();
     failing_receiver_count_ = 0;
-    backoff.wait(stop);
+    backoff.sleep(stop);
   }
 }
 
@@ -121,7 +121,7 @@ Result<> Dispatcher::dispatch_loop(const std::stop_token& stop) {
     if (stop.stop_requested()) return {};
     interruptible_sleep(100ms, stop);
   }
-  TRYV(dependencies_.catch_up(stop));
+  TRYV(dependencies_.wait_until_caught_up(stop));
   generation_ = {};
   TRY(read_position_, feed_.read_latest_audit_id(read_deadline(stop)));
   while (!stop.stop_requested()) {
@@ -132,7 +132,7 @@ Result<> Dispatcher::dispatch_loop(const std::stop_token& stop) {
     collect_runs();
     start_runs(stop);
     flush_progress(stop, false);
-    dependencies_.commit_notifier.wait(commit_count, next_poll_delay(), stop);
+    dependencies_.commit_notifier.wait_for_notification(commit_count, next_poll_delay(), stop);
   }
   for (auto& [name, channel] : channels_) {
     if (channel.active_run.valid()) apply_run_result(channel, channel.active_run.get());
@@ -153,7 +153,7 @@ milliseconds Dispatcher::next_poll_delay() const {
 }
 
 Result<> Dispatcher::sync_subscriptions(const std::stop_token& stop) {
-  TRY(const auto generation, feed_.read_subscriptions_generation(read_deadline(stop)));
+  TRY(const auto generation, feed_.read_subscriptions_fingerprint(read_deadline(stop)));
   if (generation == generation_) return {};
   std::vector<Subscription> subscriptions;
   encryption::KeyringPtr keyring;
@@ -185,7 +185,7 @@ Result<> Dispatcher::sync_subscriptions(const std::stop_token& stop) {
 
 void Dispatcher::update_channel(Subscription subscription, const encryption::Keyring* keyring) {
   auto receiver = decrypt_receiver(keyring, subscription);
-  std::string server = receiver ? url_origin(receiver->address) : std::string();
+  std::string server = receiver ? url_origin(receiver->endpoint) : std::string();
   const auto known = channels_.find(subscription.name);
   if (known == channels_.end()) {
     const std::string name = subscription.name;
@@ -249,18 +249,18 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   if (due.empty()) return;
   std::ranges::sort(due, {}, [](const Channel* item) { return item->next_run_at; });  // the longest wait first
   const auto to_run = [](const Channel& channel) {
-    return RunLimiter::Run{.server = channel.receiver_server,
+    return DeliveryJobLimiter::Job{.receiver_origin = channel.receiver_server,
                            .application = channel.subscription.application,
                            .is_failing = channel.subscription.failure.attempt_count != 0};
   };
-  RunLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
+  DeliveryJobLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
   for (const auto& [name, channel] : channels_) {
-    if (channel.active_run.valid()) limit.add(to_run(channel));
+    if (channel.active_run.valid()) limit.record_start(to_run(channel));
   }
   for (Channel* const item : due) {
     if (!limit.can_start(to_run(*item))) continue;
     start_run(*item, stop);
-    if (item->active_run.valid()) limit.add(to_run(*item));
+    if (item->active_run.valid()) limit.record_start(to_run(*item));
   }
 }
 
@@ -341,7 +341,7 @@ bool Dispatcher::should_record_progress(const Channel& channel, SteadyTime now) 
   const std::uint64_t attempts = subscription.failure.attempt_count, recorded = channel.recorded_attempts;
   const bool failure_changed = attempts == 0 ? recorded != 0 : attempts >= 2 * recorded;
   if (!channel.deliveries.empty() || failure_changed) return true;
-  if (subscription.final_audit_id != 0 && subscription.last_processed_audit_id >= subscription.final_audit_id)
+  if (subscription.stop_after_audit_id != 0 && subscription.last_processed_audit_id >= subscription.stop_after_audit_id)
     return true;  // then it is deleted
   const std::uint64_t moved = subscription.last_processed_audit_id - channel.recorded_position;
   const bool has_progress = moved != 0 || subscription.failure.attempt_count != 0;
@@ -367,8 +367,8 @@ void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
     results += channel.deliveries.size() + 1;
     const Subscription& subscription = channel.subscription;
     progress.push_back({.subscription_name = subscription.name,
-                        .created_revision = subscription.create_revision,
-                        .position = subscription.last_processed_audit_id,
+                        .create_revision = subscription.create_revision,
+                        .last_processed_audit_id = subscription.last_processed_audit_id,
                         .deliveries = channel.deliveries,
                         .failure = subscription.failure});
     if (channel.failing_delivery) progress.back().deliveries.push_back(*channel.failing_delivery);
@@ -385,7 +385,7 @@ void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
   for (const SubscriptionProgress& item : progress) {
     Channel& channel = channels_.at(item.subscription_name);
     channel.deliveries.clear();
-    channel.recorded_position = item.position;
+    channel.recorded_position = item.last_processed_audit_id;
     channel.recorded_attempts = item.failure.attempt_count;
     channel.recorded_at = now;
   }
@@ -448,7 +448,7 @@ Result<> Dispatcher::describe_changes(Message& message, const Subscription& subs
     return {};
   }
   for (ChangeEvent& change : message.changes)
-    TRYV(describer_.describe(change, subscription, deadline));
+    TRYV(describer_.populate_details(change, subscription, deadline));
   return {};
 }
 

@@ -8,7 +8,7 @@
 // same id.
 //
 // One thread reads the records. Each receiver with pending messages gets its own thread, so a receiver that hangs
-// delays neither other receivers nor publishes (run_limiter.h).
+// delays neither other receivers nor publishes (delivery_job_limiter.h).
 #pragma once
 
 #include <atomic>
@@ -37,8 +37,8 @@ namespace cc::notifications {
 // The progress of a subscription.
 struct SubscriptionProgress {
   std::string subscription_name{};
-  Revision created_revision = 0;
-  std::uint64_t position = 0;  // the ID of the last processed audit record
+  Revision create_revision = 0;
+  std::uint64_t last_processed_audit_id = 0;  // the ID of the last processed audit record
   std::vector<NotificationDelivery> deliveries{};  // since the last report; a currently failing one is `waiting`
   Subscription::FailureState failure{};
 };
@@ -50,7 +50,7 @@ class Dispatcher {
     Path state_file;
     EventNotifier& commit_notifier;  // notified when the file has new commits
     // Waits until the file contains everything that earlier leaders have recorded.
-    std::function<Result<>(const std::stop_token& stop)> catch_up;
+    std::function<Result<>(const std::stop_token& stop)> wait_until_caught_up;
     std::function<Result<encryption::KeyringPtr>()> get_keyring;
     std::function<std::string()> get_cluster_id;  // "" until there is a cluster
     // Writes the progress to the log; fails after `timeout`.
@@ -145,7 +145,7 @@ class Dispatcher {
   const state::NotificationFeed feed_;
   ChangeDescriber describer_{feed_, dependencies_.get_keyring};
   std::string cluster_id_;
-  state::NotificationFeed::SubscriptionsGeneration generation_;
+  state::NotificationFeed::SubscriptionsFingerprint generation_;
   std::map<std::string, Channel> channels_;            // by name of the subscription
   std::vector<std::future<RunResult>> orphaned_runs_;  // of deleted subscriptions
   std::uint64_t read_position_ = 0;                    // all channels have seen the audit records up to this id

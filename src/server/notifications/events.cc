@@ -171,7 +171,7 @@ std::span<const EventGroup> event_groups() {
   return kGroups;
 }
 
-std::vector<std::string> default_events() {
+std::vector<std::string> default_event_types() {
   std::vector<std::string> defaults;
   for (const EventGroup& group : kGroups) {
     if (group.is_default) defaults.emplace_back(group.name);
@@ -179,13 +179,13 @@ std::vector<std::string> default_events() {
   return defaults;
 }
 
-Result<> validate_events(std::span<const std::string> events) {
+Result<> validate_event_types(std::span<const std::string> event_types) {
   std::vector<std::string_view> names;
   names.reserve(kGroups.size());
   for (const EventGroup& group : kGroups)
     names.push_back(group.name);
-  if (events.empty()) return fail(errors::SubscriptionEventsMissing{.names = names});
-  for (const std::string& event : events) {
+  if (event_types.empty()) return fail(errors::SubscriptionEventsMissing{.names = names});
+  for (const std::string& event : event_types) {
     if (std::ranges::find(kGroups, event, &EventGroup::name) == kGroups.end())
       return fail(errors::SubscriptionEventUnknown{.event = event, .names = names});
   }
@@ -207,7 +207,7 @@ EmergencyInfo parse_emergency_info(const AuditRecord& record) {
           .reason = mark->is_string() ? std::string(mark->get_string()) : get_string(details, "reason")};
 }
 
-bool weakens_rules(const AuditRecord& record) {
+bool weakens_protection_rules(const AuditRecord& record) {
   return record.after_json.contains(R"("weakened":)") && parse_details(record.after_json).contains("weakened");
 }
 
@@ -226,7 +226,7 @@ bool matches_subscription(const Subscription& subscription, const AuditRecord& r
   const bool is_subscribed =
       subscribes_to(kAll) || (!group.empty() && subscribes_to(group)) ||
       (subscribes_to("publish") && creates_release(record)) ||
-      (subscribes_to(kEmergency) && (parse_emergency_info(record).is_emergency || weakens_rules(record)));
+      (subscribes_to(kEmergency) && (parse_emergency_info(record).is_emergency || weakens_protection_rules(record)));
   if (!is_subscribed) return false;
   const bool is_relevant = is_refresh_only(subscription.receiver_type)
                                ? affects_configs(record)
@@ -234,7 +234,7 @@ bool matches_subscription(const Subscription& subscription, const AuditRecord& r
   return is_relevant && is_in_scope(subscription, record, group);
 }
 
-bool includes_all_applications(const Subscription& subscription, const AuditRecord& record) {
+bool covers_access_key_applications(const Subscription& subscription, const AuditRecord& record) {
   return subscription.application.empty() || !record.action.starts_with("key.") ||
          std::ranges::all_of(parse_event_applications(record.after_json),
                              [&](const std::string& item) { return item == subscription.application; });

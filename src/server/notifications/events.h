@@ -17,9 +17,9 @@ struct EventGroup {
   bool is_default = false;  // included by default
 };
 std::span<const EventGroup> event_groups();
-std::vector<std::string> default_events();
-// Returns invalid_argument with the list of groups if one is unknown, or `events` is empty.
-Result<> validate_events(std::span<const std::string> events);
+std::vector<std::string> default_event_types();
+// Returns invalid_argument with the list of groups if one is unknown, or `event_types` is empty.
+Result<> validate_event_types(std::span<const std::string> event_types);
 
 // Returns the action's group, such as "publish" for config.publish, or "" if it belongs only to "all".
 std::string_view find_event_group(std::string_view action);
@@ -36,7 +36,7 @@ struct EmergencyInfo {
 EmergencyInfo parse_emergency_info(const AuditRecord& record);
 
 // Whether a change has made rules weaker. It belongs to the group "emergency", too.
-bool weakens_rules(const AuditRecord& record);
+bool weakens_protection_rules(const AuditRecord& record);
 
 // Whether the scope and the groups of the subscription include this change. Spring applications are only refreshed by
 // changes that can give them other configs. Other receivers get the automatic steps of gray releases only with "all".
@@ -44,6 +44,6 @@ bool matches_subscription(const Subscription& subscription, const AuditRecord& r
 
 // Whether the subscription includes all applications of an access key; true for other changes. If not, its users may be
 // unable to read the details.
-bool includes_all_applications(const Subscription& subscription, const AuditRecord& record);
+bool covers_access_key_applications(const Subscription& subscription, const AuditRecord& record);
 
 }  // namespace cc::notifications

@@ -41,7 +41,7 @@ TEST(Events, AreSelectedByGroup) {
   EXPECT_FALSE(matches_subscription(subscription_to({"delete", "draft"}), kPublished));
   EXPECT_TRUE(matches_subscription(subscription_to({"all"}), make_record("something.new", "x")));
   EXPECT_FALSE(
-      matches_subscription(subscription_to(default_events()), make_record("draft.save", "prod/shop/default/a.yaml")));
+      matches_subscription(subscription_to(default_event_types()), make_record("draft.save", "prod/shop/default/a.yaml")));
 }
 
 TEST(Events, OfEachNewVersionBelongToPublish) {
@@ -66,7 +66,7 @@ TEST(Events, OfAFailedReleaseReachTheSubscribersOfItsPublish) {
 TEST(Events, OfAutomaticStepsOnlyRefreshApplications) {
   AuditRecord step = make_record("gray.change", "prod/shop/default/a.yaml", R"({"members":["shop-1"],"sha256":"x"})");
   step.before_json = R"({"sha256":"x"})";
-  Subscription usual = subscription_to(default_events());
+  Subscription usual = subscription_to(default_event_types());
   EXPECT_TRUE(matches_subscription(usual, step)) << "a user has chosen the member";
   step.actor = "system";
   EXPECT_FALSE(matches_subscription(usual, step));
@@ -93,9 +93,9 @@ TEST(Events, AreSelectedByPlace) {
 
 TEST(Events, OfARestoreBelongToTheApplicationsThatItChanges) {
   const AuditRecord restored = make_record("config.restore", "prod/shop", R"({"backup":"x","configs":2})");
-  EXPECT_TRUE(matches_subscription(subscription_to(default_events(), "prod", "shop"), restored));
-  EXPECT_FALSE(matches_subscription(subscription_to(default_events(), "prod", "mail"), restored));
-  EXPECT_FALSE(matches_subscription(subscription_to(default_events(), "dev", "shop"), restored));
+  EXPECT_TRUE(matches_subscription(subscription_to(default_event_types(), "prod", "shop"), restored));
+  EXPECT_FALSE(matches_subscription(subscription_to(default_event_types(), "prod", "mail"), restored));
+  EXPECT_FALSE(matches_subscription(subscription_to(default_event_types(), "dev", "shop"), restored));
 }
 
 TEST(Events, OfAChangeRequestBelongToItsApplications) {
@@ -136,9 +136,9 @@ TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
 }
 
 TEST(Events, OfWeakenedRulesReachTheUsualGroups) {
-  EXPECT_TRUE(matches_subscription(subscription_to(default_events()),
+  EXPECT_TRUE(matches_subscription(subscription_to(default_event_types()),
                                    make_record("environment.update", "prod", R"({"weakened":["approvals"]})")));
-  EXPECT_FALSE(matches_subscription(subscription_to(default_events()),
+  EXPECT_FALSE(matches_subscription(subscription_to(default_event_types()),
                                     make_record("environment.update", "prod", R"({"approvals":2})")));
 }
 
@@ -152,12 +152,12 @@ TEST(Events, OfAnEmergencyBelongToTheGroupOfEmergencies) {
 
 TEST(Events, RejectUnknownGroupsAndListTheKnownOnes) {
   const std::vector<std::string> invalid{"publish", "publsh"};
-  const auto checked = validate_events(invalid);
+  const auto checked = validate_event_types(invalid);
   ASSERT_FALSE(checked);
   EXPECT_THAT(checked.error().message, HasSubstr("\"publsh\""));
   EXPECT_THAT(checked.error().message, HasSubstr("rollback"));
-  EXPECT_FALSE(validate_events({}));
-  EXPECT_TRUE(validate_events(default_events()));
+  EXPECT_FALSE(validate_event_types({}));
+  EXPECT_TRUE(validate_event_types(default_event_types()));
 }
 
 TEST(Events, OfATeamReachNoSubscriptionOfOneApplication) {
@@ -173,10 +173,10 @@ TEST(Events, OfATeamReachNoSubscriptionOfOneApplication) {
 TEST(KeyExpiry, IsAUsualEventForTheApplicationsOfTheAccessKey) {
   const AuditRecord expiring =
       make_record("key.expiring", "ck_1", R"({"environment":"","applications":["mail","shop"]})");
-  EXPECT_TRUE(matches_subscription(subscription_to(default_events()), expiring));
-  EXPECT_TRUE(matches_subscription(subscription_to(default_events(), "prod", "shop"), expiring));
-  EXPECT_FALSE(matches_subscription(subscription_to(default_events(), "prod", "ledger"), expiring));
-  EXPECT_FALSE(includes_all_applications(subscription_to(default_events(), "prod", "shop"), expiring));
+  EXPECT_TRUE(matches_subscription(subscription_to(default_event_types()), expiring));
+  EXPECT_TRUE(matches_subscription(subscription_to(default_event_types(), "prod", "shop"), expiring));
+  EXPECT_FALSE(matches_subscription(subscription_to(default_event_types(), "prod", "ledger"), expiring));
+  EXPECT_FALSE(covers_access_key_applications(subscription_to(default_event_types(), "prod", "shop"), expiring));
 }
 
 }  // namespace

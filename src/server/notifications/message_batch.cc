@@ -22,20 +22,20 @@ ChangeEvent* find_similar(std::vector<ChangeEvent>& changes, const AuditRecord& 
 void add_target(ChangeEvent& change, std::string target) {
   const std::string& first_target = change.record.target;
   const auto shared = static_cast<std::size_t>(std::ranges::mismatch(first_target, target).in1 - first_target.begin());
-  change.common_prefix_length = std::min(change.common_prefix_length, shared);
-  if (++change.record_count <= kMaxListedTargets) change.other_targets.push_back(std::move(target));
+  change.targets_common_prefix_length = std::min(change.targets_common_prefix_length, shared);
+  if (++change.record_count <= kMaxChangeTargetsPerList) change.other_targets.push_back(std::move(target));
 }
 
 }  // namespace
 
 bool MessageBatch::try_add(AuditRecord record) {
-  if (max_commits_ == 1 || messages_.empty()) {
+  if (max_commits_per_message_ == 1 || messages_.empty()) {
     if (messages_.size() == kMaxWebhooksPerBatch) return false;
     messages_.emplace_back();
   }
   Message& message = messages_.back();
-  if (max_commits_ != 1 && (message.changes.empty() || message.changes.back().record.revision != record.revision)) {
-    if (commit_count_ == max_commits_) return false;
+  if (max_commits_per_message_ != 1 && (message.changes.empty() || message.changes.back().record.revision != record.revision)) {
+    if (commit_count_ == max_commits_per_message_) return false;
     ++commit_count_;
   }
   message.last_record_id = record.id;

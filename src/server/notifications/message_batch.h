@@ -19,15 +19,15 @@ struct Message {
 // The messages that a receiver gets next: one for a chat, several for a webhook.
 class MessageBatch {
  public:
-  // `max_commits` is MessageLimits::max_commits.
-  explicit MessageBatch(std::size_t max_commits) : max_commits_(max_commits) {}
+  // `max_commits_per_message` is MessageLimits::max_commits_per_message.
+  explicit MessageBatch(std::size_t max_commits_per_message) : max_commits_per_message_(max_commits_per_message) {}
 
   // Returns false, adding nothing, if the record belongs in the next batch. Records must be added in ID order.
   bool try_add(AuditRecord record);
   std::vector<Message>& messages() { return messages_; }
 
  private:
-  std::size_t max_commits_;
+  std::size_t max_commits_per_message_;
   std::size_t commit_count_ = 0;
   std::vector<Message> messages_;
 };

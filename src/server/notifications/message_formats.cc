@@ -222,7 +222,7 @@ std::string render_slack_body(const MessageText& text, NotificationLanguage lang
   });
 }
 
-std::string render_teams_body(const MessageText& text, NotificationLanguage language) {
+std::string render_ms_teams_body(const MessageText& text, NotificationLanguage language) {
   constexpr std::size_t kMax = 20'000;  // Teams allows 28 KB after its own conversion
   return render_within_limit(text, kMax, language, [](const MessageText& message) {
     const auto run = [](std::string_view content, bool bold) -> json::object {

@@ -23,7 +23,7 @@ MessageLimits message_limits(ReceiverType receiver_type) noexcept;
 
 // JSON for the webhook of a chat. If it is too large, the least important parts are omitted.
 std::string render_slack_body(const MessageText& text, NotificationLanguage language);
-std::string render_teams_body(const MessageText& text, NotificationLanguage language);
+std::string render_ms_teams_body(const MessageText& text, NotificationLanguage language);
 std::string render_dingtalk_body(const MessageText& text, NotificationLanguage language);
 std::string render_wecom_body(const MessageText& text, NotificationLanguage language);
 std::string render_feishu_body(const MessageText& text, NotificationLanguage language,

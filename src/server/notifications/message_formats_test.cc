@@ -55,7 +55,7 @@ json::value golden(const std::string& name) {
 TEST(Forms, MatchTheDocumentationOfEachService) {
   EXPECT_EQ(json::parse(render_slack_body(text_in(NotificationLanguage::english), NotificationLanguage::english)),
             golden("slack"));
-  EXPECT_EQ(json::parse(render_teams_body(text_in(NotificationLanguage::english), NotificationLanguage::english)),
+  EXPECT_EQ(json::parse(render_ms_teams_body(text_in(NotificationLanguage::english), NotificationLanguage::english)),
             golden("teams"));
   EXPECT_EQ(json::parse(render_dingtalk_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese)),
             golden("dingtalk"));
@@ -131,7 +131,7 @@ TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
     EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), AllOf(is_inert, Not(HasSubstr("<!"))));
     EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english), is_inert_markdown);
     EXPECT_THAT(render_wecom_body(text, NotificationLanguage::english), is_inert_markdown);
-    EXPECT_THAT(render_teams_body(text, NotificationLanguage::english), is_inert);            // plain text
+    EXPECT_THAT(render_ms_teams_body(text, NotificationLanguage::english), is_inert);            // plain text
     EXPECT_THAT(render_feishu_body(text, NotificationLanguage::english, nullptr), is_inert);  // likewise
     EXPECT_THAT(text.title, Not(HasSubstr("evil"))) << "the subject of a mail";
   }
@@ -231,7 +231,7 @@ TEST(Forms, RespectTheLimitsOfEachService) {
   const json::value wecom = json::parse(render_wecom_body(text, NotificationLanguage::english));
   EXPECT_LE(wecom.at("markdown").at("content").as_string().size(), 4096u);
   EXPECT_LE(render_feishu_body(text, NotificationLanguage::english, nullptr).size(), 20'000u);
-  EXPECT_LE(render_teams_body(text, NotificationLanguage::english).size(), 20'000u);
+  EXPECT_LE(render_ms_teams_body(text, NotificationLanguage::english).size(), 20'000u);
   EXPECT_LE(render_slack_body(text, NotificationLanguage::english).size(), 12'000u);
   const json::value slack = json::parse(render_slack_body(text, NotificationLanguage::english));
   for (const json::value& block : slack.at("blocks").as_array())

@@ -124,7 +124,7 @@ std::string format_targets(const ChangeEvent& change, std::size_t skipped) {
 
 // "3 configs in prod/shop/default: a.yaml, b.yaml, c.yaml"
 std::string format_config_list(const ChangeEvent& change, NotificationLanguage language) {
-  const std::string common = change.record.target.substr(0, change.common_prefix_length);
+  const std::string common = change.record.target.substr(0, change.targets_common_prefix_length);
   const std::size_t slash = common.rfind('/');
   const bool chinese = language == NotificationLanguage::chinese;
   if (slash == std::string::npos) {
@@ -148,8 +148,8 @@ std::string format_release_suffix(const ChangeEvent& change, NotificationLanguag
 
 // Some actions have several wordings. Null if it has none.
 const ActionTemplate* find_template(const AuditRecord& record) {
-  if (weakens_rules(record) && record.action == kRulesWeakened.action) return &kRulesWeakened;
-  if (weakens_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
+  if (weakens_protection_rules(record) && record.action == kRulesWeakened.action) return &kRulesWeakened;
+  if (weakens_protection_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
   // New content, as in an emergency, also pauses the steps.
   if (record.action == AuditAction::gray_change && !parse_emergency_info(record).is_emergency) {
     const bool is_held = filter_public_details(record.action, record.after_json).contains("held");

@@ -31,8 +31,8 @@ bool is_listed(std::string_view host, std::string_view list) {
   });
 }
 
-Result<curl::Url> parse_permitted_url(const OutboundOptions& options, const std::string& text) {
-  TRY(curl::Url url, curl::parse_url(text));
+Result<curl::UrlOrigin> parse_permitted_url(const OutboundOptions& options, const std::string& text) {
+  TRY(curl::UrlOrigin url, curl::parse_url_origin(text));
   if (identity::is_ip_address(url.host)) TRYV(check_address_allowed(options.address_policy, url.host));
   return url;
 }
@@ -74,7 +74,7 @@ SendResult send_checked(curl::Client& client, const curl::Request& request, curl
 
 Result<SendResult> send_request(curl::Client& client, const OutboundOptions& options, const curl::Request& request,
                                 const std::stop_token& stop) {
-  TRY(const curl::Url url, parse_permitted_url(options, request.url));
+  TRY(const curl::UrlOrigin url, parse_permitted_url(options, request.url));
   curl::TransferOptions curl_options = direct_curl_options(options, stop);
   if (options.proxy.empty() || is_listed(url.host, options.no_proxy))
     return send_checked(client, request, curl_options, options.address_policy);
@@ -120,7 +120,7 @@ Result<> validate_url(const OutboundOptions& options, const std::string& url) {
 }
 
 std::string url_origin(const std::string& url) {
-  const auto parsed = curl::parse_url(url);
+  const auto parsed = curl::parse_url_origin(url);
   return parsed ? parsed->origin : std::string();
 }
 
@@ -135,7 +135,7 @@ Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::
   if (!bearer_token.empty()) request.headers.emplace_back("Authorization", "Bearer " + bearer_token);
   TRY(const SendResult sent, send_request(client_, options_, request, stop));
   if (sent.transfer.failure == curl::TransferFailure::too_large)
-    return fail(errors::ReceiverResponseTooLarge{.size = format_size(kMaxResponseBytes)});
+    return fail(errors::ReceiverResponseTooLarge{.size = format_byte_size(kMaxResponseBytes)});
   return to_response(sent, options_, stop, kMaxResponseBytes);
 }
 

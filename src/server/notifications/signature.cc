@@ -17,7 +17,7 @@ std::string seconds_text(Timestamp now) {
 
 }  // namespace
 
-std::vector<std::pair<std::string, std::string>> sign_webhook(std::string_view secret, std::string_view message_id,
+std::vector<std::pair<std::string, std::string>> make_webhook_signature_headers(std::string_view secret, std::string_view message_id,
                                                               Timestamp now, std::string_view body) {
   const std::string key = from_base64(secret.substr(kWebhookSecretPrefix.size())).value_or("");
   const std::string timestamp = seconds_text(now);

@@ -72,7 +72,7 @@ struct Connection::Impl {
   std::size_t pending = 0;  // queued commands without a reply yet
   bool out_of_memory = false;  // out of memory in hiredis
 
-  std::unexpected<Error> make_error(const ErrorValue& reason) const {
+  std::unexpected<Error> make_error(const MessageArg& reason) const {
     return fail(errors::RedisFailed{.server = to_string(address), .cause = reason});
   }
   // An error that Redis has returned.
@@ -221,7 +221,7 @@ void Connection::begin_transaction() {
   queue_command({"MULTI"});
 }
 
-Result<bool> Connection::try_commit() {
+Result<bool> Connection::try_commit_transaction() {
   queue_command({"EXEC"});
   TRY(const auto replies, execute_pipeline());
   // The error of a single command says more than the EXECABORT that follows.

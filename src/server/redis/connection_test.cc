@@ -52,19 +52,19 @@ TEST_F(RedisTest, AppliesATransactionCompletelyOrNotAtAll) {
   ASSERT_TRUE(server.connect()->execute({"SET", "watched", "by another"}));
   redis.begin_transaction();
   redis.queue_command({"SET", "mine", "1"});
-  EXPECT_FALSE(redis.try_commit().value()) << "another client has changed it";
+  EXPECT_FALSE(redis.try_commit_transaction().value()) << "another client has changed it";
   EXPECT_EQ(redis.execute({"EXISTS", "mine"})->integer, 0);
 
   redis.begin_transaction();
   redis.queue_command({"SET", "mine", "1"});
-  EXPECT_TRUE(redis.try_commit().value());
+  EXPECT_TRUE(redis.try_commit_transaction().value());
 
   redis.begin_transaction();
   redis.queue_command({"SET"});
-  EXPECT_THAT(redis.try_commit().error().message, HasSubstr("wrong number of arguments"));
+  EXPECT_THAT(redis.try_commit_transaction().error().message, HasSubstr("wrong number of arguments"));
   redis.begin_transaction();
   redis.queue_command({"HSET", "mine", "is", "no hash"});
-  EXPECT_THAT(redis.try_commit().error().message, HasSubstr("WRONGTYPE"));
+  EXPECT_THAT(redis.try_commit_transaction().error().message, HasSubstr("WRONGTYPE"));
 }
 
 TEST_F(RedisTest, StopsWaitingAtTheTimeout) {
@@ -133,7 +133,7 @@ TEST_F(RedisTlsTest, ConnectsWithTls) {
   redis.begin_transaction();
   for (int i = 0; i < 1000; ++i)
     redis.queue_command({"INCR", "number"});
-  EXPECT_TRUE(redis.try_commit().value());
+  EXPECT_TRUE(redis.try_commit_transaction().value());
   EXPECT_EQ(redis.execute({"GET", "number"})->text, "1000");
 }
 

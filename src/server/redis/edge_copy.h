@@ -15,11 +15,11 @@ namespace cc::redis {
 class EdgeCopy {
  public:
   // Starts monitoring the copy on a background thread, which is all that non-leaders do. `clock` and the commit
-  // notifier in `source` must outlive this object.
-  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::StateSource& source,
+  // notifier in `dependencies` must outlive this object.
+  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::Dependencies& dependencies,
            const Clock& clock)
-      : writer_(options, {key_prefix}, source, status_tracker_, clock),
-        monitor_(options, {key_prefix}, source.state_file, status_tracker_, clock) {}
+      : writer_(options, {key_prefix}, dependencies, status_tracker_, clock),
+        monitor_(options, {key_prefix}, dependencies.state_file, status_tracker_, clock) {}
 
   // Writes the copy, blocking until `stop` is requested. Call it on the leader, with a higher `raft_term` each time.
   void run_writer(const std::stop_token& stop, std::uint64_t raft_term) { writer_.run(stop, raft_term); }

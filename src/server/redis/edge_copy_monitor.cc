@@ -19,10 +19,10 @@ constexpr milliseconds kMonitorReadTimeout = 10s;
 
 }  // namespace
 
-EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file,
+EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder key_builder, const Path& state_file,
                                  StatusTracker& status_tracker, const Clock& clock)
     : options_(std::move(options)),
-      keys_(std::move(keys)),
+      key_builder_(std::move(key_builder)),
       status_tracker_(status_tracker),
       clock_(clock),
       feed_(state_file),
@@ -40,7 +40,7 @@ void EdgeCopyMonitor::run(const std::stop_token& stop) {
     if (stop.stop_requested()) return;
     report_endpoints(error);
     if (!polled) primary_.reset();
-    if (status_tracker_.set_read_error(error) && !polled)
+    if (status_tracker_.update_read_error(error) && !polled)
       kLog.debug("cannot check the edge copy", {{"reason", polled.error()}});
   }
 }
@@ -61,29 +61,29 @@ Result<> EdgeCopyMonitor::poll(const std::stop_token& stop) {
     last_position_ = {};
   }
   TRY(const milliseconds lag, compute_lag(state, deadline));
-  status_tracker_.record_poll(writes, last_position_.revision,
-                              state.revision - std::min(state.revision, last_position_.revision), lag);
+  status_tracker_.record_poll(writes, last_position_.synced_revision,
+                              state.synced_revision - std::min(state.synced_revision, last_position_.synced_revision), lag);
   const bool stalled = stall_detector_.check_stalled(
       to_feed_position(last_position_),
       last_position_.cluster_id.empty() || last_position_.release_id < state.release_id, clock_.now());
   if (!found) return fail(found.error());
-  if (foreign) return check_cluster_id(**found, state.cluster_id, keys_);
+  if (foreign) return check_cluster_id(**found, state.cluster_id, key_builder_);
   // Changes nothing, because the key does not exist. Redis refuses it like any write: without enough replicas, memory
   // or disk space, or without the permission.
-  TRYV(primary_->connection.execute({"SET", keys_.probe_key(), "", "XX"}));
+  TRYV(primary_->connection.execute({"SET", key_builder_.write_test_key(), "", "XX"}));
   if (stalled && !status_tracker_.snapshot().is_writer)
     return fail(Code::unavailable, std::string(state::kProjectionStalledMessage));
   return {};
 }
 
-Result<OptionalPosition> EdgeCopyMonitor::fetch_position(const std::stop_token& stop) {
+Result<OptionalEdgeCopyPosition> EdgeCopyMonitor::fetch_position(const std::stop_token& stop) {
   const CancellableTimeout timeout{.clock = clock_, .stop = stop};
   if (primary_ && !verify_primary(primary_->connection, options_, timeout)) primary_.reset();
   if (!primary_) {
     TRY(primary_, connect_to_primary(options_, timeout));
     primary_endpoint_ = to_string(primary_->connection.address());
   }
-  return read_position(primary_->connection, keys_);
+  return read_position(primary_->connection, key_builder_);
 }
 
 // The age of the oldest release that the copy lacks.
@@ -99,7 +99,7 @@ void EdgeCopyMonitor::report_endpoints(const std::string& error) {
   std::vector<ProjectionStatus::Endpoint> endpoints;
   endpoints.push_back({.address = primary_endpoint_,
                        .role = primary_ ? "primary" : "",
-                       .revision = primary_ ? last_position_.revision : 0,
+                       .revision = primary_ ? last_position_.synced_revision : 0,
                        .error = primary_ ? "" : error});
   if (primary_) {
     for (const std::string& replica : primary_->replica_endpoints)

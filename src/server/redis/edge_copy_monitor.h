@@ -19,19 +19,19 @@ namespace cc::redis {
 class EdgeCopyMonitor {
  public:
   // Starts immediately. Arguments passed by reference must outlive this object.
-  EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status_tracker,
+  EdgeCopyMonitor(ConnectOptions options, KeyBuilder key_builder, const Path& state_file, StatusTracker& status_tracker,
                   const Clock& clock);
   ~EdgeCopyMonitor();  // stops soon, and joins the thread
 
  private:
   void run(const std::stop_token& stop);
   Result<> poll(const std::stop_token& stop);
-  Result<OptionalPosition> fetch_position(const std::stop_token& stop);
+  Result<OptionalEdgeCopyPosition> fetch_position(const std::stop_token& stop);
   Result<std::chrono::milliseconds> compute_lag(const EdgeCopyPosition& local_position, const Deadline& deadline);
   void report_endpoints(const std::string& error);
 
   ConnectOptions options_;
-  KeyBuilder keys_;
+  KeyBuilder key_builder_;
   StatusTracker& status_tracker_;
   const Clock& clock_;
   state::ChangeFeed feed_;

@@ -30,14 +30,14 @@ namespace cc::redis {
 class EdgeCopyWriter {
  public:
   // The source of the copy.
-  struct StateSource {
+  struct Dependencies {
     Path state_file;
     EventNotifier& commit_notifier;  // notified after each commit to the state
     // Waits until the state has everything that any node may have written to Redis; false if that is not possible
     // now.
     std::function<bool()> wait_until_caught_up;
   };
-  EdgeCopyWriter(ConnectOptions options, KeyBuilder keys, StateSource source, StatusTracker& status_tracker,
+  EdgeCopyWriter(ConnectOptions options, KeyBuilder key_builder, Dependencies dependencies, StatusTracker& status_tracker,
                  const Clock& clock);
 
   // Runs until `stop` is requested, and returns soon after that. `raft_term` must be greater than in earlier calls.
@@ -48,7 +48,7 @@ class EdgeCopyWriter {
   Result<> write_loop(const std::stop_token& stop, std::uint64_t raft_term);
   Result<> wait_for_cluster_init(const std::stop_token& stop);
   Result<> refresh_position(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term);
-  Result<> reconcile_position(Connection& redis, const OptionalPosition& stored_position, const std::stop_token& stop,
+  Result<> reconcile_position(Connection& redis, const OptionalEdgeCopyPosition& stored_position, const std::stop_token& stop,
                               std::uint64_t raft_term);
   Result<bool> matches_local_history(const EdgeCopyPosition& stored_position, const Deadline& deadline);
   // Returns whether there was something to write; then position_ is the new position.
@@ -57,8 +57,8 @@ class EdgeCopyWriter {
   void record_batch(const state::FeedBatch& batch);
 
   ConnectOptions options_;
-  KeyBuilder keys_;
-  StateSource source_;
+  KeyBuilder key_builder_;
+  Dependencies dependencies_;
   StatusTracker& status_tracker_;
   const Clock& clock_;
   state::ChangeFeed feed_;

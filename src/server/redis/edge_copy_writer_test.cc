@@ -45,12 +45,12 @@ class RedisCopyTest : public state::StateTest {
   }
 
   std::string content(const std::string& key) { return redis.execute({"GET", keys.content_key(key)})->text; }
-  OptionalPosition position() { return read_position(redis, keys).value(); }
+  OptionalEdgeCopyPosition position() { return read_position(redis, keys).value(); }
   // Waits until the copy is complete.
   void wait_for_sync() {
     ASSERT_TRUE(eventually([&] {
-      const OptionalPosition now = position();  // there is none while the copy is filled again
-      return now && now->revision == revision();
+      const OptionalEdgeCopyPosition now = position();  // there is none while the copy is filled again
+      return now && now->synced_revision == revision();
     }));
   }
 
@@ -177,7 +177,7 @@ TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
                        {.cluster_id = state::ChangeFeed(file).read_batch({}, {}, {})->cluster_id,
                         .release_id = 50,
                         .release_revision = 50,
-                        .revision = 50});
+                        .synced_revision = 50});
   ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
   ASSERT_TRUE(eventually([&] { return HasReason("edge_copy_node_behind").matches(leader.status.snapshot().error); }));
@@ -189,7 +189,7 @@ TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
 
 TEST_F(RedisCopyTest, KeepsTheCopyOfAnotherCluster) {
   publish(kKey, "a: 1\n");
-  queue_write_position(redis, keys, {.cluster_id = "another", .release_id = 1, .release_revision = 1, .revision = 1});
+  queue_write_position(redis, keys, {.cluster_id = "another", .release_id = 1, .release_revision = 1, .synced_revision = 1});
   ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
   ASSERT_TRUE(eventually([&] { return !leader.status.snapshot().error.empty(); }));
@@ -209,7 +209,7 @@ TEST_F(RedisCopyTest, ContinuesFromAnOlderPosition) {
   redis.queue_command({"SET", keys.content_key(kKey), "a: 1\n"});
   redis.queue_command({"DEL", keys.content_key(kOther), keys.meta_key(kOther)});
   queue_write_position(redis, keys, before);
-  ASSERT_TRUE(redis.try_commit().value());
+  ASSERT_TRUE(redis.try_commit_transaction().value());
   wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 2\n");
   EXPECT_EQ(content(kOther), "b: 1\n");

@@ -34,10 +34,10 @@ std::string make_scan_pattern(std::string_view prefix) {
 
 class FullSync {
  public:
-  FullSync(Connection& redis, const KeyBuilder& keys, std::uint64_t raft_term)
-      : redis_(redis), keys_(keys), term_(raft_term), lock_token_(fmt::format("{} {}", raft_term, random_id())) {}
+  FullSync(Connection& redis, const KeyBuilder& key_builder, std::uint64_t raft_term)
+      : redis_(redis), keys_(key_builder), term_(raft_term), lock_token_(fmt::format("{} {}", raft_term, random_id())) {}
 
-  Result<> acquire_lock(const OptionalPosition& expected) {
+  Result<> acquire_lock(const OptionalEdgeCopyPosition& expected) {
     redis_.queue_command({"WATCH", keys_.position_key(), keys_.sync_lock_key()});
     queue_read_position(redis_, keys_);
     redis_.queue_command({"GET", keys_.sync_lock_key()});
@@ -95,7 +95,7 @@ class FullSync {
     TRYV(begin());
     queue_write_position(redis_, keys_, position);
     redis_.queue_command({"DEL", keys_.sync_lock_key()});
-    queue_resync_message(redis_, keys_, position.revision);
+    queue_resync_message(redis_, keys_, position.synced_revision);
     return commit();
   }
 
@@ -113,7 +113,7 @@ class FullSync {
     return {};
   }
   Result<> commit() {
-    TRY(const bool done, redis_.try_commit());
+    TRY(const bool done, redis_.try_commit_transaction());
     if (!done) return concurrent_write_error();
     return {};
   }
@@ -144,11 +144,11 @@ class FullSync {
 
 }  // namespace
 
-Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed,
-                                       const OptionalPosition& expected_position, std::uint64_t raft_term,
+Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& key_builder, const state::ChangeFeed& feed,
+                                       const OptionalEdgeCopyPosition& expected_position, std::uint64_t raft_term,
                                        const Clock& clock, const std::stop_token& stop) {
   const auto started_at = clock.now();
-  FullSync sync(redis, keys, raft_term);
+  FullSync sync(redis, key_builder, raft_term);
   TRYV(sync.acquire_lock(expected_position));
   const Deadline deadline(clock, started_at + kFullSyncTimeout, stop);
   Revision latest = 0;
@@ -160,7 +160,7 @@ Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys
   TRYV(sync.flush());
   TRY(const std::size_t removed, sync.sweep());
   TRY(EdgeCopyPosition position, read_release_position(feed, filled_to.release_id, deadline));
-  position.revision = latest;
+  position.synced_revision = latest;
   TRYV(sync.finish(position));
   kLog.info(
       "the edge copy was filled",

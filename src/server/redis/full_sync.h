@@ -18,8 +18,8 @@ namespace cc::redis {
 
 // Blocks until the sync is done, reading the state in batches, and returns the new position. Fails with conflict if the
 // stored position is not `expected_position` or another node is writing. The caller must then reread the position.
-Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed,
-                                       const OptionalPosition& expected_position, std::uint64_t raft_term,
+Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& key_builder, const state::ChangeFeed& feed,
+                                       const OptionalEdgeCopyPosition& expected_position, std::uint64_t raft_term,
                                        const Clock& clock, const std::stop_token& stop);
 
 }  // namespace cc::redis

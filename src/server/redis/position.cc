@@ -14,13 +14,13 @@ constexpr std::uint64_t kNoAudits = std::numeric_limits<std::int64_t>::max();
 
 }  // namespace
 
-void queue_read_position(Connection& redis, const KeyBuilder& keys) {
-  redis.queue_command({"HMGET", keys.position_key(), "cluster_id", "release", "release_revision", "revision"});
+void queue_read_position(Connection& redis, const KeyBuilder& key_builder) {
+  redis.queue_command({"HMGET", key_builder.position_key(), "cluster_id", "release", "release_revision", "revision"});
 }
 
-Result<OptionalPosition> decode_position(const Reply& reply, const KeyBuilder& keys) {
+Result<OptionalEdgeCopyPosition> decode_position(const Reply& reply, const KeyBuilder& key_builder) {
   if (reply.kind == Reply::Kind::error)
-    return fail(Code::unavailable, fmt::format("{}: {}", keys.position_key(), escape_unprintable(reply.text, 300)));
+    return fail(Code::unavailable, fmt::format("{}: {}", key_builder.position_key(), escape_unprintable(reply.text, 300)));
   const auto& items = reply.elements;
   if (items.size() != 4) return fail(Code::internal, "unexpected reply from Redis");
   if (items[0].kind == Reply::Kind::nil) return std::nullopt;
@@ -32,25 +32,25 @@ Result<OptionalPosition> decode_position(const Reply& reply, const KeyBuilder& k
   return EdgeCopyPosition{.cluster_id = items[0].text,
                           .release_id = *release,
                           .release_revision = *release_revision,
-                          .revision = *revision};
+                          .synced_revision = *revision};
 }
 
-Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys) {
-  queue_read_position(redis, keys);
+Result<OptionalEdgeCopyPosition> read_position(Connection& redis, const KeyBuilder& key_builder) {
+  queue_read_position(redis, key_builder);
   TRY(const auto replies, redis.execute_pipeline());
-  return decode_position(replies.back(), keys);
+  return decode_position(replies.back(), key_builder);
 }
 
-void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeCopyPosition& position) {
-  redis.queue_command({"HSET", keys.position_key(), "cluster_id", position.cluster_id, "release",
+void queue_write_position(Connection& redis, const KeyBuilder& key_builder, const EdgeCopyPosition& position) {
+  redis.queue_command({"HSET", key_builder.position_key(), "cluster_id", position.cluster_id, "release",
                        std::to_string(position.release_id), "release_revision",
-                       std::to_string(position.release_revision), "revision", std::to_string(position.revision)});
+                       std::to_string(position.release_revision), "revision", std::to_string(position.synced_revision)});
 }
 
 Result<EdgeCopyPosition> read_local_position(const state::ChangeFeed& feed, const Deadline& deadline) {
   TRY(const auto latest, feed.read_head(deadline));
   return EdgeCopyPosition{
-      .cluster_id = latest.cluster_id, .release_id = latest.position.release_id, .revision = latest.revision};
+      .cluster_id = latest.cluster_id, .release_id = latest.position.release_id, .synced_revision = latest.revision};
 }
 
 Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id,
@@ -67,10 +67,10 @@ state::FeedPosition to_feed_position(const EdgeCopyPosition& position) {
   return {.release_id = position.release_id, .audit_id = kNoAudits};
 }
 
-Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& keys) {
+Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& key_builder) {
   if (position.cluster_id == cluster_id) return {};
   return fail(errors::EdgeCopyOfOtherCluster{
-      .prefix = keys.prefix, .other = escape_unprintable(position.cluster_id, 100), .own = cluster_id});
+      .prefix = key_builder.prefix, .other = escape_unprintable(position.cluster_id, 100), .own = cluster_id});
 }
 
 }  // namespace cc::redis

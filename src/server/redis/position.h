@@ -19,23 +19,23 @@ struct EdgeCopyPosition {
   std::string cluster_id;
   std::uint64_t release_id = 0;  // the latest release in the copy
   Revision release_revision = 0;  // its revision: differs in another history
-  Revision revision = 0;          // the copy is complete up to this revision
+  Revision synced_revision = 0;          // the copy is complete up to this revision
   bool operator==(const EdgeCopyPosition&) const = default;
 };
 
 // nullopt if the copy is missing or incomplete.
-using OptionalPosition = std::optional<EdgeCopyPosition>;
+using OptionalEdgeCopyPosition = std::optional<EdgeCopyPosition>;
 
 // Adds the command that reads the position; decode_position() decodes the reply.
-void queue_read_position(Connection& redis, const KeyBuilder& keys);
-Result<OptionalPosition> decode_position(const Reply& reply, const KeyBuilder& keys);
+void queue_read_position(Connection& redis, const KeyBuilder& key_builder);
+Result<OptionalEdgeCopyPosition> decode_position(const Reply& reply, const KeyBuilder& key_builder);
 // Sends that command after the ones that were added before, and decodes the reply.
-Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys);
-void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeCopyPosition& position);
+Result<OptionalEdgeCopyPosition> read_position(Connection& redis, const KeyBuilder& key_builder);
+void queue_write_position(Connection& redis, const KeyBuilder& key_builder, const EdgeCopyPosition& position);
 
 // The position of the state: its latest release and its revision.
 Result<EdgeCopyPosition> read_local_position(const state::ChangeFeed& feed, const Deadline& deadline);
-// Returns the position of a past release. `revision` is left unset, as is `release_revision` if the release was
+// Returns the position of a past release. `synced_revision` is left unset, as is `release_revision` if the release was
 // deleted.
 Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id,
                                                const Deadline& deadline);
@@ -43,6 +43,6 @@ Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, st
 state::FeedPosition to_feed_position(const EdgeCopyPosition& position);
 
 // Fails with permission_denied if the copy belongs to another cluster.
-Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& keys);
+Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& key_builder);
 
 }  // namespace cc::redis

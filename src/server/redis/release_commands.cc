@@ -9,20 +9,20 @@
 namespace cc::redis {
 namespace {
 
-void queue_change_message(Connection& redis, const KeyBuilder& keys, const boost::json::object& message) {
-  redis.queue_command({"PUBLISH", keys.changes_channel(), boost::json::serialize(message)});
+void queue_change_message(Connection& redis, const KeyBuilder& key_builder, const boost::json::object& message) {
+  redis.queue_command({"PUBLISH", key_builder.changes_channel(), boost::json::serialize(message)});
 }
 
 }  // namespace
 
-void queue_release_write(Connection& redis, const KeyBuilder& keys, const Release& release) {
-  const std::string content = keys.content_key(release.address_text), meta = keys.meta_key(release.address_text);
+void queue_release_write(Connection& redis, const KeyBuilder& key_builder, const Release& release) {
+  const std::string content = key_builder.content_key(release.address_text), meta = key_builder.meta_key(release.address_text);
   redis.queue_command({"DEL", content, meta});  // including changes by other clients
   if (release.deleted) return;
   redis.queue_command({"HSET", meta, "version", std::to_string(release.number), "revision",
                        std::to_string(release.revision), "format", to_string(release.format), "time",
                        format_timestamp(release.published_at), "author", release.author, "comment", release.comment});
-  if (release.secret) {
+  if (release.is_secret) {
     redis.queue_command({"HSET", meta, "secret", "true"});  // no checksums: they help to guess short secrets
     return;
   }
@@ -31,17 +31,17 @@ void queue_release_write(Connection& redis, const KeyBuilder& keys, const Releas
       {"HSET", meta, "md5", release.md5, "sha256", release.sha256, "size", std::to_string(release.content.size())});
 }
 
-void queue_change_message(Connection& redis, const KeyBuilder& keys, const Release& release) {
+void queue_change_message(Connection& redis, const KeyBuilder& key_builder, const Release& release) {
   boost::json::object message{{"key", release.address_text},
                               {"revision", release.revision},
                               {"version", release.number},
                               {"deleted", release.deleted}};
-  if (release.secret) message["secret"] = true;
-  queue_change_message(redis, keys, message);
+  if (release.is_secret) message["secret"] = true;
+  queue_change_message(redis, key_builder, message);
 }
 
-void queue_resync_message(Connection& redis, const KeyBuilder& keys, Revision revision) {
-  queue_change_message(redis, keys, {{"key", ""}, {"revision", revision}, {"version", 0}, {"deleted", false}});
+void queue_resync_message(Connection& redis, const KeyBuilder& key_builder, Revision revision) {
+  queue_change_message(redis, key_builder, {{"key", ""}, {"revision", revision}, {"version", 0}, {"deleted", false}});
 }
 
 }  // namespace cc::redis

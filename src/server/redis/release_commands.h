@@ -8,10 +8,10 @@
 namespace cc::redis {
 
 // Replaces content and metadata; removes both for a tombstone.
-void queue_release_write(Connection& redis, const KeyBuilder& keys, const Release& release);
+void queue_release_write(Connection& redis, const KeyBuilder& key_builder, const Release& release);
 // Publishes {"key", "revision", "version", "deleted"} on the channel.
-void queue_change_message(Connection& redis, const KeyBuilder& keys, const Release& release);
+void queue_change_message(Connection& redis, const KeyBuilder& key_builder, const Release& release);
 // Publishes a message with an empty key: clients must read everything again.
-void queue_resync_message(Connection& redis, const KeyBuilder& keys, Revision revision);
+void queue_resync_message(Connection& redis, const KeyBuilder& key_builder, Revision revision);
 
 }  // namespace cc::redis

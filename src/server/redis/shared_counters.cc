@@ -37,18 +37,18 @@ void pause(const std::stop_token& stop) {
 
 }  // namespace
 
-SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists,
+SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder key_builder, std::vector<BroadcastTopicOptions> topics,
                                Callbacks callbacks, const Clock& clock)
     : options_(std::move(options)),
-      keys_(std::move(keys)),
-      notice_lists_(std::move(notice_lists)),
+      key_builder_(std::move(key_builder)),
+      topics_(std::move(topics)),
       callbacks_(std::move(callbacks)),
       clock_(clock),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 SharedCounters::~SharedCounters() = default;
 
-void SharedCounters::increment(const std::string& name, std::uint64_t amount, milliseconds ttl, bool fixed_window,
+void SharedCounters::increment_counter(const std::string& name, std::uint64_t amount, milliseconds ttl, bool fixed_window,
                                std::function<void(std::uint64_t)> on_total) {
   const MutexLock lock(mutex_);
   if (pending_updates_.size() >= kMaxPending) return;
@@ -56,13 +56,13 @@ void SharedCounters::increment(const std::string& name, std::uint64_t amount, mi
       {.name = name, .amount = amount, .ttl = ttl, .fixed_window = fixed_window, .on_total = std::move(on_total)});
 }
 
-void SharedCounters::reset(const std::string& name) {
-  increment(name, 0, {}, false, {});
+void SharedCounters::reset_counter(const std::string& name) {
+  increment_counter(name, 0, {}, false, {});
 }
 
-void SharedCounters::broadcast(Notice notice) {
+void SharedCounters::broadcast(Broadcast message) {
   const MutexLock lock(mutex_);
-  if (pending_notices_.size() < kMaxPending) pending_notices_.push_back(std::move(notice));
+  if (pending_broadcasts_.size() < kMaxPending) pending_broadcasts_.push_back(std::move(message));
 }
 
 void SharedCounters::run(const std::stop_token& stop) {
@@ -81,18 +81,18 @@ void SharedCounters::run(const std::stop_token& stop) {
       backoff.reset();
     } else {
       redis_.reset();
-      backoff.wait(stop);
+      backoff.sleep(stop);
     }
   }
 }
 
 Result<> SharedCounters::sync(const std::stop_token& stop) {
   std::vector<CounterUpdate> updates;
-  std::vector<Notice> notices;
+  std::vector<Broadcast> notices;
   {
     const MutexLock lock(mutex_);
     updates.swap(pending_updates_);
-    notices = pending_notices_;
+    notices = pending_broadcasts_;
   }
   if (!redis_) {
     TRY(PrimaryConnection found,
@@ -101,32 +101,32 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
   }
   for (const CounterUpdate& update : updates)
     queue_commands(*redis_, update);
-  for (const Notice& notice : notices)
-    queue_commands(*redis_, notice);
-  for (const NoticeListOptions& list : notice_lists_)
+  for (const Broadcast& message : notices)
+    queue_commands(*redis_, message);
+  for (const BroadcastTopicOptions& list : topics_)
     redis_->queue_command(
-        {"ZRANGEBYSCORE", keys_.notices_key(list.name), cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
+        {"ZRANGEBYSCORE", key_builder_.broadcast_topic_key(list.name), cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
   TRY(const auto replies, redis_->execute_pipeline());
   for (const Reply& reply : replies) {
     if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, escape_unprintable(reply.text, 300));
   }
   {
     const MutexLock lock(mutex_);
-    pending_notices_.erase(pending_notices_.begin(),
-                           pending_notices_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
+    pending_broadcasts_.erase(pending_broadcasts_.begin(),
+                           pending_broadcasts_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
   }
   for (std::size_t i = 0; i < updates.size(); ++i) {
     if (updates[i].on_total)
       updates[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].integer, 0)));
   }
-  for (std::size_t i = 0; i < notice_lists_.size(); ++i)
-    dispatch_notices(notice_lists_[i], replies[replies.size() - notice_lists_.size() + i]);
+  for (std::size_t i = 0; i < topics_.size(); ++i)
+    dispatch_broadcasts(topics_[i], replies[replies.size() - topics_.size() + i]);
   return {};
 }
 
 // Always adds two commands.
 void SharedCounters::queue_commands(Connection& redis, const CounterUpdate& update) const {
-  const std::string key = keys_.counter_key(update.name);
+  const std::string key = key_builder_.counter_key(update.name);
   if (update.amount == 0) {
     redis.queue_command({"DEL", key});
     redis.queue_command({"PING"});
@@ -142,19 +142,19 @@ void SharedCounters::queue_commands(Connection& redis, const CounterUpdate& upda
 }
 
 // Also removes expired entries of the list.
-void SharedCounters::queue_commands(Connection& redis, const Notice& notice) const {
-  const auto list = std::ranges::find(notice_lists_, notice.list_name, &NoticeListOptions::name);
-  if (list == notice_lists_.end()) return;
-  const std::string key = keys_.notices_key(notice.list_name);
+void SharedCounters::queue_commands(Connection& redis, const Broadcast& message) const {
+  const auto list = std::ranges::find(topics_, message.topic, &BroadcastTopicOptions::name);
+  if (list == topics_.end()) return;
+  const std::string key = key_builder_.broadcast_topic_key(message.topic);
   const std::int64_t now = to_epoch_ms(clock_.wall_time());
   redis.queue_command(
-      {"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.subject, to_epoch_ms(notice.expires_at))});
+      {"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", message.subject, to_epoch_ms(message.expires_at))});
   redis.queue_command({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->max_ttl.count() - kOverlapMs)});
   redis.queue_command({"PEXPIRE", key, std::to_string(list->max_ttl.count() + kOverlapMs)});
 }
 
 // `members` holds pairs of "<subject> <expires_at>" and the time of the broadcast, oldest first.
-void SharedCounters::dispatch_notices(const NoticeListOptions& list, const Reply& members) {
+void SharedCounters::dispatch_broadcasts(const BroadcastTopicOptions& list, const Reply& members) {
   ListCursor& cursor = cursors_by_list_[list.name];
   std::set<std::string> now;
   for (std::size_t i = 0; i + 1 < members.elements.size(); i += 2) {
@@ -164,7 +164,7 @@ void SharedCounters::dispatch_notices(const NoticeListOptions& list, const Reply
     const std::size_t space = member.rfind(' ');
     const auto expires_at = parse_uint(std::string_view(member).substr(space + 1), "until");
     if (space == std::string::npos || !expires_at) continue;
-    callbacks_.on_notice({.list_name = list.name,
+    callbacks_.on_broadcast({.topic = list.name,
                           .subject = member.substr(0, space),
                           .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
   }

@@ -24,38 +24,38 @@
 namespace cc::redis {
 
 // An entry of a list of notices, valid until `expires_at`.
-struct Notice {
-  std::string list_name, subject;
+struct Broadcast {
+  std::string topic, subject;
   Timestamp expires_at;
 };
 
 class SharedCounters {
  public:
   // `max_ttl` is the maximum lifetime of a notice in the list.
-  struct NoticeListOptions {
+  struct BroadcastTopicOptions {
     std::string name;
     std::chrono::milliseconds max_ttl;
   };
   // All callbacks run on the sync thread.
   struct Callbacks {
     std::function<void()> on_before_sync;  // lets the caller add counts that it collects elsewhere
-    std::function<void(const Notice&)> on_notice;  // from any node, including this one; usually once
+    std::function<void(const Broadcast&)> on_broadcast;  // from any node, including this one; usually once
   };
 
   // Starts the sync thread. `clock` must outlive this object.
-  SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists,
+  SharedCounters(ConnectOptions options, KeyBuilder key_builder, std::vector<BroadcastTopicOptions> topics,
                  Callbacks callbacks, const Clock& clock);
   ~SharedCounters();  // stops soon, and joins the thread
 
   // Adds `amount` to a counter; an amount of 0 resets it. The counter expires `ttl` after the last increment or, with
   // `fixed_window`, after the first. If the sync succeeds, `on_total` receives the total across all nodes, on the sync
   // thread.
-  void increment(const std::string& name, std::uint64_t amount, std::chrono::milliseconds ttl, bool fixed_window,
+  void increment_counter(const std::string& name, std::uint64_t amount, std::chrono::milliseconds ttl, bool fixed_window,
                  std::function<void(std::uint64_t total)> on_total);
   // Resets the counter at the next sync. Increments by other nodes in the meantime may be lost.
-  void reset(const std::string& name);
+  void reset_counter(const std::string& name);
   // Sends the notice to all nodes. Its list must be one of those passed to the constructor.
-  void broadcast(Notice notice);
+  void broadcast(Broadcast message);
 
  private:
   struct CounterUpdate {
@@ -69,18 +69,18 @@ class SharedCounters {
   void run(const std::stop_token& stop);
   Result<> sync(const std::stop_token& stop);
   void queue_commands(Connection& redis, const CounterUpdate& update) const;
-  void queue_commands(Connection& redis, const Notice& notice) const;
-  void dispatch_notices(const NoticeListOptions& list, const Reply& members);
+  void queue_commands(Connection& redis, const Broadcast& message) const;
+  void dispatch_broadcasts(const BroadcastTopicOptions& list, const Reply& members);
 
   ConnectOptions options_;
-  KeyBuilder keys_;
-  std::vector<NoticeListOptions> notice_lists_;
+  KeyBuilder key_builder_;
+  std::vector<BroadcastTopicOptions> topics_;
   Callbacks callbacks_;
   const Clock& clock_;
 
   Mutex mutex_;
   std::vector<CounterUpdate> pending_updates_ GUARDED_BY(mutex_);
-  std::vector<Notice> pending_notices_ GUARDED_BY(mutex_);
+  std::vector<Broadcast> pending_broadcasts_ GUARDED_BY(mutex_);
 
   // Used only by the thread.
   std::optional<Connection> redis_;

@@ -18,8 +18,8 @@ class SharedCountersTest : public testing::Test {
     explicit Node(SharedCountersTest& test)
         : counters({.address = test.server.address()}, {"test:"}, {{.name = "revoked", .max_ttl = 1h}},
                    {.on_before_sync = {},
-                    .on_notice =
-                        [this, &test](const Notice& notice) {
+                    .on_broadcast =
+                        [this, &test](const Broadcast& notice) {
                           const MutexLock lock(test.mutex);
                           received.push_back(notice.subject);
                           test.changed.notify_all();
@@ -30,14 +30,14 @@ class SharedCountersTest : public testing::Test {
   };
 
   void count(Node& node, std::uint64_t times = 1) {
-    node.counters.increment("logins", times, 1h, true, [this](std::uint64_t is) {
+    node.counters.increment_counter("logins", times, 1h, true, [this](std::uint64_t is) {
       const MutexLock lock(mutex);
       total = is;
       changed.notify_all();
     });
   }
   void announce(Node& node, const std::string& token) {
-    node.counters.broadcast({.list_name = "revoked", .subject = token, .expires_at = deadline});
+    node.counters.broadcast({.topic = "revoked", .subject = token, .expires_at = deadline});
   }
   template <class True>
   void wait_until(True true_now) {
@@ -59,7 +59,7 @@ TEST_F(SharedCountersTest, AddUpTheCountsOfAllNodes) {
   wait_until([&]() REQUIRES(mutex) { return total == 3; });
   count(two, 4);
   wait_until([&]() REQUIRES(mutex) { return total == 7; });
-  two.counters.reset("logins");
+  two.counters.reset_counter("logins");
   count(two);
   wait_until([&]() REQUIRES(mutex) { return total == 1; });
 }

@@ -25,11 +25,11 @@ class StatusTracker {
     mutator(status_);
   }
   // "" for no error. Returns whether the message has changed, so that each message is logged once.
-  bool set_write_error(std::string error) {
+  bool update_write_error(std::string error) {
     const MutexLock lock(mutex_);
     return replace_error(write_error_, std::move(error));
   }
-  bool set_read_error(std::string error) {
+  bool update_read_error(std::string error) {
     const MutexLock lock(mutex_);
     return replace_error(read_error_, std::move(error));
   }

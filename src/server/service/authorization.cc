@@ -18,9 +18,9 @@ bool can_be_proposed(AuditAction action) {
 }
 
 // Returns the first few users and groups that administer the team.
-std::vector<ErrorValue> list_team_admins(const Team& team) {
+std::vector<MessageArg> list_team_admins(const Team& team) {
   constexpr std::size_t kMaxListedAdmins = 3;
-  std::vector<ErrorValue> names;
+  std::vector<MessageArg> names;
   for (const TeamMember& user : team.members) {
     if (user.is_admin && names.size() < kMaxListedAdmins) names.emplace_back(user.name);
   }
@@ -42,17 +42,17 @@ Error add_denial_advice(const ServiceContext& services, const identity::Caller& 
       return std::move(denial).with_advice(errors::AskPublisherAdvice{});
     if (can_be_proposed(action)) {
       if (!is_user) return std::move(denial).with_advice(errors::ProposeInsteadAdvice{});
-      const Scope scope{.environment = environment, .application = application};
+      const AccessScope scope{.environment = environment, .application = application};
       return Error(errors::UserMayOnlyPropose{.name = caller.name, .scope = caller.describe_scope(scope)})
           .with_advice(errors::ProposeInsteadAdvice{});
     }
   }
   if (!is_user || !caller.has_permission(Permission::read, environment, application)) return denial;
-  const bool has_owner = applies_to_owned_configs(permission) && application == caller.shared_application &&
+  const bool has_owner = applies_to_team_shared_configs(permission) && application == caller.shared_application &&
                          caller.config_teams && caller.config_teams->contains(address.name);
   const Team* const team = services.user_directory->find_team(
       has_owner ? std::string_view(caller.config_teams->at(address.name)) : caller.application_team(application));
-  const std::vector<ErrorValue> names = team != nullptr ? list_team_admins(*team) : std::vector<ErrorValue>();
+  const std::vector<MessageArg> names = team != nullptr ? list_team_admins(*team) : std::vector<MessageArg>();
   if (names.empty()) return denial;
   return std::move(denial).with_advice(errors::AskTeamAdvice{.team = team->name, .names = names});
 }
@@ -70,27 +70,27 @@ Result<> authorize_and_audit(ServiceContext& services, const RequestContext& ctx
 }  // namespace
 
 Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
-                   std::string_view target, std::string_view environment, std::string_view application) {
-  identity::narrow_to_authorized_keys(ctx.caller, permission, environment, application);
-  return authorize_and_audit(services, ctx, permission, action, target, {environment, application, {}, {}});
+                   std::string_view audit_target, std::string_view environment, std::string_view application) {
+  identity::narrow_to_authorized_access_keys(ctx.caller, permission, environment, application);
+  return authorize_and_audit(services, ctx, permission, action, audit_target, {environment, application, {}, {}});
 }
 
 Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                    const ConfigAddress& address) {
-  identity::narrow_to_authorized_keys(ctx.caller, permission, address.environment, address.application);
+  identity::narrow_to_authorized_access_keys(ctx.caller, permission, address.environment, address.application);
   if (ctx.caller->has_permission(permission, address)) return {};
   return authorize_and_audit(services, ctx, permission, action, address.to_string(),
                              {address.environment, address.application, address.cluster, address.name});
 }
 
-Result<> authorize_anywhere(ServiceContext& services, const RequestContext& ctx, Permission permission,
+Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
                             AuditAction action, std::string_view environment, std::string_view application) {
   if (ctx.caller->has_permission_anywhere(permission, environment, application)) return {};
   return authorize(services, ctx, permission, action, environment, environment, application);
 }
 
-Result<> mask_denial_as_not_found(const Result<>& authorization, Error not_found_error) {
-  if (authorization) return {};
+Result<> mask_denial_as_not_found(const Result<>& auth_result, Error not_found_error) {
+  if (auth_result) return {};
   return fail(std::move(not_found_error));
 }
 

@@ -53,10 +53,10 @@ TEST(Authorize, RefusesAListOnlyIfTheCallerMaySeeNothing) {
   TestNode node;
   node.create_user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
   const RequestContext vera = node.make_context(node.make_bearer_token("vera"));
-  EXPECT_TRUE(authorize_anywhere(node.services(), vera, Permission::read, AuditAction::config_list));
-  EXPECT_TRUE(authorize_anywhere(node.services(), vera, Permission::read, AuditAction::config_list, "dev"));
-  EXPECT_FALSE(authorize_anywhere(node.services(), vera, Permission::read, AuditAction::config_list, "prod"));
-  EXPECT_FALSE(authorize_anywhere(node.services(), vera, Permission::edit_draft, AuditAction::draft_list));
+  EXPECT_TRUE(authorize_in_any_scope(node.services(), vera, Permission::read, AuditAction::config_list));
+  EXPECT_TRUE(authorize_in_any_scope(node.services(), vera, Permission::read, AuditAction::config_list, "dev"));
+  EXPECT_FALSE(authorize_in_any_scope(node.services(), vera, Permission::read, AuditAction::config_list, "prod"));
+  EXPECT_FALSE(authorize_in_any_scope(node.services(), vera, Permission::edit_draft, AuditAction::draft_list));
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ void deliver_log_response(LogResponse response) {
 }
 
 Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation,
-                                             AbortPolicy abort_policy) {
+                                             LogWaitAbortPolicy abort_policy) {
   const SteadyTime::duration timeout = std::max(deadline - services.clock.now(), SteadyTime::duration::zero());
   const SteadyTime hard_deadline = SteadyTime::clock::now() + timeout + kGracePeriod;
   const auto pending = std::make_shared<PendingLogRequest>(
@@ -41,8 +41,8 @@ Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTim
     const auto [cancelled] = co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
     if (pending->response) co_return *std::move(pending->response);
     if (cancelled) co_return fail(errors::RequestCancelledWhileWaiting{});
-    const consensus::Status status = services.cluster->status();
-    if (status.left_behind && (status.stalled || abort_policy == AbortPolicy::if_lagging))
+    const consensus::Status status = services.raft_cluster->status();
+    if (status.left_behind && (status.stalled || abort_policy == LogWaitAbortPolicy::if_lagging))
       co_return fail(errors::NodeLeftBehind{});
     if (pending->timer.expiry() >= hard_deadline)
       co_return fail(has_leader(status) ? Error(errors::LogNotAnsweredInTime{}) : Error(errors::NoLeaderInTime{}));

@@ -36,7 +36,7 @@ void deliver_log_response(LogResponse response);
 
 // Determines when a wait is aborted before its deadline, because another node would serve the client better. The
 // condition is checked every second.
-enum class AbortPolicy : unsigned char {
+enum class LogWaitAbortPolicy : unsigned char {
   if_stalled,  // this node has fallen behind and is making no progress
   if_lagging,  // this node has fallen behind, even if it is still making progress
 };
@@ -48,6 +48,6 @@ using LogOperation =
 //
 // Uses its own timer, because a hung log thread would never report the timeout.
 Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation,
-                                             AbortPolicy abort_policy = AbortPolicy::if_stalled);
+                                             LogWaitAbortPolicy abort_policy = LogWaitAbortPolicy::if_stalled);
 
 }  // namespace cc::service

@@ -9,10 +9,10 @@ void replace_user_directory(ServiceContext& services, identity::UserDirectoryPtr
   services.sessions.refresh(services.user_directory, services.clock.wall_time());
 }
 
-bool replace_mappings(ServiceContext& services, std::shared_ptr<const NameMappings> mappings) {
+bool replace_mappings_if_changed(ServiceContext& services, std::shared_ptr<const NameMappings> mappings) {
   if (*mappings == *services.mappings) return false;
   services.mappings = std::move(mappings);
-  services.sessions.wake_all();
+  services.sessions.notify_all_listeners();
   return true;
 }
 
@@ -20,10 +20,10 @@ void revoke_tokens(ServiceContext& services, const identity::RevokedTokens& toke
   services.sessions.revoke_tokens(tokens, services.clock.wall_time());
 }
 
-void cancel_all_waits(ServiceContext& services) {
+void cancel_waiting_requests(ServiceContext& services) {
   services.stopping = true;
-  services.sessions.wake_all();
-  services.recent_probes.wake_all();
+  services.sessions.notify_all_listeners();
+  services.recent_probes.wake_all_waiters();
 }
 
 }  // namespace cc::service

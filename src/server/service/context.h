@@ -17,9 +17,9 @@
 #include "base/result.h"
 #include "model/gray.h"
 #include "model/name_mappings.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 #include "model/types.h"
-#include "server/identity/lockout.h"
+#include "server/identity/login_lockout.h"
 #include "server/identity/user_directory.h"
 #include "server/service/access/session_cache.h"
 #include "server/service/await_log.h"
@@ -32,7 +32,7 @@
 #include "server/service/recent_commits.h"
 #include "server/service/response_cache.h"
 #include "server/service/response_queue.h"
-#include "server/service/selection_cache.h"
+#include "server/service/release_selection_cache.h"
 #include "server/service/watch_memory.h"
 #include "server/service/worker_pools.h"
 #include "store/consensus/log.h"
@@ -71,7 +71,7 @@ class LoginQueue;
 class RecentMetrics;
 struct ApplicationConfigs;
 struct ConfigListing;
-struct SelectedSources;
+struct ResolvedPropertySources;
 
 // Describes one request. It must outlive the coroutines that take it by reference.
 struct RequestContext {
@@ -82,8 +82,8 @@ struct RequestContext {
   SessionPtr session;             // the session of `caller`; set for requests that may wait
   std::string idempotency_key;  // changes with the same key and actor are applied only once; may be empty
   // Distinguishes a retry from a different request with the same key (see server/api/request_fingerprint.h).
-  std::uint64_t fingerprint = 0;
-  std::uint64_t previous_fingerprint = 0;  // computed with ServiceSettings::previous_jwt_secret, or 0 without one
+  std::uint64_t request_fingerprint = 0;
+  std::uint64_t previous_request_fingerprint = 0;  // computed with ServiceSettings::previous_jwt_secret, or 0 without one
   // The reason for publishing despite missing approvals or a freeze. Empty unless this is an emergency.
   std::string
       emergency_reason{};
@@ -91,12 +91,12 @@ struct RequestContext {
   bool dry_run = false;  // changes are checked but not applied; see propose()
   std::string forwarded_by{};  // the observer that forwarded the request, if any
   std::optional<FreshnessProof> freshness{};  // required by propose()
-  std::optional<PipelineRun> pipeline{};  // set if the contents come from files; see configs/pipeline_check.h
+  std::optional<CiPipelineRun> ci_pipeline_run{};  // set if the contents come from files; see configs/pipeline_check.h
   // Records the secrets that the request reveals (see secrets/secret_access.h). Not owned. Null for background jobs.
   std::any* secret_accesses = nullptr;
 
   // Returns the owner whose quotas the request counts against.
-  identity::Owner owner() const { return caller ? caller->owner(client_ip) : identity::Owner::from_ip(client_ip); }
+  identity::QuotaOwner quota_owner() const { return caller ? caller->quota_owner(client_ip) : identity::QuotaOwner::from_ip(client_ip); }
 };
 
 // The settings that services need. They do not change while the node runs.
@@ -123,10 +123,10 @@ struct SharedDependencies {
   const state::Queries& queries;
   WorkerPools& workers;
   ResponseCache& response_cache;
-  identity::Lockout& lockout;
+  identity::LoginLockout& lockout;
   identity::PasswordChecker& password_checker;
   LoginQueue& login_queue;
-  AuditWriter& audit;
+  AuditWriter& audit_writer;
   archive::Archive* archive = nullptr;  // null if this node has no archive
   const redis::EdgeCopy* edge_copy = nullptr;  // null if this node has no Redis
   InstanceRegistry* instances = nullptr;  // null if instances are not tracked
@@ -134,7 +134,7 @@ struct SharedDependencies {
   BackupCatalog* backups = nullptr;  // null if this node has no backups
   const notifications::Options* notification_options = nullptr;  // null if this node sends no notifications
   // Returns true if this node's files may still contain keys that the keyring has retired. If unset, they do not.
-  std::function<bool()> has_retired_keys{};
+  std::function<bool()> has_retired_encryption_keys{};
   ldap::Client* ldap = nullptr;  // null if this node does not query an LDAP directory
   LoginQueue* ldap_login_queue = nullptr;  // set together with `ldap`; runs on the WorkKind::ldap pool
 };
@@ -152,36 +152,36 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   std::shared_ptr<const state::SchemaSet> schemas = std::make_shared<const state::SchemaSet>();
   std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
   std::string cluster_id{};
-  std::string timeline{};        // state::Timeline::id
+  std::string timeline_id{};        // state::Timeline::id
   Revision purged_revision = 0;  // tombstones up to this revision may be gone; see store/state/purge_watermark.h
   std::uint32_t command_version = state::kLatestCommandVersion;  // the highest version that may be proposed
   PropagationQueue pending_propagations{};
 
   // State of this thread's requests.
   bool draining = false;  // still serving, but about to stop, so load balancers should use another node
-  bool stopping = false;  // set by cancel_all_waits()
+  bool stopping = false;  // set by cancel_waiting_requests()
   SessionCache sessions{};
   std::array<WorkerQueueUsage, kWorkKindCount> worker_queue_usage{};  // indexed by WorkKind
   WorkerQueueUsage import_queue_usage{};                              // imports that are unpacked but not committed
   std::unique_ptr<Inbox<LogResponse>> log_responses = std::make_unique<Inbox<LogResponse>>(io, deliver_log_response);
   std::shared_ptr<const void> barrier_refcount = std::make_shared<char>();  // each read barrier in the log holds a copy
-  std::unique_ptr<RaftCluster> cluster = make_raft_cluster(log);
-  ResponseQueues response_queues{};
+  std::unique_ptr<RaftCluster> raft_cluster = make_raft_cluster(log);
+  ResponseWaitersByOwner response_queues{};
   // Separate from response_queues, because a slow source selection holds its ticket while it waits in those.
-  ResponseQueues selection_queues{};
+  ResponseWaitersByOwner property_source_queues{};
   CpuBudget cpu_budget{};
   WatchMemoryBudget watch_memory{};
 
   // Caches and counters.
   FlatConfigCache flat_config_cache{};
   ResponseCache::ThreadCache& thread_response_cache = response_cache.add_thread_cache();
-  SelectionCache<SelectedSources> sources_cache{};
-  SelectionCache<ConfigListing> listing_cache{};
-  SelectionCache<ApplicationConfigs> application_configs_cache{};
+  ReleaseSelectionCache<ResolvedPropertySources> sources_cache{};
+  ReleaseSelectionCache<ConfigListing> listing_cache{};
+  ReleaseSelectionCache<ApplicationConfigs> application_configs_cache{};
   // Reads of existing configs by environment; notifications of watchers are not counted.
   std::unique_ptr<CounterMap> read_counts = std::make_unique<CounterMap>();
   ReadDeduplicator read_deduplicator{};
-  RecentProbes recent_probes{};
+  RecentProbeTracker recent_probes{};
   RecentCommits recent_commits{};
 };
 
@@ -189,10 +189,10 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
 void replace_user_directory(ServiceContext& services, identity::UserDirectoryPtr directory);
 // Replaces the mappings. If they differ, wakes all waiting requests, which may now be for other configs, and returns
 // true.
-bool replace_mappings(ServiceContext& services, std::shared_ptr<const NameMappings> mappings);
+bool replace_mappings_if_changed(ServiceContext& services, std::shared_ptr<const NameMappings> mappings);
 // Ends the sessions of tokens that were revoked after the directory was created.
 void revoke_tokens(ServiceContext& services, const identity::RevokedTokens& tokens);
 // Ends all waiting requests at shutdown. Later requests do not wait.
-void cancel_all_waits(ServiceContext& services);
+void cancel_waiting_requests(ServiceContext& services);
 
 }  // namespace cc::service

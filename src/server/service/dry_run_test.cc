@@ -24,7 +24,7 @@ class DryRun : public testing::Test {
 
   DryRun() {
     for (const char* content : {"a: 1\n", "a: 2\n"})
-      EXPECT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = kChecked, .content = content})));
+      EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(), {.address = kChecked, .content = content})));
   }
   RequestContext dry(const std::string& emergency = "") {
     RequestContext ctx = node.admin_context();
@@ -39,7 +39,7 @@ class DryRun : public testing::Test {
   std::vector<Attempt> attempts() {
     return {
         [this](const RequestContext& ctx) {
-          return node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 3\n"}));
+          return node.run(publish_config(node.services(), ctx, {.address = kChecked, .content = "a: 3\n"}));
         },
         [this](const RequestContext& ctx) { return node.run(delete_config(node.services(), ctx, kChecked, "", {})); },
         [this](const RequestContext& ctx) {
@@ -110,12 +110,12 @@ TEST_F(DryRun, IsRecordedWhenAPermissionIsMissing) {
 
 TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {
   RequestContext ctx = node.admin_context();
-  ctx.fingerprint = 1;
-  ASSERT_TRUE(node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})));
+  ctx.request_fingerprint = 1;
+  ASSERT_TRUE(node.run(publish_config(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})));
   ctx.dry_run = true;
-  EXPECT_TRUE(node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})))
+  EXPECT_TRUE(node.run(publish_config(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})))
       << "the same request";
-  ctx.fingerprint = 2;
+  ctx.request_fingerprint = 2;
   for (const Attempt& attempt : attempts()) {
     const auto checked = attempt(ctx);
     ASSERT_FALSE(checked);

@@ -15,7 +15,7 @@ namespace {
 // (decision 0046). So a lease proves nothing about the changes of other sites.
 bool is_known_fresh(const RaftCluster& cluster) {
   if (cluster.is_single_node()) return true;
-  if (cluster.is_stale()) return false;
+  if (cluster.is_local_node_stale()) return false;
   const consensus::Status status = cluster.status();
   // An observer without a site is a site of its own.
   const auto is_in_first_site = [&](const consensus::Status::MemberStatus& server) {
@@ -26,8 +26,8 @@ bool is_known_fresh(const RaftCluster& cluster) {
 }
 
 bool has_valid_credentials(ServiceContext& services, const ClientCredentials& credentials) {
-  return !credentials.authorization.empty() &&
-         services.sessions.get_or_create(services.user_directory, credentials.authorization, credentials.client_ip,
+  return !credentials.authorization_header.empty() &&
+         services.sessions.get_or_create(services.user_directory, credentials.authorization_header, credentials.client_ip,
                                          services.clock.wall_time());
 }
 
@@ -49,24 +49,24 @@ void FreshnessProof::attach_to(RequestContext& ctx) const {
 }
 
 Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials,
-                                                std::optional<SteadyTime> custom_deadline) {
-  const SteadyTime deadline = custom_deadline.value_or(services.clock.now() + services.request_timeout);
-  if (is_known_fresh(*services.cluster)) co_return FreshnessProof(services, deadline);
+                                                std::optional<SteadyTime> deadline_override) {
+  const SteadyTime deadline = deadline_override.value_or(services.clock.now() + services.request_timeout);
+  if (is_known_fresh(*services.raft_cluster)) co_return FreshnessProof(services, deadline);
   Result<FreshnessProof> proof = co_await confirm_freshness_with_leader(services, deadline);
   if (proof || has_valid_credentials(services, credentials)) co_return proof;
   co_return fail(mark_not_applied(errors::NodeMayBeBehind{}));
 }
 
 Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& services, SteadyTime deadline) {
-  Result<> barrier = co_await await_read_barrier(services, deadline, AbortPolicy::if_lagging);
+  Result<> barrier = co_await await_read_barrier(services, deadline, LogWaitAbortPolicy::if_lagging);
   if (barrier) co_return FreshnessProof(services, deadline, true);
   // Never fail with timeout, which would leave the client unsure whether its change was made.
   const bool is_unavailable = barrier.error().code == Code::unavailable;
   co_return fail(mark_not_applied(is_unavailable ? std::move(barrier).error() : Error(errors::NodeMayBeBehind{})));
 }
 
-Error mask_stale_auth_error(const ServiceContext& services, Error error) {
-  if (error.code != Code::unauthenticated || services.cluster->is_single_node() || !services.cluster->is_stale())
+Error mask_auth_error_if_stale(const ServiceContext& services, Error error) {
+  if (error.code != Code::unauthenticated || services.raft_cluster->is_single_node() || !services.raft_cluster->is_local_node_stale())
     return error;
   return mark_not_applied(errors::NodeMayBeBehind{});
 }

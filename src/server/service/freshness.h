@@ -21,7 +21,7 @@ struct ServiceContext;
 
 // The credentials of a request that has not been authenticated yet.
 struct ClientCredentials {
-  std::string_view authorization{}, client_ip{};
+  std::string_view authorization_header{}, client_ip{};
 };
 
 // Proof that this I/O thread had every change that was acknowledged before a request arrived. It stays true if the node
@@ -38,7 +38,7 @@ class FreshnessProof {
  private:
   friend Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& services, SteadyTime deadline);
   friend Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials,
-                                                         std::optional<SteadyTime> custom_deadline);
+                                                         std::optional<SteadyTime> deadline_override);
   friend class TestNode;
   FreshnessProof(const ServiceContext& services, SteadyTime deadline, bool confirmed = false);
 
@@ -48,13 +48,13 @@ class FreshnessProof {
 };
 
 // Returns immediately if this node knows that it is up to date. Otherwise contacts the leader and waits to catch up,
-// even through an election, until `custom_deadline` (by default, the request timeout). A node that has been left behind
+// even through an election, until `deadline_override` (by default, the request timeout). A node that has been left behind
 // waits only one second.
 //
 // Fails with unavailable, marked as not applied. The detailed cause can contain paths and a value for raft.recover, so
 // it is only returned if `credentials` are valid.
 Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials,
-                                                std::optional<SteadyTime> custom_deadline = std::nullopt);
+                                                std::optional<SteadyTime> deadline_override = std::nullopt);
 
 // Like ensure_fresh_state(), but always uses a read barrier and does not hide the cause of a failure. Used by leader
 // jobs, which can start before the previous leader's entries have been applied.
@@ -62,6 +62,6 @@ Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& servi
 
 // Converts unauthenticated to unavailable if this node is stale, since it may simply not have the credential yet. Used
 // for writes that are rejected before they can wait to catch up, for example based on their headers.
-Error mask_stale_auth_error(const ServiceContext& services, Error error);
+Error mask_auth_error_if_stale(const ServiceContext& services, Error error);
 
 }  // namespace cc::service

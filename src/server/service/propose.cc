@@ -62,8 +62,8 @@ bool revokes_access(const RequestContext& ctx, const log::Command& command) {
 // Returns the audit budget to charge. Logouts and password changes have a separate one. A stolen token cannot exhaust
 // it, because the first logout revokes the token.
 std::string command_audit_budget(const RequestContext& ctx, const log::Command& command) {
-  if (command.has_revoke_token() || command.has_set_password()) return ctx.owner().id() + " (sessions)";
-  return audit_budget_key(ctx, !command.emergency_reason().empty());
+  if (command.has_revoke_token() || command.has_set_password()) return ctx.quota_owner().id() + " (sessions)";
+  return audit_rate_limit_key(ctx, !command.emergency_reason().empty());
 }
 
 // Counts as a reveal because the state compares new content with the config's gray releases, and the response or the
@@ -76,9 +76,9 @@ void record_gray_secret_access(const ServiceContext& services, const RequestCont
     const view::PackedRelease* const published = services.view.find_packed(config);
     if (published == nullptr || published->gray_releases() == nullptr) return;
     const auto is_hidden = [&](const ReleasePtr& gray) {
-      return gray->secret && !ctx.caller->matches_actor(gray->author);
+      return gray->is_secret && !ctx.caller->matches_actor(gray->author);
     };
-    if (std::ranges::any_of(published->gray_releases()->contents(), is_hidden)) try_reveal_secret(ctx, config, 0);
+    if (std::ranges::any_of(published->gray_releases()->contents(), is_hidden)) authorize_secret_reveal(ctx, config, 0);
   };
   for (const log::PublishConfigs* publish_command :
        {&command.publish_configs(), &command.publish_change_request().configs()}) {
@@ -115,9 +115,9 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
 
 // Rejects a command that some node could not apply yet. Each command that is new in this release has a gate here.
 Result<> check_command_version(const ServiceContext& services, const log::Command& command) {
-  if (state::max_supported_command_version() == state::kTestCommandVersion &&
-      command.put_environment().name() == state::kTestVersionEnvironment)
-    return require_command_version(services, state::kTestCommandVersion, state::kTestVersionEnvironment);
+  if (state::max_supported_command_version() == state::kUpgradeTestCommandVersion &&
+      command.put_environment().name() == state::kUpgradeTestEnvironmentName)
+    return require_command_version(services, state::kUpgradeTestCommandVersion, state::kUpgradeTestEnvironmentName);
   return {};
 }
 
@@ -132,29 +132,29 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
     co_return fail(errors::ExpiredBeforeProposal{});
   }
   CO_TRYV(check_command_version(services, command));
-  const std::string owner = ctx.owner().id();
+  const std::string owner = ctx.quota_owner().id();
   if (!ctx.emergency_reason.empty()) CO_TRYV(mark_emergency(services, ctx, command));
   const std::string budget = command_audit_budget(ctx, command);
   if (!ctx.dry_run && !revokes_access(ctx, command) && ctx.caller->kind != identity::Caller::Kind::system)
-    CO_TRYV(services.audit.check_budget(budget));
-  if (ctx.pipeline || !ctx.caller->workload_source.empty()) command.set_source(get_release_source(ctx));
-  if (needs_pipeline_check(services, ctx, command)) CO_TRYV(co_await check_pipeline_conflicts(services, ctx, command));
-  if (ctx.emergency_reason.empty() && !services.user_directory->content_rules().rollout_teams_by_environment.empty())
+    CO_TRYV(services.audit_writer.check_rate_limit(budget));
+  if (ctx.ci_pipeline_run || !ctx.caller->workload_source.empty()) command.set_source(release_source_json(ctx));
+  if (needs_ci_pipeline_check(services, ctx, command)) CO_TRYV(co_await check_ci_pipeline_conflicts(services, ctx, command));
+  if (ctx.emergency_reason.empty() && !services.user_directory->publish_rules().rollout_teams_by_environment.empty())
     co_await add_rollout_hints(services, ctx, command);
   record_gray_secret_access(services, ctx, command);
-  for (std::string& config : list_unpublished_reveals(ctx))
+  for (std::string& config : list_revealed_unpublished_addresses(ctx))
     command.add_revealed_configs(std::move(config));
   // A change can copy a secret, so the reveals must be on disk before it is proposed.
   if (ctx.secret_accesses != nullptr && ctx.secret_accesses->has_value() && !ctx.dry_run)
-    CO_TRYV(co_await flush_secret_audit(services, ctx));
+    CO_TRYV(co_await flush_reveal_audit(services, ctx));
   command.set_request_id(ctx.request_id);
   // If the client sent no key, a random one is used, because the log proposes a command again when the leader changes.
   // A dry run is not proposed.
   const std::string key = ctx.idempotency_key.empty() && !ctx.dry_run ? random_id() : ctx.idempotency_key;
   command.set_idempotency_key(key);
   if (ctx.freshness) command.set_encryption_key_id(ctx.freshness->encryption_key_id());
-  command.set_fingerprint(ctx.fingerprint);
-  command.set_previous_fingerprint(ctx.previous_fingerprint);
+  command.set_fingerprint(ctx.request_fingerprint);
+  command.set_previous_fingerprint(ctx.previous_request_fingerprint);
   command.set_actor(ctx.caller->name);
   if (!ctx.caller->workload_description.empty()) command.set_workload(ctx.caller->workload_description);
   if (owner != ctx.caller->name) command.set_quota_owner(owner);
@@ -165,7 +165,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   std::string bytes = command.SerializeAsString();
   if (ctx.dry_run) {
     CO_TRY(const std::string checked,
-           co_await query_state(services, ctx, WorkKind::query,
+           co_await query_state(services, ctx, WorkKind::sql_query,
                                 [&](const state::Queries& queries) { return queries.dry_run_command(bytes); }));
     CO_TRY(const log::Outcome partial, parse_outcome(checked, key));
     co_return make_dry_run_outcome(services, command, partial);
@@ -177,7 +177,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
                                                   services.log.propose(std::move(bytes), timeout, std::move(response));
                                                 }),
                     key);
-  if (outcome && !outcome->is_duplicate()) services.audit.charge_budget(budget, outcome->retained_audit_records());
+  if (outcome && !outcome->is_duplicate()) services.audit_writer.charge_rate_limit(budget, outcome->retained_audit_records());
   co_return outcome;
 }
 
@@ -185,7 +185,7 @@ Task<bool> ProposalRetryPolicy::should_retry(ServiceContext& services, const Req
                                              const Result<log::Outcome>& outcome) {
   constexpr int kMaxAttempts = 5;
   if (outcome || !outcome.error().is<errors::Outdated>() || ++attempt_count_ == kMaxAttempts) co_return false;
-  co_return (co_await await_consistency(services, ctx.session, ctx.deadline, {.strong = true})).has_value();
+  co_return (co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true})).has_value();
 }
 
 Result<> require_command_version(const ServiceContext& services, std::uint32_t version, std::string_view feature) {

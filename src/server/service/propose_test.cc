@@ -52,15 +52,15 @@ TEST(Propose, ReturnsARejectionAsAnError) {
 TEST(NeedsVersion, RefusesAFeatureOfTheNextReleaseUntilTheGroupHasRaisedItsVersion) {
   TestNode node;
   EXPECT_TRUE(require_command_version(node.services(), state::kLatestCommandVersion, "drafts"));
-  const auto refused = require_command_version(node.services(), state::kTestCommandVersion, "time travel");
+  const auto refused = require_command_version(node.services(), state::kUpgradeTestCommandVersion, "time travel");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
   EXPECT_THAT(refused.error(), HasReason("feature_needs_upgrade", {{"what", "time travel"}}));
 
   log::Command raise;
-  raise.mutable_raise_version()->set_version(state::kTestCommandVersion);
+  raise.mutable_raise_version()->set_version(state::kUpgradeTestCommandVersion);
   ASSERT_TRUE(node.run(propose(node.services(), node.admin_context(), raise)));
-  EXPECT_TRUE(require_command_version(node.services(), state::kTestCommandVersion, "time travel"));
+  EXPECT_TRUE(require_command_version(node.services(), state::kUpgradeTestCommandVersion, "time travel"));
 }
 
 TEST(Propose, TreatsARequestIdNotAsAnIdempotencyKey) {

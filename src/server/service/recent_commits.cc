@@ -22,7 +22,7 @@ std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revisio
   ChangedResourceSet visible;
   for (const Batch& batch : batches_ | std::views::reverse) {
     if (batch.to_revision <= revision) break;
-    if (batch.changed_resources->is_all_changed()) return std::nullopt;
+    if (batch.changed_resources->has_everything_changed()) return std::nullopt;
     for (const ChangedResource& item : batch.changed_resources->items()) {
       // A change outside any application may concern an object that the caller cannot see.
       if (item.application.empty() && !caller.has_permission(Permission::read)) return std::nullopt;
@@ -31,7 +31,7 @@ std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revisio
         visible.add(item.kind, item.environment, item.application);
     }
   }
-  return visible.is_all_changed() ? std::nullopt : std::optional(visible.items());
+  return visible.has_everything_changed() ? std::nullopt : std::optional(visible.items());
 }
 
 }  // namespace cc::service

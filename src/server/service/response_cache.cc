@@ -61,7 +61,7 @@ struct ResponseWaiters {
 
 std::weak_ptr<ResponseCache::Entry>& thread_cache_slot(ResponseCache::ThreadCache& thread_cache,
                                                        const ResponseCacheKey& key) {
-  return thread_cache.recent_entries[std::hash<std::string>{}(key.name()) % thread_cache.recent_entries.size()];
+  return thread_cache.recent_entries[std::hash<std::string>{}(key.request_key()) % thread_cache.recent_entries.size()];
 }
 
 void record_cache_hit(ResponseCache::ThreadCache& thread_cache, ResponseCache::Entry& entry) {
@@ -161,13 +161,13 @@ class ResponseCache::Impl {
   using Index = std::map<std::string_view, Position>;  // by name, which points into the entry
   struct KeyOrder {
     bool operator()(const ResponseCacheKey* a, const ResponseCacheKey* b) const {
-      return std::tie(a->name(), a->version()) < std::tie(b->name(), b->version());
+      return std::tie(a->request_key(), a->version()) < std::tie(b->request_key(), b->version());
     }
   };
   using WaitingThreads = std::map<asio::io_context*, std::weak_ptr<ResponseWaiters>>;
 
   ResponseEntryPtr find_locked(const ResponseCacheKey& key) const REQUIRES(mutex_) {
-    const auto it = index_.find(key.name());
+    const auto it = index_.find(key.request_key());
     return it != index_.end() && (*it->second.entry)->key == key ? *it->second.entry : nullptr;
   }
 
@@ -194,13 +194,13 @@ class ResponseCache::Impl {
 
   void insert(std::string_view owner, const ResponseEntryPtr& entry, std::list<ResponseEntryPtr>& removed)
       REQUIRES(mutex_) {
-    if (const auto older = index_.find(entry->key.name()); older != index_.end()) remove(older, removed);
+    if (const auto older = index_.find(entry->key.request_key()); older != index_.end()) remove(older, removed);
     if (entry->bytes > max_entry_bytes()) return;
     while (bytes_ + entry->bytes > max_bytes_)
       evict(removed);
     const auto share = shares_.try_emplace(std::string(owner)).first;
     std::list<ResponseEntryPtr>& entries = share->second.entries;
-    index_.emplace(entry->key.name(), Position{.share = share, .entry = entries.insert(entries.end(), entry)});
+    index_.emplace(entry->key.request_key(), Position{.share = share, .entry = entries.insert(entries.end(), entry)});
     resize(share, share->second.bytes + entry->bytes);
   }
 
@@ -210,7 +210,7 @@ class ResponseCache::Impl {
     std::list<ResponseEntryPtr>& entries = shares_.find(by_size_.rbegin()->second)->second.entries;
     for (int skipped = 0; skipped < kMaxSkipped && entries.front()->used.exchange(false); ++skipped)
       entries.splice(entries.end(), entries, entries.begin());
-    remove(index_.find(entries.front()->key.name()), removed);
+    remove(index_.find(entries.front()->key.request_key()), removed);
     ++evictions_;
   }
 
@@ -280,11 +280,11 @@ CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseC
 
 // A request claims a large response only once it is first in its owner's queue. Otherwise an owner with a long queue
 // would delay everyone else who needs the same response.
-Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner,
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::QuotaOwner& owner,
                                                       const ResponseCacheKey& key, std::uint64_t estimated_bytes,
                                                       const ResponseBuilder& builder) {
   ResponseCache::Impl& cache = *services.response_cache.impl_;
-  const bool is_large = estimated_bytes >= kLargeResponseBytes;
+  const bool is_large = estimated_bytes >= kLargeResponseThresholdBytes;
   const bool must_queue = is_large || services.cpu_budget.is_exhausted(services.clock, owner);
   const SteadyTime deadline = services.clock.now() + services.request_timeout;
   std::optional<ResponseQueueTicket> ticket;
@@ -296,7 +296,7 @@ Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, 
       co_await found.waiters->timer.async_wait(asio::as_tuple(asio::deferred));
       found.entry = found.waiters->result;
     } else if (!found.entry) {
-      CO_TRYV(co_await ticket.emplace(services, owner).wait_and_yield(deadline));
+      CO_TRYV(co_await ticket.emplace(services, owner).await_turn_and_yield(deadline));
     }
     if (found.entry) {
       record_cache_hit(services.thread_response_cache, *found.entry);
@@ -305,9 +305,9 @@ Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, 
   }
   ResponseCache::Impl::Claim claim(cache, key, owner.id());
   if (is_large) {
-    CO_TRYV(co_await ticket->run([&] { claim.build(builder); }));
+    CO_TRYV(co_await ticket->await_turn_and_run([&] { claim.build(builder); }));
   } else {
-    services.cpu_budget.run(services.clock, owner, [&] { claim.build(builder); });
+    services.cpu_budget.run_and_charge(services.clock, owner, [&] { claim.build(builder); });
   }
   co_return to_cached_response(claim.result());
 }

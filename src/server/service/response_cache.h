@@ -1,8 +1,8 @@
 // Caches merged, encoded and compressed responses. Each is built once and shared by all clients and I/O threads.
 //
-//   CO_TRY(const ReleasePtr release, reveal_or_deny(services, ctx, found));  // on every request
+//   CO_TRY(const ReleasePtr release, reveal_secrets_or_deny(services, ctx, found));  // on every request
 //   ResponseCacheKey key("my format");
-//   key.add_parameter(parameter).add_source(release.get());
+//   key.add_parameter(parameter).add_release(release.get());
 //   const auto build = [&]() -> Result<CachedResponse> { return CachedResponse{encode(*release)}; };
 //   CO_TRY(auto response, co_await get_or_build_response(services, ctx.owner(), key, release->content.size(), build));
 //
@@ -21,7 +21,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
-#include "server/identity/owner.h"
+#include "server/identity/quota_owner.h"
 #include "server/service/response_key.h"
 
 namespace cc::service {
@@ -38,13 +38,13 @@ using CachedResponsePtr = std::shared_ptr<const CachedResponse>;
 using ResponseBuilder = std::function<Result<CachedResponse>()>;
 
 // Returns the response for `key`. On a miss, one request calls `builder` while all others with this key, on any thread,
-// wait for it. The builder runs on a worker if `estimated_bytes` is at least kLargeResponseBytes. Work and memory are
+// wait for it. The builder runs on a worker if `estimated_bytes` is at least kLargeResponseThresholdBytes. Work and memory are
 // charged to `owner`. Fails with timeout if the owner's earlier jobs take longer than the request timeout.
-Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner,
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::QuotaOwner& owner,
                                                       const ResponseCacheKey& key, std::uint64_t estimated_bytes,
                                                       const ResponseBuilder& builder);
 // Below this size, encoding the content is faster than a cache lookup.
-inline constexpr std::size_t kMaxUncachedResponseBytes = 512;
+inline constexpr std::size_t kCacheBypassThresholdBytes = 512;
 // Returns the cached response without waiting, or null if there is none or an error was cached.
 CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseCacheKey& key);
 
@@ -82,7 +82,7 @@ class ResponseCache {
   Stats stats() const;
 
  private:
-  friend Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext&, const identity::Owner&,
+  friend Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext&, const identity::QuotaOwner&,
                                                                const ResponseCacheKey&, std::uint64_t,
                                                                const ResponseBuilder&);
   friend CachedResponsePtr find_cached_response(ServiceContext&, const ResponseCacheKey&);

@@ -22,35 +22,35 @@ Release release_for_key() {
 }
 
 ResponseCacheKey make_release_key(const Release& release) {
-  return ResponseCacheKey("form").add_source(&release);
+  return ResponseCacheKey("form").add_release(&release);
 }
 
 TEST(AnswerKey, TellsApartTextsThatAreEqualWhenJoined) {
   EXPECT_NE(ResponseCacheKey("a").add_parameter("bc"), ResponseCacheKey("ab").add_parameter("c"));
   EXPECT_NE(ResponseCacheKey("a").add_parameter("").add_parameter("b"),
             ResponseCacheKey("a").add_parameter("b").add_parameter(""));
-  EXPECT_NE(ResponseCacheKey("a").add_sources(ResponseCacheKey("b")).add_parameter("c"),
-            ResponseCacheKey("a").add_sources(ResponseCacheKey("b").add_parameter("c")));
+  EXPECT_NE(ResponseCacheKey("a").append_key(ResponseCacheKey("b")).add_parameter("c"),
+            ResponseCacheKey("a").append_key(ResponseCacheKey("b").add_parameter("c")));
 }
 
 TEST(AnswerKey, GivesVariantsOfAConfigTheirOwnNames) {
   const ResponseCacheKey plain = make_release_key(release_for_key());
   EXPECT_FALSE(plain.has_secrets());
-  for (bool Release::* const flag : {static_cast<bool Release::*>(&Release::secret), &Release::is_revealed}) {
+  for (bool Release::* const flag : {static_cast<bool Release::*>(&Release::is_secret), &Release::is_revealed}) {
     Release release = release_for_key();
     release.*flag = true;
-    EXPECT_NE(make_release_key(release).name(), plain.name());
-    EXPECT_TRUE(ResponseCacheKey("outer").add_sources(make_release_key(release)).has_secrets());
+    EXPECT_NE(make_release_key(release).request_key(), plain.request_key());
+    EXPECT_TRUE(ResponseCacheKey("outer").append_key(make_release_key(release)).has_secrets());
   }
   Release gray = release_for_key();
   gray.etag = "\"7-g5\"";
-  EXPECT_NE(make_release_key(gray).name(), plain.name());
+  EXPECT_NE(make_release_key(gray).request_key(), plain.request_key());
 }
 
 TEST(AnswerKey, HasAnotherVersionForAnotherContentWithTheSameRevision) {
   Release restored = release_for_key();
   restored.md5 = "other";
-  EXPECT_EQ(make_release_key(restored).name(), make_release_key(release_for_key()).name());
+  EXPECT_EQ(make_release_key(restored).request_key(), make_release_key(release_for_key()).request_key());
   EXPECT_NE(make_release_key(restored), make_release_key(release_for_key()));
 }
 
@@ -58,7 +58,7 @@ class ResponseCacheTest : public testing::Test {
  protected:
   static Task<Result<CachedResponsePtr>> fetch(ServiceContext& services, std::string owner, ResponseCacheKey key,
                                                std::uint64_t work, ResponseBuilder make) {
-    co_return co_await get_or_build_response(services, identity::Owner::from_user(owner), key, work, make);
+    co_return co_await get_or_build_response(services, identity::QuotaOwner::from_user(owner), key, work, make);
   }
   CachedResponsePtr get(const std::string& owner, const ResponseCacheKey& key, std::size_t size = 10) {
     return node
@@ -113,9 +113,9 @@ TEST_F(ResponseCacheTest, KeepsTheErrorOfAnAnswerThatCannotBeMade) {
 }
 
 TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
-  const auto first = node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseBytes, slowly()));
+  const auto first = node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until([&] { return builds == 1; });
-  const auto second = node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseBytes, slowly()));
+  const auto second = node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until_idle();
 
   asio::io_context io;
@@ -123,7 +123,7 @@ TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
   const SharedDependencies& parts = node.services();
   ServiceContext other{settings, parts, io, node.view(), node.services().user_directory};
   auto third =
-      asio::co_spawn(io, fetch(other, "cat", ResponseCacheKey("a"), kLargeResponseBytes, slowly()), asio::use_future);
+      asio::co_spawn(io, fetch(other, "cat", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()), asio::use_future);
   io.poll();  // returns although the request waits
   EXPECT_FALSE(second->done());
   finish.set_value();
@@ -136,12 +136,12 @@ TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
 
 TEST_F(ResponseCacheTest, AnotherRequestMakesTheAnswerWhenItsMakerFails) {
   const auto first =
-      node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseBytes, [&]() -> CachedResponse {
+      node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseThresholdBytes, [&]() -> CachedResponse {
         (void)slowly()();
         throw std::bad_alloc();
       }));
   node.run_until([&] { return builds == 1; });
-  const auto second = node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseBytes, slowly()));
+  const auto second = node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until_idle();
   finish.set_value();
   EXPECT_FALSE(first->wait_for_result());
@@ -150,9 +150,9 @@ TEST_F(ResponseCacheTest, AnotherRequestMakesTheAnswerWhenItsMakerFails) {
 
 TEST_F(ResponseCacheTest, ARequestInTheQueueOfOneCallerDelaysNoOtherCaller) {
   const auto running =
-      node.start(fetch(node.services(), "eve", ResponseCacheKey("other"), kLargeResponseBytes, slowly()));
+      node.start(fetch(node.services(), "eve", ResponseCacheKey("other"), kLargeResponseThresholdBytes, slowly()));
   node.run_until([&] { return builds == 1; });
-  const auto queued = node.start(fetch(node.services(), "eve", ResponseCacheKey("a"), kLargeResponseBytes, slowly()));
+  const auto queued = node.start(fetch(node.services(), "eve", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until_idle();
   const CachedResponsePtr response = get("ann", ResponseCacheKey("a"));
   finish.set_value();

@@ -24,24 +24,24 @@ void append_key_text(std::string& out, std::string_view text) {
 }  // namespace
 
 ResponseCacheKey::ResponseCacheKey(std::string_view kind) {
-  name_.reserve(kKeyReserveBytes);
+  request_key_.reserve(kKeyReserveBytes);
   version_.reserve(kKeyReserveBytes);
   add_parameter(kind);
 }
 
 ResponseCacheKey& ResponseCacheKey::add_parameter(std::string_view parameter) {
-  append_key_text(name_, parameter);
+  append_key_text(request_key_, parameter);
   return *this;
 }
 
-ResponseCacheKey& ResponseCacheKey::add_source(const Release* release) {
+ResponseCacheKey& ResponseCacheKey::add_release(const Release* release) {
   if (release == nullptr) return add_parameter("");
-  has_secrets_ = has_secrets_ || release->secret || release->is_revealed;
+  has_secrets_ = has_secrets_ || release->is_secret || release->is_revealed;
   // The variants of a config that different callers get at the same time.
   add_parameter(release->address_text)
       .add_parameter(release->gray_name)
       .add_parameter(has_gray_etag(*release) ? std::string_view(release->etag) : "");
-  name_ += static_cast<char>(int{release->secret} | int{release->is_revealed} << 1);
+  request_key_ += static_cast<char>(int{release->is_secret} | int{release->is_revealed} << 1);
   // The entity tag alone identifies a release. The checksum also tells it from one of the time before a restore.
   add_version(release->etag).add_version(release->md5);
   append_key_number(version_, std::array<std::uint64_t, 5>{
@@ -51,9 +51,9 @@ ResponseCacheKey& ResponseCacheKey::add_source(const Release* release) {
   return *this;
 }
 
-ResponseCacheKey& ResponseCacheKey::add_sources(const ResponseCacheKey& sources) {
-  has_secrets_ = has_secrets_ || sources.has_secrets_;
-  return add_parameter(sources.name_).add_version(sources.version_);
+ResponseCacheKey& ResponseCacheKey::append_key(const ResponseCacheKey& other) {
+  has_secrets_ = has_secrets_ || other.has_secrets_;
+  return add_parameter(other.request_key_).add_version(other.version_);
 }
 
 ResponseCacheKey& ResponseCacheKey::add_version(std::string_view text) {

@@ -20,25 +20,25 @@ class ResponseCacheKey {
   // Adds a request parameter that the response depends on.
   ResponseCacheKey& add_parameter(std::string_view parameter);
   // Adds a release as this caller receives it, after gray release selection and decryption. It may be null.
-  ResponseCacheKey& add_source(const Release* release);
+  ResponseCacheKey& add_release(const Release* release);
   // Adds the name and version of another key.
-  ResponseCacheKey& add_sources(const ResponseCacheKey& sources);
+  ResponseCacheKey& append_key(const ResponseCacheKey& other);
   // Adds a value that changes when the sources change.
   ResponseCacheKey& add_version(std::string_view text);
   ResponseCacheKey& add_version(std::uint64_t number);
-  // Marks the response as containing secrets. Only needed for sources that were not passed to add_source().
+  // Marks the response as containing secrets. Only needed for sources that were not passed to add_release().
   ResponseCacheKey& mark_secret();
   // Distinguishes the compressed variants of a response. Replaces the previous value, which is initially 0.
-  void set_encoding(unsigned char encoding) { name_.front() = static_cast<char>(encoding); }
+  void set_content_encoding(unsigned char encoding) { request_key_.front() = static_cast<char>(encoding); }
 
-  const std::string& name() const { return name_; }
+  const std::string& request_key() const { return request_key_; }
   const std::string& version() const { return version_; }
   bool has_secrets() const { return has_secrets_; }
-  std::size_t size_bytes() const { return name_.size() + version_.size(); }
+  std::size_t size_bytes() const { return request_key_.size() + version_.size(); }
   bool operator==(const ResponseCacheKey&) const = default;
 
  private:
-  std::string name_ = std::string(1, '\0');  // begins with the encoding
+  std::string request_key_ = std::string(1, '\0');  // begins with the encoding
   std::string version_;
   bool has_secrets_ = false;
 };

@@ -14,10 +14,10 @@
 
 namespace cc::service {
 
-ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner)
+ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::QuotaOwner& owner)
     : ResponseQueueTicket(services, owner, services.response_queues) {}
 
-ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner, ResponseQueues& queues)
+ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::QuotaOwner& owner, ResponseWaitersByOwner& queues)
     : services_(services),
       queues_(queues),
       queue_(queues.try_emplace(owner).first),
@@ -32,7 +32,7 @@ ResponseQueueTicket::~ResponseQueueTicket() {
   }
 }
 
-Task<Result<>> ResponseQueueTicket::wait(SteadyTime deadline) {
+Task<Result<>> ResponseQueueTicket::await_turn(SteadyTime deadline) {
   if (!is_first()) {
     has_waited_ = true;
     timer_->expires_after(deadline - services_.clock.now());
@@ -42,13 +42,13 @@ Task<Result<>> ResponseQueueTicket::wait(SteadyTime deadline) {
   co_return Result<>{};
 }
 
-Task<Result<>> ResponseQueueTicket::wait_and_yield(SteadyTime deadline) {
-  CO_TRYV(co_await wait(deadline));
+Task<Result<>> ResponseQueueTicket::await_turn_and_yield(SteadyTime deadline) {
+  CO_TRYV(co_await await_turn(deadline));
   co_await asio::post(services_.io, asio::use_awaitable);
   co_return Result<>{};
 }
 
-Task<Result<>> ResponseQueueTicket::run(std::function<void()> job) {
+Task<Result<>> ResponseQueueTicket::await_turn_and_run(std::function<void()> job) {
   Result<> result;
   const auto work = [&] {
     try {
@@ -57,11 +57,11 @@ Task<Result<>> ResponseQueueTicket::run(std::function<void()> job) {
       result = fail(out_of_memory_error());
     }
   };
-  co_await services_.workers.run(WorkKind::read, queue_->first, work, {}, has_waited_);
+  co_await services_.workers.run(WorkKind::config_read, queue_->first, work, {}, has_waited_);
   co_return result;
 }
 
-void CpuBudget::run(const Clock& clock, const identity::Owner& owner, const std::function<void()>& job) {
+void CpuBudget::run_and_charge(const Clock& clock, const identity::QuotaOwner& owner, const std::function<void()>& job) {
   constexpr int kCostFactor = 200;
   constexpr std::size_t kMinSweepThreshold = 1024;
   constexpr std::chrono::minutes kMaxDebt{1};
@@ -76,17 +76,17 @@ void CpuBudget::run(const Clock& clock, const identity::Owner& owner, const std:
   refilled_at = std::min<SteadyTime>(std::max(refilled_at, start) + kCostFactor * (now - start), now + kMaxDebt);
 }
 
-bool CpuBudget::is_exhausted(const Clock& clock, const identity::Owner& owner) const {
+bool CpuBudget::is_exhausted(const Clock& clock, const identity::QuotaOwner& owner) const {
   const auto found = refilled_at_.find(owner);
   return found != refilled_at_.end() && found->second > clock.now() + std::chrono::seconds(1);
 }
 
 Task<Result<>> run_with_cpu_budget(ServiceContext& services, const RequestContext& ctx, std::function<void()> job) {
-  const identity::Owner owner = ctx.owner();
+  const identity::QuotaOwner owner = ctx.quota_owner();
   std::optional<ResponseQueueTicket> ticket;
   if (services.cpu_budget.is_exhausted(services.clock, owner))
-    CO_TRYV(co_await ticket.emplace(services, owner).wait_and_yield(ctx.deadline));
-  services.cpu_budget.run(services.clock, owner, job);
+    CO_TRYV(co_await ticket.emplace(services, owner).await_turn_and_yield(ctx.deadline));
+  services.cpu_budget.run_and_charge(services.clock, owner, job);
   co_return Result<>{};
 }
 

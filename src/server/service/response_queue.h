@@ -16,7 +16,7 @@
 #include "base/async/task.h"
 #include "base/clock.h"
 #include "base/result.h"
-#include "server/identity/owner.h"
+#include "server/identity/quota_owner.h"
 
 namespace cc::service {
 
@@ -24,36 +24,36 @@ struct RequestContext;
 struct ServiceContext;
 
 // Below this size, building a response is faster than handing it to another thread.
-inline constexpr std::uint64_t kLargeResponseBytes = 32u << 10;
+inline constexpr std::uint64_t kLargeResponseThresholdBytes = 32u << 10;
 // The fixed cost of one config or key, expressed in bytes of content.
-inline constexpr std::uint64_t kResponseBytesPerItem = 128;
+inline constexpr std::uint64_t kEstimatedResponseBytesPerItem = 128;
 
 // The requests of one I/O thread, by owner. The first one runs; the others wait until their timer is cancelled.
-using ResponseQueues = std::map<identity::Owner, std::list<asio::steady_timer>>;
+using ResponseWaitersByOwner = std::map<identity::QuotaOwner, std::list<asio::steady_timer>>;
 
 // A request's position in its owner's queue. The destructor wakes the next request. Must not outlive `services`.
 class ResponseQueueTicket {
  public:
-  ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner);
-  ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner, ResponseQueues& queues);
+  ResponseQueueTicket(ServiceContext& services, const identity::QuotaOwner& owner);
+  ResponseQueueTicket(ServiceContext& services, const identity::QuotaOwner& owner, ResponseWaitersByOwner& queues);
   ResponseQueueTicket(const ResponseQueueTicket&) = delete;
   ResponseQueueTicket& operator=(const ResponseQueueTicket&) = delete;
   ~ResponseQueueTicket();
 
   // Waits until this ticket is first in the queue. Fails with timeout at the deadline.
-  Task<Result<>> wait(SteadyTime deadline);
-  // Like wait(), but then yields so that the thread can serve other connections. Use it before short jobs on this
+  Task<Result<>> await_turn(SteadyTime deadline);
+  // Like await_turn(), but then yields so that the thread can serve other connections. Use it before short jobs on this
   // thread.
-  Task<Result<>> wait_and_yield(SteadyTime deadline);
-  // Runs `job` on a worker. It may refer to the caller's variables, but not to the view. wait() must have succeeded.
-  Task<Result<>> run(std::function<void()> job);
+  Task<Result<>> await_turn_and_yield(SteadyTime deadline);
+  // Runs `job` on a worker. It may refer to the caller's variables, but not to the view. await_turn() must have succeeded.
+  Task<Result<>> await_turn_and_run(std::function<void()> job);
 
  private:
   bool is_first() const { return timer_ == queue_->second.begin(); }
 
   ServiceContext& services_;
-  ResponseQueues& queues_;
-  ResponseQueues::iterator queue_;
+  ResponseWaitersByOwner& queues_;
+  ResponseWaitersByOwner::iterator queue_;
   std::list<asio::steady_timer>::iterator timer_;
   bool has_waited_ = false;
 };
@@ -63,13 +63,13 @@ class ResponseQueueTicket {
 class CpuBudget {
  public:
   // Runs `job` and charges its duration to `owner`.
-  void run(const Clock& clock, const identity::Owner& owner, const std::function<void()>& job);
+  void run_and_charge(const Clock& clock, const identity::QuotaOwner& owner, const std::function<void()>& job);
   // Returns true if the owner has recently used more than 0.5% of the thread's time, and more than 5 ms. Its jobs must
   // then queue.
-  bool is_exhausted(const Clock& clock, const identity::Owner& owner) const;
+  bool is_exhausted(const Clock& clock, const identity::QuotaOwner& owner) const;
 
  private:
-  std::map<identity::Owner, SteadyTime> refilled_at_;  // when each owner's budget will be full again
+  std::map<identity::QuotaOwner, SteadyTime> refilled_at_;  // when each owner's budget will be full again
   std::size_t sweep_threshold_ = 0;
 };
 

@@ -13,16 +13,16 @@
 namespace cc::service {
 namespace {
 
-Task<Result<>> run_in_turn(ServiceContext& services, identity::Owner owner, SteadyTime deadline,
+Task<Result<>> run_in_turn(ServiceContext& services, identity::QuotaOwner owner, SteadyTime deadline,
                            std::function<void()> job) {
   ResponseQueueTicket turn(services, owner);
-  CO_TRYV(co_await turn.wait(deadline));
-  co_return co_await turn.run(std::move(job));
+  CO_TRYV(co_await turn.await_turn(deadline));
+  co_return co_await turn.await_turn_and_run(std::move(job));
 }
 
 TEST(ResponseWork, GivesEachOwnerOnePlaceOnTheWorkers) {
   TestNode node;
-  const auto ann = identity::Owner::from_user("ann"), bob = identity::Owner::from_user("bob");
+  const auto ann = identity::QuotaOwner::from_user("ann"), bob = identity::QuotaOwner::from_user("bob");
   const SteadyTime now = node.clock().now(), later = now + std::chrono::minutes(1);
   std::promise<void> finish;
   const std::future<void> finished = finish.get_future();
@@ -44,8 +44,8 @@ TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
   const RequestContext busy = node.admin_context(), other = node.anonymous_context();
   ASSERT_TRUE(
       node.run(run_with_cpu_budget(services, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
-  ASSERT_TRUE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));
-  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), other.owner()));
+  ASSERT_TRUE(services.cpu_budget.is_exhausted(node.clock(), busy.quota_owner()));
+  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), other.quota_owner()));
 
   std::string order;
   TaskGroup requests(services.io.get_executor());
@@ -60,7 +60,7 @@ TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
   EXPECT_EQ(order.size(), 4u);
 
   node.clock().advance(std::chrono::seconds(1));
-  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));
+  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), busy.quota_owner()));
 }
 
 }  // namespace

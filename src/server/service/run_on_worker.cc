@@ -20,7 +20,7 @@ constexpr std::array<unsigned, kWorkKindCount> kQueueCapacity{256, 32, 64, 64, 6
 
 }  // namespace
 
-Result<WorkerSlot> WorkerSlot::acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::Owner& owner) {
+Result<WorkerSlot> WorkerSlot::acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::QuotaOwner& owner) {
   constexpr unsigned kReservedSlots = 4;
   const auto it = usage.slots_by_owner.find(owner);
   const bool is_light_user = it == usage.slots_by_owner.end() || it->second < std::min(kReservedSlots, max_slots / 2);
@@ -29,7 +29,7 @@ Result<WorkerSlot> WorkerSlot::acquire(WorkerQueueUsage& usage, unsigned max_slo
   return WorkerSlot(usage, owner);
 }
 
-WorkerSlot::WorkerSlot(WorkerQueueUsage& usage, const identity::Owner& owner)
+WorkerSlot::WorkerSlot(WorkerQueueUsage& usage, const identity::QuotaOwner& owner)
     : usage_(&usage), owner_entry_(usage.slots_by_owner.try_emplace(owner).first) {
   ++usage.used_slots;
   ++owner_entry_->second;
@@ -47,7 +47,7 @@ Error out_of_memory_error() {
 
 Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
                               std::function<void(const Deadline&)> job) {
-  const identity::Owner owner = ctx.owner();
+  const identity::QuotaOwner owner = ctx.quota_owner();
   const auto index = static_cast<std::size_t>(kind);
   CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.worker_queue_usage[index], kQueueCapacity[index], owner));
   std::stop_source stop;

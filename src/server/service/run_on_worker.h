@@ -28,14 +28,14 @@ class WorkerSlot {
  public:
   // Fails with exhausted if `max_slots` slots are taken. Owners that hold few slots are still admitted, up to twice
   // that number. `usage` must outlive the slot.
-  static Result<WorkerSlot> acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::Owner& owner);
+  static Result<WorkerSlot> acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::QuotaOwner& owner);
   WorkerSlot(WorkerSlot&& other) noexcept
       : usage_(std::exchange(other.usage_, nullptr)), owner_entry_(other.owner_entry_) {}
   WorkerSlot& operator=(WorkerSlot&&) = delete;
   ~WorkerSlot();
 
  private:
-  WorkerSlot(WorkerQueueUsage& usage, const identity::Owner& owner);
+  WorkerSlot(WorkerQueueUsage& usage, const identity::QuotaOwner& owner);
   WorkerQueueUsage* usage_;
   decltype(WorkerQueueUsage::slots_by_owner)::iterator owner_entry_;
 };

@@ -110,7 +110,7 @@ TEST_F(RunOnWorkerTest, GivesAllKeysOfAnOwnerOneShare) {
     owner_ctx.caller =
         std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::access_key,
                                                                   .name = "key:" + std::to_string(occupants.size()),
-                                                                  .key_owner = identity::Owner::from_user("ann")});
+                                                                  .access_key_quota_owner = identity::QuotaOwner::from_user("ann")});
     occupants.push_back(
         node.start(run_on_worker(node.services(), owner_ctx, WorkKind::parse, [this](const Deadline&) -> Result<int> {
           held.wait();
@@ -127,14 +127,14 @@ TEST_F(RunOnWorkerTest, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
     owner_ctx.caller = std::make_shared<const identity::Caller>(
         identity::Caller{.kind = identity::Caller::Kind::access_key,
                          .name = "key:1",
-                         .key_owner = identity::Owner::from_user(std::to_string(occupants.size()))});
+                         .access_key_quota_owner = identity::QuotaOwner::from_user(std::to_string(occupants.size()))});
     occupants.push_back(
-        node.start(run_on_worker(node.services(), owner_ctx, WorkKind::read, [this](const Deadline&) -> Result<int> {
+        node.start(run_on_worker(node.services(), owner_ctx, WorkKind::config_read, [this](const Deadline&) -> Result<int> {
           held.wait();
           return 0;
         })));
   }
-  EXPECT_TRUE(start(WorkKind::read, ctx)->wait_for_result());
+  EXPECT_TRUE(start(WorkKind::config_read, ctx)->wait_for_result());
   release();
 }
 
@@ -185,10 +185,10 @@ TEST_F(RunOnWorkerTest, StopsARunningJobAtItsDeadline) {
 
 TEST_F(RunOnWorkerTest, StopsASlowSearch) {
   for (int i = 0; i < 200; ++i) {  // longer than SQLite runs between two checks of the time limit
-    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+    ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                  {.address = ConfigAddress::parse("dev/shop/default/" + std::to_string(i)).value(),
                                   .content = "x",
-                                  .format = Format::text,
+                                  .format = ConfigFormat::text,
                                   .comment = {},
                                   .expected_revision = {}})));
   }
@@ -211,10 +211,10 @@ TEST_F(RunOnWorkerTest, RunsOtherRequestsDuringSlowSearches) {
   const RequestContext nobody = node.anonymous_context();
   node.clock().advance(1ms);
   EXPECT_TRUE(node.run(log_in(node.services(), nobody, "ann", "password of ann")));
-  EXPECT_TRUE(node.run(publish(node.services(), node.admin_context(),
+  EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                {.address = ConfigAddress::parse("dev/shop/default/large.txt").value(),
                                 .content = std::string(100'000, 'x'),
-                                .format = Format::text,
+                                .format = ConfigFormat::text,
                                 .comment = {},
                                 .expected_revision = {}})));
   EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1))
@@ -233,7 +233,7 @@ TEST_F(RunOnWorkerTest, RejectsJobsOfOneKindBeyondItsQueue) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
   EXPECT_EQ(refused.error().details_json, R"({"retry_after_seconds":1})");
-  EXPECT_TRUE(start(WorkKind::query, ctx)->wait_for_result());
+  EXPECT_TRUE(start(WorkKind::sql_query, ctx)->wait_for_result());
   release();
   for (const auto& task : waiting)
     node.run_until([&] { return task->done(); });

@@ -28,19 +28,19 @@ identity::AuthPolicy test_policy() {
 }  // namespace
 
 TestStateMachine::AppliedPosition TestStateMachine::last_applied() const {
-  const auto position = state_.position();
-  return {.index = position.applied_index, .crc = position.last_command_crc};
+  const auto position = state_.applied_position();
+  return {.index = position.applied_index, .command_crc = position.last_command_crc};
 }
 
 Result<std::string> TestStateMachine::apply(consensus::Index index, std::string_view command) {
   return state_.apply(index, command);
 }
 
-Result<> TestStateMachine::deliver(std::move_only_function<void()> on_done) {
+Result<> TestStateMachine::deliver_to_readers(std::move_only_function<void()> on_done) {
   state::ChangeSet changes = state_.take_changes();
   std::optional<state::IdentityData> identity;
   if (changes.identity_changed) {
-    TRY(identity, state_.read_identity());
+    TRY(identity, state_.read_identity_data());
   }
   std::optional<state::SchemaSet> schemas;
   if (changes.schemas_changed) {
@@ -48,7 +48,7 @@ Result<> TestStateMachine::deliver(std::move_only_function<void()> on_done) {
   }
   std::optional<NameMappings> mappings;
   if (changes.mappings_changed) {
-    TRY(mappings, state_.read_mappings());
+    TRY(mappings, state_.read_name_mappings());
   }
   const MutexLock lock(mutex_);
   if (!on_changes_) {
@@ -108,7 +108,7 @@ void FakeRaftCluster::change_membership(consensus::MembershipChange change, cons
 
 TestNode::TestNode() {
   set_log_level(LogLevel::warn);
-  state_ = state::State::open(directory_.path() / "state.db", {.supported_command_version = state::kTestCommandVersion})
+  state_ = state::State::open(directory_.path() / "state.db", {.supported_command_version = state::kUpgradeTestCommandVersion})
                .value();
   state_machine_ = std::make_unique<TestStateMachine>(*state_, io_);
   log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, *state_machine_).value();
@@ -126,21 +126,21 @@ TestNode::TestNode() {
                                     .lockout = lockout_,
                                     .password_checker = password_checker_,
                                     .login_queue = login_queue_,
-                                    .audit = *audit_},
+                                    .audit_writer = *audit_},
                                    io_,
                                    view_,
                                    make_user_directory({}, test_policy())});
   services_->cluster_id = kCluster;
   auto cluster = std::make_unique<FakeRaftCluster>(*log_);
   cluster_ = cluster.get();
-  services_->cluster = std::move(cluster);
+  services_->raft_cluster = std::move(cluster);
   state_machine_->set_change_callback([this](state::ChangeSet changes, std::optional<state::IdentityData> identity,
                                              std::optional<state::SchemaSet> schemas,
                                              std::optional<NameMappings> mappings) {
-    if (mappings) replace_mappings(*services_, std::make_shared<const NameMappings>(*std::move(mappings)));
+    if (mappings) replace_mappings_if_changed(*services_, std::make_shared<const NameMappings>(*std::move(mappings)));
     if (schemas) services_->schemas = std::make_shared<const state::SchemaSet>(*std::move(schemas));
     if (identity) {
-      replace_user_directory(*services_, make_user_directory(*std::move(identity), services_->user_directory->policy(),
+      replace_user_directory(*services_, make_user_directory(*std::move(identity), services_->user_directory->auth_policy(),
                                                              services_->user_directory));
     } else if (!changes.revoked_tokens.empty()) {
       revoke_tokens(*services_, to_revoked_tokens(changes.revoked_tokens));
@@ -163,7 +163,7 @@ TestNode::TestNode() {
 
 TestNode::~TestNode() {
   state_machine_->resume();
-  cancel_all_waits(*services_);
+  cancel_waiting_requests(*services_);
   run_until_idle();
   workers_.join();
   // The receiver must exist as long as the log may respond.

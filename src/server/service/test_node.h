@@ -53,9 +53,9 @@ class TestStateMachine final : public consensus::StateMachine {
   void resume();
 
   AppliedPosition last_applied() const override;
-  std::string cluster_id() const override { return state_.position().cluster_id; }
+  std::string cluster_id() const override { return state_.applied_position().cluster_id; }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
-  Result<> deliver(std::move_only_function<void()> on_done) override;
+  Result<> deliver_to_readers(std::move_only_function<void()> on_done) override;
   Result<> commit() override { return state_.commit(); }
   void roll_back() override { state_.roll_back(); }
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override {
@@ -92,13 +92,13 @@ class FakeRaftCluster final : public RaftCluster {
     return fail(Code::unavailable, "no answer");
   };
 
-  bool is_stale() const noexcept override { return leaderless || lease_expired || delegate_->is_stale(); }
+  bool is_local_node_stale() const noexcept override { return leaderless || lease_expired || delegate_->is_local_node_stale(); }
   bool is_single_node() const noexcept override { return !multi_node && delegate_->is_single_node(); }
   consensus::Status status() const override;
   void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
   void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout,
                          consensus::Log::DoneCallback on_done) override;
-  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout,
+  void query_peer(consensus::PeerQuery request, consensus::Log::Timeout,
                  consensus::Log::ResponseCallback on_response) override {
     on_response(peer_handler(request));
   }
@@ -201,9 +201,9 @@ class TestNode {
   asio::executor_work_guard<asio::io_context::executor_type> work_guard_{io_.get_executor()};
   WorkerPools workers_;
   view::ConfigView view_;
-  identity::Lockout lockout_{clock_};
+  identity::LoginLockout lockout_{clock_};
   identity::PasswordChecker password_checker_{lockout_, clock_};
-  LoginQueue login_queue_{lockout_, workers_.pool(WorkKind::password).get_executor(), WorkerPools::kPasswordThreads};
+  LoginQueue login_queue_{lockout_, workers_.pool(WorkKind::password_hash).get_executor(), WorkerPools::kPasswordHashThreads};
   std::unique_ptr<state::State> state_;
   std::unique_ptr<TestStateMachine> state_machine_;
   std::unique_ptr<consensus::Log> log_;

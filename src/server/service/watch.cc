@@ -45,28 +45,28 @@ Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx,
 }
 
 Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance,
-             std::vector<view::WatchKey> watch_keys, InstanceWait instance_wait)
+             std::vector<view::WatchKey> watch_keys, InstanceWaitGuard wait_guard)
     : services_(services),
       session_(std::move(session)),
       instance_(std::move(instance)),
       watch_keys_(std::move(watch_keys)),
       timer_(services.io.get_executor()),
       wake_([this] { timer_.cancel(); }),
-      instance_wait_(std::move(instance_wait)) {
+      wait_guard_(std::move(wait_guard)) {
   if (const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time()); caller)
     caller_ = *caller;
-  session_->add_waiter(wake_);
+  session_->add_change_listener(wake_);
 }
 
 Watch::~Watch() {
-  session_->remove_waiter(wake_);
+  session_->remove_change_listener(wake_);
 }
 
 bool Watch::reserve_memory() {
   std::size_t bytes = 0;
   for (const view::WatchKey& watch_key : watch_keys_)
     bytes += WatchMemoryBudget::estimate_bytes(watch_key.address);
-  const identity::Owner owner = session_->owner();
+  const identity::QuotaOwner owner = session_->quota_owner();
   release_memory();
   if (auto capacity = memory_reservation_.check_capacity(owner, bytes); !capacity) {
     error_ = std::move(capacity).error();
@@ -103,18 +103,18 @@ view::ConfigView::ReleaseFilter Watch::visibility_filter() const {
   return [this](const view::PackedRelease& release) {
     const ConfigAddressParts parts = split_config_address(release.address());
     return caller_->has_permission(Permission::read, parts.environment, parts.application) &&
-           !(release.secret() && caller_->kind == identity::Caller::Kind::anonymous);
+           !(release.is_secret() && caller_->kind == identity::Caller::Kind::anonymous);
   };
 }
 
 SteadyTime Watch::clamp_deadline(SteadyTime requested) const {
-  const auto max_wait = instance_wait_.max_duration();
+  const auto max_wait = wait_guard_.max_wait_duration();
   return max_wait ? std::min<SteadyTime>(requested, services_.clock.now() + *max_wait) : requested;
 }
 
-bool Watch::prepare_wait(SteadyTime deadline) {
+bool Watch::arm_if_unchanged(SteadyTime deadline) {
   const bool waits = register_wait(deadline);
-  instance_wait_.set_response_pending(waits);
+  wait_guard_.set_response_pending(waits);
   return waits;
 }
 
@@ -123,7 +123,7 @@ bool Watch::register_wait(SteadyTime deadline) {
   release_memory();
   if (!reauthorize() || services_.stopping) return false;
   advance_to(
-      waiter_.last_unchanged_revision());  // the search need not look at the changes of other configs during the wait
+      waiter_.synced_revision());  // the search need not look at the changes of other configs during the wait
   const auto found = services_.view.find_oldest_change(watch_keys_, visibility_filter(), instance_);
   if (found.found) {
     advance_to(found.revision - 1);  // skips hidden configs at the next call
@@ -137,8 +137,8 @@ bool Watch::register_wait(SteadyTime deadline) {
   }
   const SteadyTime now = services_.clock.now();
   if (now >= deadline || !reserve_memory()) return false;
-  timer_.expires_after(clamp_to_expiry(*caller_, services_.clock.wall_time(), deadline - now));
-  services_.view.wait_for_change(waiter_, watch_keys_, wake_, instance_);
+  timer_.expires_after(clamp_to_credential_expiry(*caller_, services_.clock.wall_time(), deadline - now));
+  services_.view.add_change_waiter(waiter_, watch_keys_, wake_, instance_);
   return true;
 }
 
@@ -152,7 +152,7 @@ Watch::Changes Watch::collect_changes(std::size_t limit) {
     release = redact_for_listing(*caller_, std::move(release));
   // The client may have a newer revision from another node: do not return an older one.
   const Revision seen = std::ranges::min(watch_keys_, {}, &view::WatchKey::after_revision).after_revision;
-  return {.releases = std::move(found.releases), .revision = std::max(found.revision, seen)};
+  return {.releases = std::move(found.releases), .resume_revision = std::max(found.revision, seen)};
 }
 
 void Watch::advance_to(Revision revision) {
@@ -166,22 +166,22 @@ RevisionWatch::RevisionWatch(ServiceContext& services, SessionPtr session, Revis
       after_revision_(after_revision),
       timer_(services.io.get_executor()),
       wake_([this] { timer_.cancel(); }) {
-  session_->add_waiter(wake_);
+  session_->add_change_listener(wake_);
 }
 
 RevisionWatch::~RevisionWatch() {
-  session_->remove_waiter(wake_);
+  session_->remove_change_listener(wake_);
 }
 
-bool RevisionWatch::prepare_wait(SteadyTime deadline) {
+bool RevisionWatch::arm_if_unchanged(SteadyTime deadline) {
   const Timestamp wall = services_.clock.wall_time();
   const auto& caller = session_->resolve_caller(services_.user_directory, wall);
   const SteadyTime now = services_.clock.now();
   if (!caller || services_.view.revision() > after_revision_ || services_.stopping || now >= deadline) return false;
-  timer_.expires_after(clamp_to_expiry(**caller, wall, deadline - now));
+  timer_.expires_after(clamp_to_credential_expiry(**caller, wall, deadline - now));
   // Avoids an overflow.
   if (!waiter_.is_waiting())
-    services_.view.wait_for_revision(waiter_, std::max(after_revision_ + 1, after_revision_), wake_);
+    services_.view.add_revision_waiter(waiter_, std::max(after_revision_ + 1, after_revision_), wake_);
   return true;
 }
 

@@ -1,11 +1,11 @@
 // Waits for configs to change.
 //
-//   Watch watch(services, ctx.session, ctx.instance, watch_keys, std::move(instance_wait));
+//   Watch watch(services, ctx.session, ctx.instance, watch_keys, std::move(wait_guard));
 //   const SteadyTime until = watch.clamp_deadline(deadline);
-//   while (watch.prepare_wait(until)) co_await watch.async_wait();
-//   // Check error() and is_stopping(), then call collect_changes().
+//   while (watch.arm_if_unchanged(until)) co_await watch.async_wait();
+//   // Check error() and is_server_stopping(), then call collect_changes().
 //
-// No change can be missed, because prepare_wait() checks the view and registers in one step, on the thread that also
+// No change can be missed, because arm_if_unchanged() checks the view and registers in one step, on the thread that also
 // updates the view. A waiting client costs a few hundred bytes here.
 #pragma once
 
@@ -43,32 +43,32 @@ using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::w
 class Watch {
  public:
   // Watches the releases that `instance` receives. authorize_watch() must have succeeded. Destroying the watch during a
-  // wait records that the client aborted `instance_wait`.
+  // wait records that the client aborted `wait_guard`.
   Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance, std::vector<view::WatchKey> watch_keys,
-        InstanceWait instance_wait);
+        InstanceWaitGuard wait_guard);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
   // Returns when a wait that starts now must end with "no change": at `requested`, or earlier if
-  // InstanceWait::max_duration() requires it.
+  // InstanceWaitGuard::max_wait_duration() requires it.
   SteadyTime clamp_deadline(SteadyTime requested) const;
   // Returns true if the caller must await async_wait() and then call this again. Returns false when it is time to
   // respond: there is a change, the deadline has passed, the node is stopping, or error() is set. Permissions are
   // rechecked on each call.
-  bool prepare_wait(SteadyTime deadline);
+  bool arm_if_unchanged(SteadyTime deadline);
   auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
   // Set if the caller has lost access, or there is not enough memory for the watch keys.
   const std::optional<Error>& error() const { return error_; }
-  bool is_stopping() const { return services_.stopping; }
+  bool is_server_stopping() const { return services_.stopping; }
   const identity::CallerPtr& caller() const { return caller_; }
   const InstanceIdentity& instance() const { return instance_; }
-  InstanceWait& instance_wait() { return instance_wait_; }
+  InstanceWaitGuard& wait_guard() { return wait_guard_; }
 
   struct Changes {
     std::vector<ReleasePtr> releases;  // oldest first; changes of one revision are never split
-    Revision revision = 0;             // the revision from which the next call continues
+    Revision resume_revision = 0;             // the revision from which the next call continues
   };
   // Returns the oldest `limit` changes (all if 0) after the revisions in the watch keys. Includes only those that the
   // caller may see, passed through redact_for_listing(). The cost depends only on the number of changes.
@@ -95,7 +95,7 @@ class Watch {
   WatchTimer timer_;
   std::function<void()> wake_;
   std::optional<Error> error_;
-  InstanceWait instance_wait_;
+  InstanceWaitGuard wait_guard_;
 };
 
 // Waits for the next commit, even if it changes no config. Used like Watch, at the same cost.
@@ -106,9 +106,9 @@ class RevisionWatch {
   RevisionWatch(const RevisionWatch&) = delete;
   RevisionWatch& operator=(const RevisionWatch&) = delete;
 
-  // Like Watch::prepare_wait(). Returns false if this I/O thread has a revision newer than `after_revision`, the
+  // Like Watch::arm_if_unchanged(). Returns false if this I/O thread has a revision newer than `after_revision`, the
   // deadline has passed, the node is stopping, or the session has ended.
-  bool prepare_wait(SteadyTime deadline);
+  bool arm_if_unchanged(SteadyTime deadline);
   auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
   // Returns the latest revision, but at least `after_revision`. Fails if the session has ended.

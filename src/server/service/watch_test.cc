@@ -25,12 +25,12 @@ struct WatchOutcome {
 Task<WatchOutcome> watch(ServiceContext& services, SessionPtr session, std::vector<view::WatchKey> interests,
                          SteadyTime deadline) {
   Watch watch(services, std::move(session), {}, std::move(interests), {});
-  while (watch.prepare_wait(deadline))
+  while (watch.arm_if_unchanged(deadline))
     co_await watch.async_wait();
-  WatchOutcome ended{.refused = watch.error(), .stopping = watch.is_stopping()};
+  WatchOutcome ended{.refused = watch.error(), .stopping = watch.is_server_stopping()};
   if (ended.refused) co_return ended;
   const auto changes = watch.collect_changes();
-  ended.revision = changes.revision;
+  ended.revision = changes.resume_revision;
   for (const ReleasePtr& release : changes.releases) {
     ended.keys.push_back(release->address_text);
     ended.revisions.push_back(release->revision);
@@ -42,13 +42,13 @@ class WatchTest : public testing::Test {
  protected:
   Revision publish(const std::string& key, const std::string& content = "x") {
     const auto change = node.run(
-        service::publish(node.services(), node.admin_context(),
-                         {.address = ConfigAddress::parse(key).value(), .content = content, .format = Format::text}));
+        service::publish_config(node.services(), node.admin_context(),
+                         {.address = ConfigAddress::parse(key).value(), .content = content, .format = ConfigFormat::text}));
     if (!change) throw std::runtime_error(change.error().message);
     return change->revision;
   }
   // A change as a commit delivers it to this thread.
-  static ConfigEvent change(const std::string& key, Revision revision) {
+  static ConfigChangeEvent change(const std::string& key, Revision revision) {
     auto release = std::make_shared<Release>();
     release->address = ConfigAddress::parse(key).value();
     release->address_text = key;
@@ -99,12 +99,12 @@ TEST_F(WatchTest, SeesAChangeBetweenTheResponseAndTheNextRequest) {
               {{.address = "dev/shop/", .is_prefix = true, .after_revision = 0}}, {});
   auto published = publish("dev/shop/default/a", "0");
   for (int i = 1; i <= 20; ++i) {
-    ASSERT_FALSE(watch.prepare_wait(deadline));
+    ASSERT_FALSE(watch.arm_if_unchanged(deadline));
     const auto received = watch.collect_changes();
     ASSERT_THAT(received.releases, testing::SizeIs(1));
     ASSERT_EQ(received.releases[0]->revision, published);
     published = publish("dev/shop/default/" + std::string(i % 2 == 0 ? "a" : "b"), std::to_string(i));
-    watch.advance_to(received.revision);
+    watch.advance_to(received.resume_revision);
   }
 }
 
@@ -138,7 +138,7 @@ TEST_F(WatchTest, SeesAChangeWhileItReadsAgain) {
 TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
   const Revision before = node.view().revision();
-  std::vector<ConfigEvent> events;
+  std::vector<ConfigChangeEvent> events;
   for (int i = 1; i <= 20'000; ++i)
     events.push_back(change("dev/other/default/" + std::to_string(i), before + i));
   const Revision visible = before + 20'001;
@@ -149,7 +149,7 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
               {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
   const SteadyTime deadline = node.clock().now() + minutes(1);
   int turns = 0;
-  while (watch.prepare_wait(deadline)) {
+  while (watch.arm_if_unchanged(deadline)) {
     EXPECT_EQ(node.view().waiter_count(), 0u) << "there is more to look at";
     ++turns;
   }
@@ -157,9 +157,9 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
   const auto received = watch.collect_changes(10);
   ASSERT_EQ(received.releases.size(), 1u);
   EXPECT_EQ(received.releases[0]->revision, visible);
-  EXPECT_EQ(received.revision, visible);
-  watch.advance_to(received.revision);
-  EXPECT_TRUE(watch.prepare_wait(deadline));
+  EXPECT_EQ(received.resume_revision, visible);
+  watch.advance_to(received.resume_revision);
+  EXPECT_TRUE(watch.arm_if_unchanged(deadline));
   EXPECT_EQ(node.view().waiter_count(), 1u);
 }
 
@@ -175,9 +175,9 @@ TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
         node.start([](ServiceContext& services, std::string key, std::vector<RequestContext>& out) -> Task<Revision> {
           Revision last = 0;
           for (std::size_t i = 0; i < out.size(); ++i) {
-            const auto change = co_await service::publish(
+            const auto change = co_await service::publish_config(
                 services, out[i],
-                {.address = ConfigAddress::parse(key).value(), .content = std::to_string(i), .format = Format::text});
+                {.address = ConfigAddress::parse(key).value(), .content = std::to_string(i), .format = ConfigFormat::text});
             last = change.value().revision;
           }
           co_return last;
@@ -213,7 +213,7 @@ TEST_F(WatchTest, ReturnsNothingAfterATimeout) {
 
 TEST_F(WatchTest, EndsAtShutdown) {
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}});
-  cancel_all_waits(node.services());
+  cancel_waiting_requests(node.services());
   EXPECT_TRUE(watching->wait_for_result().stopping);
 }
 
@@ -224,12 +224,12 @@ TEST_F(WatchTest, FreesItsMemoryWhenTheClientDisconnects) {
                          {.address = "dev/", .is_prefix = true, .after_revision = 0}},
                         token);
   EXPECT_EQ(node.view().waiter_count(), 1u);
-  EXPECT_EQ(session->waiter_count(), 1u);
+  EXPECT_EQ(session->change_listener_count(), 1u);
   watching->cancel();
   node.run_until([&] { return watching->done(); });
   EXPECT_TRUE(watching->has_exception());
   EXPECT_EQ(node.view().waiter_count(), 0u);
-  EXPECT_EQ(session->waiter_count(), 0u);
+  EXPECT_EQ(session->change_listener_count(), 0u);
   publish("dev/shop/default/a");
 }
 
@@ -249,14 +249,14 @@ TEST_F(WatchTest, RefusesLongListsWithoutMemory) {
   node.run_until([&] { return first->done(); });
   auto third = start(many);
   EXPECT_FALSE(third->done());
-  cancel_all_waits(node.services());
+  cancel_waiting_requests(node.services());
   EXPECT_TRUE(third->wait_for_result().stopping);
   EXPECT_TRUE(usual->wait_for_result().stopping);
   EXPECT_EQ(node.services().watch_memory.used_bytes, 0u);
 }
 
 TEST(WatchMemory, KeepsRoomForOwnersThatUseLittle) {
-  const auto ann = identity::Owner::from_user("ann"), bob = identity::Owner::from_user("bob");
+  const auto ann = identity::QuotaOwner::from_user("ann"), bob = identity::QuotaOwner::from_user("bob");
   WatchMemoryBudget memory{.max_bytes = 1u << 20};
   {
     WatchMemoryBudget::Reservation first(memory), second(memory);
@@ -340,11 +340,11 @@ TEST_F(WatchTest, ReturnsNothingAtShutdownWithoutPermission) {
   const auto revision = publish("dev/shop/default/a");
   Watch watch(node.services(), node.make_context(node.make_bearer_token("vera")).session, {},
               {{.address = "dev/shop/default/a", .after_revision = revision}}, {});
-  ASSERT_TRUE(watch.prepare_wait(node.clock().now() + minutes(1)));
+  ASSERT_TRUE(watch.arm_if_unchanged(node.clock().now() + minutes(1)));
   node.change_grant("vera", grant, true);
   publish("dev/shop/default/a", "secret");
   node.services().stopping = true;
-  EXPECT_FALSE(watch.prepare_wait(node.clock().now() + minutes(1)));
+  EXPECT_FALSE(watch.arm_if_unchanged(node.clock().now() + minutes(1)));
   ASSERT_TRUE(watch.error());
   EXPECT_EQ(watch.error()->code, Code::permission_denied);
 }
@@ -386,15 +386,15 @@ TEST_F(WatchTest, EndsALimitedResponseWithACompleteRevision) {
   const auto last = publish("dev/shop/default/last");
   Watch watch(node.services(), node.admin_context().session, {},
               {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
-  ASSERT_FALSE(watch.prepare_wait(node.clock().now() + minutes(1)));
+  ASSERT_FALSE(watch.arm_if_unchanged(node.clock().now() + minutes(1)));
   const auto first_part = watch.collect_changes(3);
   EXPECT_EQ(first_part.releases.size(), 11u);
-  EXPECT_EQ(first_part.revision, together);
-  watch.advance_to(first_part.revision);
+  EXPECT_EQ(first_part.resume_revision, together);
+  watch.advance_to(first_part.resume_revision);
   const auto rest = watch.collect_changes(3);
   ASSERT_EQ(rest.releases.size(), 1u);
   EXPECT_EQ(rest.releases[0]->revision, last);
-  EXPECT_EQ(rest.revision, last);
+  EXPECT_EQ(rest.resume_revision, last);
 }
 
 TEST_F(WatchTest, RequiresPermission) {

@@ -25,23 +25,23 @@ std::size_t pool_size(WorkKind kind) {
   // Half of the cores stay free for the I/O threads while one owner is busy.
   static const std::size_t kReadThreads = std::max(default_thread_count() / 2, 2u) - 1 + kReservedReadThreads;
   switch (kind) {
-    case WorkKind::query:
+    case WorkKind::sql_query:
       return WorkerPools::kQueryThreads;
     case WorkKind::scan:
       return WorkerPools::kScanThreads;
-    case WorkKind::password:
-      return WorkerPools::kPasswordThreads;
+    case WorkKind::password_hash:
+      return WorkerPools::kPasswordHashThreads;
     case WorkKind::archive_query:
       return WorkerPools::kArchiveQueryThreads;
     case WorkKind::ldap:
       return WorkerPools::kLdapThreads;
     case WorkKind::fan_out:
       return 4;
-    case WorkKind::read:
+    case WorkKind::config_read:
       return kReadThreads;
     case WorkKind::parse:
     case WorkKind::sso:
-    case WorkKind::outbound:
+    case WorkKind::outbound_request:
     case WorkKind::validate:
       break;
   }
@@ -49,11 +49,11 @@ std::size_t pool_size(WorkKind kind) {
 }
 
 std::size_t max_threads_per_owner(WorkKind kind) {
-  return pool_size(kind) - (kind == WorkKind::read ? kReservedReadThreads : 1);
+  return pool_size(kind) - (kind == WorkKind::config_read ? kReservedReadThreads : 1);
 }
 
 bool is_cpu_bound(WorkKind kind) {
-  return kind == WorkKind::parse || kind == WorkKind::validate || kind == WorkKind::read;
+  return kind == WorkKind::parse || kind == WorkKind::validate || kind == WorkKind::config_read;
 }
 
 // A thread cannot raise its priority again, so each worker has a low-priority companion. It is long-lived, because
@@ -61,7 +61,7 @@ bool is_cpu_bound(WorkKind kind) {
 void run_at_low_priority(const std::function<void()>& work) {
   thread_local std::optional<asio::thread_pool> background;
   try {
-    if (!background) asio::post(background.emplace(1), set_background_priority);
+    if (!background) asio::post(background.emplace(1), set_thread_background_priority);
   } catch (const boost::system::system_error&) {
     return work();
   }
@@ -83,11 +83,11 @@ WorkerPools::WorkerPools() {
     pools_[i] = std::make_unique<asio::thread_pool>(pool_size(static_cast<WorkKind>(i)));
 }
 
-Task<> WorkerPools::run(WorkKind kind, identity::Owner owner, std::function<void()> work, std::stop_token stop,
-                        bool was_queued) {
+Task<> WorkerPools::run(WorkKind kind, identity::QuotaOwner owner, std::function<void()> work, std::stop_token stop,
+                        bool deprioritize) {
   const auto job = std::make_shared<Job>();
   job->key = QueueKey(kind, std::move(owner));
-  job->was_queued = was_queued;
+  job->was_queued = deprioritize;
   job->work = &work;
   std::optional<std::stop_callback<std::function<void()>>> on_stop;
   // The handler `resume` owns the frame of this coroutine, so the references stay valid.

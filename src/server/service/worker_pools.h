@@ -18,21 +18,21 @@
 
 #include "base/async/task.h"
 #include "base/mutex.h"
-#include "server/identity/owner.h"
+#include "server/identity/quota_owner.h"
 
 namespace cc::service {
 
 enum class WorkKind : unsigned char {
-  query,  // SQL queries whose cost is bounded by their result or by one application
+  sql_query,  // SQL queries whose cost is bounded by their result or by one application
   scan,           // work that grows with the installation, at a low priority: searches, comparisons, exports
   parse,          // parsing and comparing documents: up to 100 MiB of memory each
-  password,       // hashing passwords: 19 MiB and some tens of milliseconds each
+  password_hash,       // hashing passwords: 19 MiB and some tens of milliseconds each
   archive_query,  // queries to PostgreSQL, which may be slow
   sso,            // requests to the single sign-on provider, which may be slow
-  outbound,       // requests to servers whose addresses users have configured, which may be slow
+  outbound_request,       // requests to servers whose addresses users have configured, which may be slow
   fan_out,  // queries to other nodes, which may be slow: up to 100 MiB of memory each
   validate,       // checking one small document: usually a few milliseconds
-  read,           // parsing configs and building responses for applications: server/service/response_queue.h
+  config_read,           // parsing configs and building responses for applications: server/service/response_queue.h
   ldap,           // requests to the LDAP directory, which may be slow
 };
 inline constexpr std::size_t kWorkKindCount = 11;
@@ -40,7 +40,7 @@ inline constexpr std::size_t kWorkKindCount = 11;
 // The slots in use in one worker queue of an I/O thread. See WorkerSlot.
 struct WorkerQueueUsage {
   unsigned used_slots = 0;
-  std::map<identity::Owner, unsigned> slots_by_owner;  // only owners that hold slots
+  std::map<identity::QuotaOwner, unsigned> slots_by_owner;  // only owners that hold slots
 };
 
 // Shared by all I/O threads of a node. Thread-safe. Requests normally use it through run_on_worker().
@@ -48,24 +48,24 @@ class WorkerPools {
  public:
   // Threads that run SQL queries: each needs a connection.
   static constexpr std::size_t kQueryThreads = 4, kScanThreads = 2, kArchiveQueryThreads = 4;
-  static constexpr std::size_t kPasswordThreads = 2, kLdapThreads = 4;
+  static constexpr std::size_t kPasswordHashThreads = 2, kLdapThreads = 4;
 
   WorkerPools();
 
   boost::asio::thread_pool& pool(WorkKind kind) { return *pools_[static_cast<std::size_t>(kind)]; }
   // Runs `work`, which must not throw, and resumes on the calling executor. Jobs beyond the owner's share of the
   // threads wait outside the pool, so owners take turns. CPU-bound jobs that had to wait run at low priority; set
-  // `was_queued` if the job has already waited for its owner's jobs elsewhere.
+  // `deprioritize` if the job has already waited for its owner's jobs elsewhere.
   //
   // If `stop` is requested before `work` starts, returns immediately without running it.
-  Task<> run(WorkKind kind, identity::Owner owner, std::function<void()> work, std::stop_token stop = {},
-             bool was_queued = false);
+  Task<> run(WorkKind kind, identity::QuotaOwner owner, std::function<void()> work, std::stop_token stop = {},
+             bool deprioritize = false);
   void join();  // blocks until all jobs are done
 
  private:
   struct Job;
   using JobPtr = std::shared_ptr<Job>;
-  using QueueKey = std::pair<WorkKind, identity::Owner>;
+  using QueueKey = std::pair<WorkKind, identity::QuotaOwner>;
   struct OwnerQueue {
     std::size_t running_count = 0;
     std::list<JobPtr> waiting_jobs;

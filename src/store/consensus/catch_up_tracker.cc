@@ -16,7 +16,7 @@ constexpr int kSearchTimeouts = 5;
 void CatchUpTracker::update(const RaftNode& raft, Connectivity connectivity, SteadyTime now) {
   is_observer_ = raft.is_observer();
   connectivity_ = connectivity;
-  const bool silent = raft.is_stale();
+  const bool silent = raft.has_lost_leader_contact();
   // Cap the elapsed time: a busy or descheduled thread reads no messages, which is no evidence of a missing leader.
   if (updated_at_) leader_search_duration_ += std::min<SteadyTime::duration>(now - *updated_at_, election_timeout_);
   if (!silent) leader_search_duration_ = {};
@@ -56,7 +56,7 @@ void CatchUpTracker::request_read_index(SteadyTime now) {
 bool CatchUpTracker::should_divert_clients(bool is_behind_site_peers, SteadyTime now) const {
   // The first lease comes a moment later. A node that is too far from the leader for one serves all the same.
   if (is_caught_up())
-    return !had_clients_ && !connectivity_.has_lease && leader_found_at_ && now - *leader_found_at_ < election_timeout_;
+    return !had_clients_ && !connectivity_.has_read_lease && leader_found_at_ && now - *leader_found_at_ < election_timeout_;
   // The observers of a site lose and find the voters together, so their clients have no better node.
   if (is_observer_ && had_clients_) return false;
   if (is_observer_ && !connectivity_.can_reach_voter && !leader_found_at_)

@@ -21,7 +21,7 @@ class CatchUpTracker {
 
   struct Connectivity {
     bool can_reach_voter = false, can_reach_quorum = false;  // Counts voters; the quorum includes this node.
-    bool has_lease = false;  // ReadLease::is_up_to_date()
+    bool has_read_lease = false;  // ReadLease::is_up_to_date()
   };
   // Call in every poll while the log is open. Starts a read barrier when the node finds a leader, or regains contact
   // after an election timeout or more.

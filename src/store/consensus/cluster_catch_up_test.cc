@@ -29,7 +29,7 @@ class CatchUpTest : public ClusterTest {
     node.log = open_log(node.options, *node.state_machine);
     ASSERT_TRUE(node.log);
   }
-  bool is_stale(NodeNumber id) { return log(id).is_stale() && log(id).status().stale; }
+  bool is_stale(NodeNumber id) { return log(id).is_local_read_stale() && log(id).status().stale; }
 };
 
 TEST_F(CatchUpTest, ReturningNodeIsStaleUntilItHasWhatItMissed) {
@@ -119,7 +119,7 @@ TEST_F(CatchUpTest, NodeThatReachesAMajorityIsNotReadyWithoutALeader) {
 
 TEST_F(CatchUpTest, SingleNodeNeverWaits) {
   configure_cluster(1);
-  nodes[1].options.secret.clear();
+  nodes[1].options.cluster_secret.clear();
   start_all();
   EXPECT_FALSE(log(1).status().catching_up);
   EXPECT_TRUE(eventually([&] { return !is_stale(1); }));

@@ -22,7 +22,7 @@ TEST_F(ClusterTest, NodeThatLostItsFolderJoinsAgain) {
   stop(lost);
   wipe_data(lost);
   start(lost);
-  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_stale(); }));
+  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_local_read_stale(); }));
   expect_replicas_converge();
 }
 
@@ -38,7 +38,7 @@ TEST_F(ClusterTest, OneOfTwoNodesThatLostItsFolderJoinsAgain) {
     EXPECT_TRUE(eventually([&] { return leader() == 0; })) << "one of two is no majority";
     wipe_data(lost);
     start(lost);
-    EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_stale(); }));
+    EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_local_read_stale(); }));
     expect_replicas_converge();
   }
 }
@@ -230,9 +230,9 @@ TEST_F(ClusterTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
   options.join_existing = true;
   {
     const auto fresh = LogDirectory::open(options.directory, options.node_id);
-    ASSERT_TRUE(fresh && fresh->recover());
+    ASSERT_TRUE(fresh && fresh->recover_if_exists());
     OfflineStorage storage(*fresh);
-    const Member itself_once{.id = 1, .address = options.address, .node_id = 1};
+    const Member itself_once{.member_id = 1, .address = options.advertise_address, .node_id = 1};
     ASSERT_TRUE((*storage).bootstrap({.items = {itself_once}}));
   }
   start(1);
@@ -293,7 +293,7 @@ TEST_F(ClusterTest, NodeThatLostItsFolderFetchesASnapshotFromANewerLeader) {
   stop(1);
   wipe_data(1);
   start(1);
-  EXPECT_TRUE(eventually([&] { return membership(1, 1) == MemberType::voter && !log(1).is_stale(); }));
+  EXPECT_TRUE(eventually([&] { return membership(1, 1) == MemberType::voter && !log(1).is_local_read_stale(); }));
   expect_replicas_converge();
   EXPECT_GE(nodes[1].state_machine->restore_count, 1);
 }

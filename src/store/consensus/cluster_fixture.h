@@ -34,14 +34,14 @@ class ClusterTest : public LogFixture {
     for (NodeNumber id = 1; id <= count; ++id)
       peers.push_back({.id = id, .address = reserve_loopback_endpoint()});
     for (const Peer& peer : peers)
-      configure_node(std::stoi(peer.id.text()), peer.address).peers = peers;
+      configure_node(std::stoi(peer.id.text()), peer.address).initial_peers = peers;
   }
   Options& configure_node(NodeNumber id, const std::string& address) {
     Options& options = nodes[id].options;
     options.directory = temp_dir.path() / std::to_string(id);
     options.node_id = id;
-    options.address = address;
-    options.secret = "the secret of this group, which is long enough";
+    options.advertise_address = address;
+    options.cluster_secret = "the secret of this group, which is long enough";
     options.election_timeout = milliseconds(300);
     options.heartbeat_interval = milliseconds(50);
     options.min_free_bytes = 0;
@@ -101,7 +101,7 @@ class ClusterTest : public LogFixture {
   // Returns how often the node applied each command. A retried proposal can be applied more than once.
   std::map<std::string, int> command_counts(NodeNumber id) {
     std::map<std::string, int> counts;
-    for (const auto& [index, command] : nodes[id].state_machine->commands())
+    for (const auto& [index, command] : nodes[id].state_machine->committed_commands())
       ++counts[command];
     return counts;
   }
@@ -119,7 +119,7 @@ class ClusterTest : public LogFixture {
     }
     for (auto& [id, node] : nodes) {
       if (!node.log) continue;
-      EXPECT_EQ(node.state_machine->commands(), nodes[leader_id].state_machine->commands()) << "node " << id;
+      EXPECT_EQ(node.state_machine->committed_commands(), nodes[leader_id].state_machine->committed_commands()) << "node " << id;
     }
   }
 

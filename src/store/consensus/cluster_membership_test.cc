@@ -65,18 +65,18 @@ TEST_F(ClusterTest, VotersWaitForAnObserverOnlyIfBothNameTheSameSite) {
   configure_node(2, reserve_loopback_endpoint()).join_existing = true;
   start(2);
   ASSERT_TRUE(change_membership(
-      1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = nodes[2].options.address}));
+      1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = nodes[2].options.advertise_address}));
   // The observer is current only after the two have exchanged reports.
-  ASSERT_TRUE(eventually([&] { return log(2).status().members.size() == 2 && !log(2).is_stale(); }));
+  ASSERT_TRUE(eventually([&] { return log(2).status().members.size() == 2 && !log(2).is_local_read_stale(); }));
   expect_replicas_converge();
-  EXPECT_EQ(log(1).propagated_index(), kWaitsForNobody);
+  EXPECT_EQ(log(1).site_propagated_index(), kWaitsForNobody);
 
   for (const NodeNumber id : {1, 2}) {
     stop(id);
     nodes[id].options.site = "here";
   }
   start_all();
-  EXPECT_TRUE(eventually([&] { return log(1).propagated_index() != kWaitsForNobody; }));
+  EXPECT_TRUE(eventually([&] { return log(1).site_propagated_index() != kWaitsForNobody; }));
 }
 
 TEST_F(ClusterTest, FollowerRemovesTheLeader) {
@@ -184,7 +184,7 @@ TEST_F(ClusterTest, FindsAMovedNode) {
   const NodeNumber moved = find_follower();
   stop(moved);
   const std::string address = reserve_loopback_endpoint();
-  nodes[moved].options.address = address;
+  nodes[moved].options.advertise_address = address;
   start(moved);
   const auto is_known = [&](NodeNumber to) {
     return std::ranges::count(log(to).status().members, address, &Status::MemberStatus::address) == 1;
@@ -196,7 +196,7 @@ TEST_F(ClusterTest, FindsAMovedNode) {
 }
 
 TEST_F(ClusterTest, SingleNodeMovesAndOthersAreAdded) {
-  configure_node(1, "127.0.0.1:7848").secret.clear();
+  configure_node(1, "127.0.0.1:7848").cluster_secret.clear();
   start(1);
   ASSERT_TRUE(propose_async(log(1), "alone").get());
   stop(1);
@@ -206,7 +206,7 @@ TEST_F(ClusterTest, SingleNodeMovesAndOthersAreAdded) {
   second.join_existing = true;
   start(2);
   ASSERT_TRUE(
-      change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = second.address}));
+      change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = second.advertise_address}));
   EXPECT_TRUE(eventually([&] { return membership(1, 2) == MemberType::voter; }));
   expect_replicas_converge();
 }
@@ -232,8 +232,8 @@ TEST_F(ClusterTest, RejectsANodeOfAGroupWithoutASecret) {
   expect_replicas_converge();
   stop(2);
   Options options = nodes[2].options;
-  options.secret.clear();
-  options.peers.clear();
+  options.cluster_secret.clear();
+  options.initial_peers.clear();
   FakeStateMachine state_machine(temp_dir.path() / "2.state");
   const auto rejected = Log::open(options, state_machine);
   ASSERT_FALSE(rejected);

@@ -19,19 +19,19 @@ TEST_F(ClusterTest, FormAutomatically) {
   configure_cluster(3);
   start(2);
   EXPECT_EQ(log(2).status().role, Role::follower);
-  EXPECT_TRUE(log(2).is_stale());
+  EXPECT_TRUE(log(2).is_local_read_stale());
   EXPECT_EQ(log(2).status().last_index, 0u) << "it cannot know whether the group exists already";
-  EXPECT_THAT(log(2).status().wait_reason, AllOf(HasSubstr("node 1 at"), HasSubstr("node 3 at")));
+  EXPECT_THAT(log(2).status().bootstrap_wait_reason, AllOf(HasSubstr("node 1 at"), HasSubstr("node 3 at")));
   start(3);
-  EXPECT_TRUE(eventually([&] { return !log(2).status().wait_reason.contains("node 3 at"); }));
-  EXPECT_THAT(log(2).status().wait_reason, HasSubstr("node 1 at"));
+  EXPECT_TRUE(eventually([&] { return !log(2).status().bootstrap_wait_reason.contains("node 3 at"); }));
+  EXPECT_THAT(log(2).status().bootstrap_wait_reason, HasSubstr("node 1 at"));
   start(1);
   wait_for_leader();
   expect_replicas_converge();
   for (NodeNumber id = 1; id <= 3; ++id) {
     EXPECT_EQ(log(id).status().members.size(), 3u);
-    EXPECT_TRUE(eventually([&] { return !log(id).is_stale(); }));
-    EXPECT_EQ(log(id).status().wait_reason, "");
+    EXPECT_TRUE(eventually([&] { return !log(id).is_local_read_stale(); }));
+    EXPECT_EQ(log(id).status().bootstrap_wait_reason, "");
   }
 }
 
@@ -122,7 +122,7 @@ TEST_F(ClusterTest, ElectsTheNextLeaderWithoutTheElectionTimeout) {
   for (const NodeNumber id : {2, 3}) {
     const auto response = propose_async(log(id), "after").get();
     EXPECT_TRUE(response) << response.error().message;
-    EXPECT_TRUE(eventually([&] { return !log(id).is_stale(); }));
+    EXPECT_TRUE(eventually([&] { return !log(id).is_local_read_stale(); }));
   }
 }
 
@@ -147,12 +147,12 @@ TEST_F(ClusterTest, AcceptsNothingWithoutAMajorityAndReadsAreStale) {
   propose_many(log(last), 0, 10);
   for (auto& [id, node] : nodes)
     if (id != last) stop(id);
-  EXPECT_TRUE(eventually([&] { return log(last).is_stale(); }));
+  EXPECT_TRUE(eventually([&] { return log(last).is_local_read_stale(); }));
   EXPECT_EQ(read_barrier(last, milliseconds(100)).error().code, Code::unavailable);
   std::promise<Result<std::string>> responded;
   log(last).propose("lost", milliseconds(100), [&](auto response) { responded.set_value(std::move(response)); });
   EXPECT_EQ(responded.get_future().get().error().code, Code::unavailable);
-  EXPECT_EQ(nodes[last].state_machine->commands().size(), 10u) << "what it has it still serves";
+  EXPECT_EQ(nodes[last].state_machine->committed_commands().size(), 10u) << "what it has it still serves";
   start_all();
   expect_replicas_converge();
 }
@@ -264,7 +264,7 @@ TEST_F(ClusterTest, RefusedRequestsAreRepeatedAfterLongerPauses) {
 
 TEST_F(ClusterTest, DoesNotFormWithDifferentPeers) {
   configure_cluster(2);
-  nodes[2].options.peers.push_back({.id = 3, .address = "127.0.0.1:1"});
+  nodes[2].options.initial_peers.push_back({.id = 3, .address = "127.0.0.1:1"});
   start_all();
   std::this_thread::sleep_for(milliseconds(1000));  // can only make the test pass wrongly
   EXPECT_EQ(leader(), 0);

@@ -52,7 +52,7 @@ class ClusterTrustTest : public ClusterTest {
     }
     start_all();
     ASSERT_TRUE(
-        change_membership(wait_for_leader(), {MembershipChange::Kind::add_observer, 4, nodes[4].options.address}));
+        change_membership(wait_for_leader(), {MembershipChange::Kind::add_observer, 4, nodes[4].options.advertise_address}));
     expect_all_to_follow();
   }
 
@@ -67,8 +67,8 @@ class ClusterTrustTest : public ClusterTest {
   std::unique_ptr<TestNode> take_the_observer() {
     stop(4);
     const Options& stolen = nodes[4].options;
-    auto attacker = std::make_unique<TestNode>(4, stolen.address,
-                                               NetworkOptions{.secret = stolen.secret,
+    auto attacker = std::make_unique<TestNode>(4, stolen.advertise_address,
+                                               NetworkOptions{.cluster_secret = stolen.cluster_secret,
                                                               .tls_certificate_file = stolen.tls_certificate_file,
                                                               .tls_key_file = stolen.tls_key_file,
                                                               .tls_ca_file = stolen.tls_ca_file});
@@ -76,7 +76,7 @@ class ClusterTrustTest : public ClusterTest {
     attacker->info.command_versions = {};
     attacker->info.bootstrapped = true;
     attacker->start();
-    (*attacker)->set_peers(nodes[1].options.peers);
+    (*attacker)->set_peers(nodes[1].options.initial_peers);
     return attacker;
   }
 
@@ -93,7 +93,7 @@ class ClusterTrustTest : public ClusterTest {
   // Sends the messages, and then a request for a vote. Returns the reply, which comes after the voter has read all.
   Result<std::string> attack(TestNode& attacker, NodeNumber voter, const std::vector<std::string>& messages) {
     const LeaderRequest promotion{.kind = LeaderRequest::Kind::change_membership,
-                                  .id = ++requests_,
+                                  .request_id = ++requests_,
                                   .timeout = kRequestTimeout,
                                   .membership_change = {.kind = MembershipChange::Kind::promote, .node_id = 4}};
     std::optional<Result<std::string>> outcome;
@@ -101,7 +101,7 @@ class ClusterTrustTest : public ClusterTest {
       for (const std::string& bytes : std::exchange(attacker.messages[voter], {})) {
         const DecodedMessage received = decode_message(bytes).value();
         const auto* reply = std::get_if<consensus::LeaderResponse>(&received.content);
-        if (reply != nullptr && reply->id == promotion.id) outcome = reply->result;
+        if (reply != nullptr && reply->request_id == promotion.request_id) outcome = reply->result;
       }
       return outcome.has_value();
     };
@@ -109,7 +109,7 @@ class ClusterTrustTest : public ClusterTest {
       for (const std::string& message : messages)
         attacker->send(voter, message);
       attacker->send(voter, encode(promotion));
-      return attacker.wait_briefly_until(has_reply);
+      return attacker.wait_with_short_timeout(has_reply);
     }));
     return outcome.value_or("");
   }
@@ -128,7 +128,7 @@ TEST_F(ClusterTrustTest, ObserverCannotActAsAVoter) {
   const MemberId own = attacker->info.member_id;
   for (NodeNumber voter = 1; voter <= 3; ++voter) {
     const MemberId to = member_id(*attacker, voter), other = member_id(*attacker, voter % 3 + 1);
-    std::vector<std::string> messages{encode(VoterList{.members_index = 1'000'000, .nodes = {4}})};
+    std::vector<std::string> messages{encode(VoterList{.membership_log_index = 1'000'000, .nodes = {4}})};
     for (const RaftType type : {kPropose, kAppend, kAppendResponse, kRequestVote, kSnapshot, kHeartbeat,
                                 kHeartbeatResponse, kTransferLeader, kTimeoutNow, kReadIndex}) {
       for (const MemberId from : {own, other}) {
@@ -168,7 +168,7 @@ TEST_F(ClusterTrustTest, CertificateForbidsAVoteAlsoAfterARefusedHello) {
   claimed.restore_id = 2;  // a node cannot come from two restores
   (*attacker)->set_local_info(claimed);
   ASSERT_TRUE(attacker->wait_until([&]() REQUIRES(attacker->mutex) {
-    return std::ranges::all_of(nodes[1].options.peers, [&](const Peer& voter) REQUIRES(attacker->mutex) {
+    return std::ranges::all_of(nodes[1].options.initial_peers, [&](const Peer& voter) REQUIRES(attacker->mutex) {
       return std::ranges::any_of(attacker->rejections,
                                  [&](const auto& rejection) { return rejection.first.id == voter.id; });
     });
@@ -187,8 +187,8 @@ TEST_F(ClusterTrustTest, ObserverCannotMakeAVoterDiscardItsState) {
           .value();
   expect_all_to_follow();
   const auto attacker = take_the_observer();
-  const IndexedHash forged{.index = nodes[1].state_machine->commands().back().first, .hash = 12345};
-  EXPECT_FALSE(attack(*attacker, 1, {encode(StateHashReport{.applied = forged, .confirmed = forged})}));
+  const IndexedHash forged{.index = nodes[1].state_machine->committed_commands().back().first, .hash = 12345};
+  EXPECT_FALSE(attack(*attacker, 1, {encode(StateHashReport{.last_applied = forged, .quorum_confirmed = forged})}));
   EXPECT_TRUE(eventually([&] { return !log(1).status().diverged_members.empty(); }));
   stop(1);
   EXPECT_FALSE(outvoted);

@@ -89,12 +89,12 @@ void CommitPipeline::track_in_flight(std::vector<Proposal> batch, Index first_in
   }
 }
 
-std::vector<Proposal> CommitPipeline::reclaim_in_flight(const Error& error) {
+std::vector<Proposal> CommitPipeline::abort_in_flight(const Error& error_for_peers) {
   std::vector<Proposal> local;
   std::vector<Proposal> from_peer;
   for (auto& [index, proposal] : std::exchange(in_flight_, {}))
     (proposal.from_peer ? from_peer : local).push_back(std::move(proposal));
-  proposals_.reject(std::move(from_peer), error);
+  proposals_.reject(std::move(from_peer), error_for_peers);
   return local;
 }
 
@@ -121,14 +121,14 @@ std::unexpected<Error> CommitPipeline::log_mismatch_error(const LocalizedMessage
 Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command) {
   if (index < recovered_position_.index) return {};
   if (index == recovered_position_.index) {
-    log_matches_ = crc32(command) == recovered_position_.crc;
+    log_matches_ = crc32(command) == recovered_position_.command_crc;
     if (!log_matches_) return log_mismatch_error(errors::RaftLocationLog{}, index);
     return {};
   }
   // Must be checked before anything is applied: afterwards the state would seem to belong to this log.
   if (!log_matches_) return log_mismatch_error(errors::RaftLocationLog{}, index);
   // The commands before this one were acknowledged, and must not be rolled back with it again.
-  if (index == failed_index_) TRYV(commit());
+  if (index == failed_index_) TRYV(commit_transaction());
   CommittedEntry& entry = committed_entries_.emplace_back(index, std::string(command), std::nullopt);
   committed_bytes_ += command.size();
   // Matching by index alone is safe: proposals are reclaimed when this node loses leadership, before another leader's
@@ -144,21 +144,21 @@ bool CommitPipeline::is_full() const {
   return committed_entries_.size() >= kMaxUncommitted || committed_bytes_ >= kMaxBytesUncommitted;
 }
 
-Result<> CommitPipeline::restore(const SnapshotReference& reference, bool verified) {
-  TRYV(commit());
+Result<> CommitPipeline::restore(const SnapshotReference& reference, bool checksum_verified) {
+  TRYV(commit_transaction());
   const StateMachine::AppliedPosition current = state_machine_.last_applied();
   if (current.index > reference.last_applied.index) return {};
   if (current.index == reference.last_applied.index) {
-    log_matches_ = current.crc == reference.last_applied.crc;
+    log_matches_ = current.command_crc == reference.last_applied.command_crc;
     if (!log_matches_) return log_mismatch_error(errors::RaftLocationSnapshot{}, current.index);
     return {};
   }
   const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
-  if (!verified) TRYV(snapshots_.verify(snapshots_.file_path(reference), reference));
+  if (!checksum_verified) TRYV(snapshots_.verify(snapshots_.file_path(reference), reference));
   TRYV(record_if_failed(state_machine_.restore(snapshots_.file_path(reference))));
   reset();
   if (recovered_position_.index != reference.last_applied.index ||
-      recovered_position_.crc != reference.last_applied.crc) {
+      recovered_position_.command_crc != reference.last_applied.command_crc) {
     return fail(errors::SnapshotDoesNotMatchLog{.file = snapshots_.file_path(reference).string()});
   }
   log_matches_ = true;
@@ -167,7 +167,7 @@ Result<> CommitPipeline::restore(const SnapshotReference& reference, bool verifi
 }
 
 Result<std::unique_ptr<StateMachine::Snapshot>> CommitPipeline::begin_snapshot() {
-  TRYV(commit());
+  TRYV(commit_transaction());
   TRY(auto snapshot, state_machine_.begin_snapshot());
   // The log up to the snapshot will be removed, so the snapshot must have everything that was applied.
   if (snapshot->last_applied().index != applied_index_) {
@@ -270,7 +270,7 @@ Result<> CommitPipeline::apply_and_deliver() {
   proposals_.release_capacity(start_times.size(), bytes);
   delivered_index_.store(applied_index_, std::memory_order_release);
   auto delivered =
-      record_if_failed(state_machine_.deliver([delivery, deliveries = delivery_tracker_, last_index = applied_index_] {
+      record_if_failed(state_machine_.deliver_to_readers([delivery, deliveries = delivery_tracker_, last_index = applied_index_] {
         deliveries->mark_finished(last_index);
         for (AppliedProposal& item : delivery->proposals)
           item.proposal.on_response(std::move(item.result), item.index);
@@ -300,7 +300,7 @@ Result<> CommitPipeline::apply_and_deliver() {
   return {};
 }
 
-Result<> CommitPipeline::commit() {
+Result<> CommitPipeline::commit_transaction() {
   TRYV(apply_and_deliver());
   if (uncommitted_count_ == 0) return {};
   {
@@ -313,7 +313,7 @@ Result<> CommitPipeline::commit() {
   return {};
 }
 
-SteadyTime CommitPipeline::commit_deadline() const {
+SteadyTime CommitPipeline::transaction_commit_deadline() const {
   if (uncommitted_count_ == 0) return SteadyTime::max();
   if (uncommitted_count_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted ||
       last_batch_bytes_ >= kLargeBatchBytes)
@@ -321,7 +321,7 @@ SteadyTime CommitPipeline::commit_deadline() const {
   return std::min(batch_finished_at_ + kIdleCommitDelay, transaction_started_at_ + kMaxTransactionAge);
 }
 
-std::size_t CommitPipeline::roll_back(const Error& error) {
+std::size_t CommitPipeline::roll_back_and_reject_proposals(const Error& error) {
   state_machine_.roll_back();
   failed_ = false;
   std::vector<Proposal> lost;

@@ -42,8 +42,8 @@ class CommitPipeline {
   void track_in_flight(std::vector<Proposal> batch,
                        Index first_index);
   // Gives up the proposals in flight, whose outcome is unknown, for example after losing leadership. Returns the local
-  // ones so that they can be proposed again, and fails those of other nodes with `error`.
-  std::vector<Proposal> reclaim_in_flight(const Error& error);
+  // ones so that they can be proposed again, and fails those of other nodes with `error_for_peers`.
+  std::vector<Proposal> abort_in_flight(const Error& error_for_peers);
   std::size_t in_flight_count() const { return in_flight_.size(); }
 
   // --- committed entries ---
@@ -52,10 +52,10 @@ class CommitPipeline {
   // Queues the next committed command, unless the state already contains it. Fails with `corruption` if the state
   // belongs to another log.
   Result<> enqueue_committed(Index index, std::string_view command);
-  // Returns true if so many entries are queued that commit() should not wait for the end of the poll.
+  // Returns true if so many entries are queued that commit_transaction() should not wait for the end of the poll.
   bool is_full() const;
-  // Restores the state machine from the snapshot if that is newer. Blocks. Verifies the file first, unless `verified`.
-  Result<> restore(const SnapshotReference& reference, bool verified);
+  // Restores the state machine from the snapshot if that is newer. Blocks. Verifies the file first, unless `checksum_verified`.
+  Result<> restore(const SnapshotReference& reference, bool checksum_verified);
   // Commits the open transaction and captures the resulting state.
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot();
   // Fails with `corruption` if the state cannot belong to the newly opened log, which ends at `last_index`.
@@ -65,11 +65,11 @@ class CommitPipeline {
   // --- the state machine ---
   // Applies the committed commands and delivers them.
   Result<> apply_and_deliver();
-  // Like apply_and_deliver(), but also commits the transaction. After an error, both fail until roll_back().
-  Result<> commit();
-  // Returns when to call commit(): after a short idle period, or once the transaction is large or old. Returns
+  // Like apply_and_deliver(), but also commits the transaction. After an error, both fail until roll_back_and_reject_proposals().
+  Result<> commit_transaction();
+  // Returns when to call commit_transaction(): after a short idle period, or once the transaction is large or old. Returns
   // SteadyTime::max() if no transaction is open.
-  SteadyTime commit_deadline() const;
+  SteadyTime transaction_commit_deadline() const;
   Index applied_index() const { return applied_index_; }
   // Returns the latest entry, command or not, whose delivery has finished. Valid after apply_and_deliver().
   Index visible_index() const;
@@ -78,12 +78,12 @@ class CommitPipeline {
   void notify_when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback);
   void expire_waiters(SteadyTime now);
   // Records that every command up to `index` has been enqueued, so that nobody waits for entries that are not commands.
-  void advance_processed_index(Index index) { processed_index_ = std::max(processed_index_, index); }
+  void mark_enqueued_through(Index index) { processed_index_ = std::max(processed_index_, index); }
   bool has_failed() const { return failed_; }
   StateHashChecker& hash_checker() { return hash_checker_; }
 
   // Rolls the machine back and rejects all undelivered proposals. Returns their number.
-  std::size_t roll_back(const Error& error);
+  std::size_t roll_back_and_reject_proposals(const Error& error);
 
   // Returns the latest command whose delivery has started. Thread-safe.
   Index delivered_index() const { return delivered_index_.load(std::memory_order_acquire); }
@@ -142,7 +142,7 @@ class CommitPipeline {
   Index applied_index_ = 0;    // last index in the machine's state, including its open transaction
   Index processed_index_ = 0;  // like applied_index_, but includes entries that are not commands
   StateMachine::AppliedPosition recovered_position_;  // The state machine's position at the last reset().
-  bool failed_ = false;                               // the machine failed: only roll_back() is allowed
+  bool failed_ = false;                               // the machine failed: only roll_back_and_reject_proposals() is allowed
   bool delivery_pending_ = false;  // apply_and_deliver() is needed after a failure, even without new commands
   Index failed_index_ = 0;         // the entry that the machine could not apply
   bool log_matches_ = false;       // the entry that the machine applied last was found in the log

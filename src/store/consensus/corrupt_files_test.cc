@@ -45,7 +45,7 @@ TEST_F(RecoveryTest, RebuildsAMissingStateFromTheLog) {
   FakeStateMachine state_machine;
   auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  ASSERT_EQ(state_machine.commands().size(), 100u);
+  ASSERT_EQ(state_machine.committed_commands().size(), 100u);
   EXPECT_EQ(applied_commands(state_machine).back(), "command 99");
 }
 
@@ -60,7 +60,7 @@ TEST_F(RecoveryTest, DoesNotApplyEntriesAgain) {
   ASSERT_TRUE(log);
   EXPECT_TRUE(propose_async(*log, "new").get());
   ASSERT_TRUE(log->flush());
-  EXPECT_EQ(state_machine.commands().size(), 101u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 101u);
 }
 
 TEST_F(RecoveryTest, UpdatesAStateThatIsBehind) {
@@ -73,10 +73,10 @@ TEST_F(RecoveryTest, UpdatesAStateThatIsBehind) {
     propose_many(*log, 100, 50);
   }
   FakeStateMachine state_machine(temp_dir.path() / "old");
-  ASSERT_EQ(state_machine.commands().size(), 100u);
+  ASSERT_EQ(state_machine.committed_commands().size(), 100u);
   auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  ASSERT_EQ(state_machine.commands().size(), 150u);
+  ASSERT_EQ(state_machine.committed_commands().size(), 150u);
   EXPECT_EQ(applied_commands(state_machine).back(), "command 149");
 }
 
@@ -93,7 +93,7 @@ TEST_F(RecoveryTest, RejectsAStateAheadOfTheLogWithAnExplanation) {
   const Error error = expect_open_error(options_for(temp_dir.path() / "old"), state_machine);
   EXPECT_EQ(error.code, Code::corruption);
   EXPECT_THAT(error.message, HasSubstr("restore"));
-  EXPECT_EQ(state_machine.commands().size(), 20u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 20u);
 }
 
 TEST_F(RecoveryTest, RejectsAStateWithoutALog) {
@@ -200,7 +200,7 @@ class TornWrite : public RecoveryTest {
     {
       auto log = open_log(options_for(image), state_machine);
       ASSERT_TRUE(log);
-      EXPECT_EQ(state_machine.commands().size(), count);
+      EXPECT_EQ(state_machine.committed_commands().size(), count);
       EXPECT_TRUE(propose_async(*log, "next").get());
     }
     FakeStateMachine again;

@@ -141,7 +141,7 @@ TEST_P(CrashTest, LosesAndRepeatsNoAcknowledgedCommand) {
     auto log = Log::open(options_in(directory.path(), mix.snapshot_after, mix.copied_state), state_machine);
     ASSERT_TRUE(log) << log.error().message << " in round " << round;
     std::vector<std::uint64_t> done;
-    for (const auto& [index, command] : state_machine.commands()) {
+    for (const auto& [index, command] : state_machine.committed_commands()) {
       done.push_back(std::strtoull(command.c_str(), nullptr, 10));
     }
     const std::set<std::uint64_t> once(done.begin(), done.end());

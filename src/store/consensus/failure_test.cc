@@ -38,7 +38,7 @@ TEST_F(FailureTest, RetriesACommandThatCannotBeApplied) {
   ASSERT_TRUE(eventually([&] { return state_machine.rollback_count >= 3; }));  // it keeps trying
   EXPECT_THAT(log->status().error, HasSubstr("the moon is full"));
   EXPECT_EQ(log->status().role, Role::unavailable);
-  EXPECT_FALSE(log->is_stale()) << "no other node acknowledges anything";
+  EXPECT_FALSE(log->is_local_read_stale()) << "no other node acknowledges anything";
   expect_unavailable(propose_async(*log, "meanwhile").get(), HasSubstr("the moon is full"));
   broken = false;
   ASSERT_TRUE(propose_until_accepted(*log, "after"));
@@ -125,7 +125,7 @@ TEST_F(FailureTest, AnswersAllPendingProposalsWhenTheLogStops) {
   EXPECT_LT(accepted, 3000u);
   broken = false;
   ASSERT_TRUE(propose_until_accepted(*log, "healed"));
-  EXPECT_GT(state_machine.commands().size(), accepted);
+  EXPECT_GT(state_machine.committed_commands().size(), accepted);
 }
 
 TEST_F(FailureTest, ShutsDownDuringAFailure) {
@@ -137,7 +137,7 @@ TEST_F(FailureTest, ShutsDownDuringAFailure) {
   ASSERT_TRUE(log);
   EXPECT_FALSE(propose_async(*log, "x").get());
   log.reset();
-  EXPECT_EQ(state_machine.commands().size(), 0u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 0u);
 }
 
 TEST_F(FailureTest, RejectsProposalsBeforeTheDiskIsFull) {

@@ -21,17 +21,17 @@ namespace cc::consensus {
 // Tests may read it while the log thread applies. With a file, committed batches survive kill -9.
 class FakeStateMachine final : public StateMachine {
  public:
-  using Command = std::pair<Index, std::string>;
+  using IndexedCommand = std::pair<Index, std::string>;
 
   explicit FakeStateMachine(Path file = {}) : file_(std::move(file)) {
     if (const auto content = read_file(file_); content && !file_.empty()) load(*content);
   }
 
-  std::vector<Command> commands() const {
+  std::vector<IndexedCommand> committed_commands() const {
     const MutexLock lock(mutex_);
     return committed_;
   }
-  std::vector<std::size_t> batch_sizes() const {  // number of commands in each deliver()
+  std::vector<std::size_t> batch_sizes() const {  // number of commands in each deliver_to_readers()
     const MutexLock lock(mutex_);
     return batch_sizes_;
   }
@@ -42,7 +42,7 @@ class FakeStateMachine final : public StateMachine {
 
   std::function<Result<>(std::string_view command)> on_apply = [](auto) { return Result<>{}; };
   std::function<Result<>()> on_deliver = [] { return Result<>{}; };
-  // Runs the callback of deliver() when the readers have what was delivered.
+  // Runs the callback of deliver_to_readers() when the readers have what was delivered.
   std::function<void(std::move_only_function<void()> callback)> on_delivered = [](auto callback) { callback(); };
   std::function<Result<>()> on_commit = [] { return Result<>{}; };
   std::function<Result<>()> on_write_snapshot = [] { return Result<>{}; };
@@ -57,7 +57,7 @@ class FakeStateMachine final : public StateMachine {
 
   bool is_allowed_on_full_disk(std::string_view command) const override { return command.starts_with("essential"); }
 
-  std::optional<std::string> correct_command_time(std::string_view command, Timestamp) const override {
+  std::optional<std::string> restamp_command(std::string_view command, Timestamp) const override {
     return command == "late" ? std::optional<std::string>("on time") : std::nullopt;
   }
 
@@ -67,14 +67,14 @@ class FakeStateMachine final : public StateMachine {
     return "did " + std::string(command.substr(0, 64));
   }
 
-  Result<> deliver(std::move_only_function<void()> callback) override {
+  Result<> deliver_to_readers(std::move_only_function<void()> on_visible) override {
     TRYV(record_if_failed(on_deliver()));
     {
       const MutexLock lock(mutex_);
       batch_sizes_.push_back(pending_.size() - delivered_count_);
     }
     delivered_count_ = pending_.size();
-    on_delivered(std::move(callback));
+    on_delivered(std::move(on_visible));
     return {};
   }
 
@@ -107,7 +107,7 @@ class FakeStateMachine final : public StateMachine {
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override {
     class FakeSnapshot final : public Snapshot {
      public:
-      FakeSnapshot(std::vector<Command> commands, std::function<Result<>()> before_write, Path state_file)
+      FakeSnapshot(std::vector<IndexedCommand> commands, std::function<Result<>()> before_write, Path state_file)
           : commands_(std::move(commands)),
             before_write_(std::move(before_write)),
             state_file_(std::move(state_file)) {}
@@ -117,17 +117,17 @@ class FakeStateMachine final : public StateMachine {
         TRYV(before_write_());
         return write_file(file, encode(commands_));
       }
-      Result<> sync_in_place() override {
+      Result<> sync_live_state_file() override {
         TRYV(before_write_());
         return state_file_.empty() ? fail(Code::internal, "the machine has no file") : sync_file(state_file_);
       }
 
      private:
-      std::vector<Command> commands_;
+      std::vector<IndexedCommand> commands_;
       std::function<Result<>()> before_write_;
       Path state_file_;
     };
-    return std::make_unique<FakeSnapshot>(commands(), on_write_snapshot, file_);
+    return std::make_unique<FakeSnapshot>(committed_commands(), on_write_snapshot, file_);
   }
 
   Result<> restore(const Path& file) override {
@@ -148,13 +148,13 @@ class FakeStateMachine final : public StateMachine {
     return outcome;
   }
 
-  static AppliedPosition last_position(const std::vector<Command>& commands) {
+  static AppliedPosition last_position(const std::vector<IndexedCommand>& commands) {
     if (commands.empty()) return {};
     return {commands.back().first, crc32(commands.back().second)};
   }
 
   // A record: length and checksum of what follows; then index, length and bytes of each command.
-  static std::string encode(const std::vector<Command>& commands) {
+  static std::string encode(const std::vector<IndexedCommand>& commands) {
     std::string body;
     char number[8];
     for (const auto& [index, command] : commands) {
@@ -170,7 +170,7 @@ class FakeStateMachine final : public StateMachine {
   }
 
   // Appends the commands of all complete records, and returns the size of these records in bytes.
-  static std::size_t decode(std::string_view bytes, std::vector<Command>& out) {
+  static std::size_t decode(std::string_view bytes, std::vector<IndexedCommand>& out) {
     std::size_t offset = 0;
     while (bytes.size() - offset >= 8) {
       const std::size_t length = get_little_endian<std::uint32_t>(bytes.substr(offset));
@@ -194,11 +194,11 @@ class FakeStateMachine final : public StateMachine {
   }
 
   const Path file_;
-  std::vector<Command> pending_;  // The commands in the open transaction.
+  std::vector<IndexedCommand> pending_;  // The commands in the open transaction.
   std::size_t delivered_count_ = 0;  // number of delivered commands among them
   bool failed_ = false;
   mutable Mutex mutex_;
-  std::vector<Command> committed_ GUARDED_BY(mutex_);
+  std::vector<IndexedCommand> committed_ GUARDED_BY(mutex_);
   std::vector<std::size_t> batch_sizes_ GUARDED_BY(mutex_);
   std::vector<std::size_t> transaction_sizes_ GUARDED_BY(mutex_);
 };

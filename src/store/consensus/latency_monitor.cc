@@ -119,7 +119,7 @@ Latencies LatencyMonitor::max_latencies() const {
 
 // The best times of this node are compared with the worst of the others. So when all disks become slow together, the
 // node that notices it first does not take the others for fast.
-void LatencyMonitor::compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size) {
+void LatencyMonitor::update_slow_status(const std::vector<VoterStats>& peers, std::size_t quorum_size) {
   Latencies local{.write = write_latencies_.min(), .apply = transaction_latencies_.min()};
   if (slow_)
     local = {.write = write_latencies_.samples[0],
@@ -174,8 +174,8 @@ std::optional<PendingWork> LatencyMonitor::oldest_pending_work(SteadyTime now) c
                      .age = std::chrono::floor<std::chrono::milliseconds>(std::max(now, oldest) - oldest)};
 }
 
-bool LatencyMonitor::is_stalled(const std::optional<PendingWork>& oldest) const {
-  return oldest && oldest->age > kTimeoutsUntilStalled * timeout_;
+bool LatencyMonitor::is_stalled(const std::optional<PendingWork>& oldest_work) const {
+  return oldest_work && oldest_work->age > kTimeoutsUntilStalled * timeout_;
 }
 
 bool LatencyMonitor::is_disk_hung(SteadyTime now) const {

@@ -28,7 +28,7 @@ class LatencyMonitor {
   LatencyMonitor(const Clock& clock, const Options& options);
 
   // --- measurement ---
-  void on_poll_started() { last_active_at_ = clock_.now(); }
+  void on_event_loop_iteration() { last_active_at_ = clock_.now(); }
   // A probe measures the disk while there is nothing to append. One write of each kind can be in progress.
   enum class WriteKind { append, probe };
   // For an append, `last_index` is the last entry being written.
@@ -57,15 +57,15 @@ class LatencyMonitor {
     Index delivered_index = 0;
     Latencies max_latencies;
   };
-  // Updates is_slow(). `peers` are the other voters that have reported recently.
-  void compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size);
-  bool is_slow() const { return slow_; }
+  // Updates is_slower_than_peers(). `peers` are the other voters that have reported recently.
+  void update_slow_status(const std::vector<VoterStats>& peers, std::size_t quorum_size);
+  bool is_slower_than_peers() const { return slow_; }
   // Returns true if the disk is idle and needs a new sample: a recent write was slow, or there are too few samples.
   bool should_probe_disk() const;
 
   // --- any thread ---
   std::optional<PendingWork> oldest_pending_work(SteadyTime now) const;
-  bool is_stalled(const std::optional<PendingWork>& oldest) const;  // Status::stalled
+  bool is_stalled(const std::optional<PendingWork>& oldest_work) const;  // Status::stalled
   // Returns true if this node is slow and a write has been pending for an election timeout, or if the log thread itself
   // has been blocked on the disk for that long.
   bool is_disk_hung(SteadyTime now) const;

@@ -31,11 +31,11 @@ class LatencyMonitorTest : public testing::Test {
   }
   void pass(std::chrono::milliseconds time) {
     clock.advance(time);
-    latency_monitor.on_poll_started();
+    latency_monitor.on_event_loop_iteration();
   }
   bool is_slow_beside(const std::vector<LatencyMonitor::VoterStats>& others) {
-    latency_monitor.compare_with_peers(others, 2);
-    return latency_monitor.is_slow();
+    latency_monitor.update_slow_status(others, 2);
+    return latency_monitor.is_slower_than_peers();
   }
   bool is_slow() { return is_slow_beside({kQuick, kQuick}); }
 

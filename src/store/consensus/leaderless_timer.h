@@ -16,17 +16,17 @@ class LeaderlessTimer {
   explicit LeaderlessTimer(std::chrono::milliseconds election_timeout)
       : timeout_(std::max(election_timeout, kMinTimeout)) {}
 
-  // Call in every poll. `last_contact` is RaftNode::last_contact(). `can_reach_quorum` means that an election could
+  // Call in every poll. `last_quorum_contact` is RaftNode::last_quorum_contact(). `can_reach_quorum` means that an election could
   // succeed.
-  void update(SteadyTime last_contact, bool can_reach_quorum, SteadyTime now) {
+  void update(SteadyTime last_quorum_contact, bool can_reach_quorum, SteadyTime now) {
     // Cap the elapsed time: a stalled thread reads no messages, which is no evidence of a missing leader.
     const SteadyTime::duration elapsed =
         std::min<SteadyTime::duration>(now - std::exchange(updated_at_, now).value_or(now), timeout_ / 4);
     const bool quorum_regained = can_reach_quorum && !can_reach_quorum_;  // an election begins
-    leaderless_time_ = last_contact > last_contact_ || last_contact >= now || quorum_regained
+    leaderless_time_ = last_quorum_contact > last_contact_ || last_quorum_contact >= now || quorum_regained
                            ? SteadyTime::duration{}
                            : leaderless_time_ + elapsed;
-    last_contact_ = last_contact;
+    last_contact_ = last_quorum_contact;
     can_reach_quorum_ = can_reach_quorum;
   }
 

@@ -56,7 +56,7 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_mach
     return fail(errors::RaftHeartbeatTooLong{.interval = format_duration(options.heartbeat_interval),
                                              .timeout = format_duration(options.election_timeout)});
   }
-  if (!options.peers.empty() && std::ranges::find(options.peers, options.node_id, &Peer::id) == options.peers.end()) {
+  if (!options.initial_peers.empty() && std::ranges::find(options.initial_peers, options.node_id, &Peer::id) == options.initial_peers.end()) {
     return fail(errors::RaftPeersMissingThisNode{.node = options.node_id.text()});
   }
   cc_raft_set_panic_hook([](const char* message) { kLog.error("raft-rs failed", {{"reason", message}}); });
@@ -70,7 +70,7 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_mach
 Log::~Log() = default;
 
 void Log::propose(std::string command, Timeout timeout, ResponseCallback on_response) {
-  command += replica_.proposer_suffix();
+  command += replica_.proposer_field();
   replica_.propose(command, timeout, std::move(on_response));
 }
 
@@ -94,16 +94,16 @@ void Log::set_forward_handler(ForwardHandler handler) {
   replica_.set_forward_handler(std::move(handler));
 }
 
-bool Log::is_stale() const noexcept {
-  return replica_.is_stale();
+bool Log::is_local_read_stale() const noexcept {
+  return replica_.is_local_read_stale();
 }
 
 Index Log::delivered_index() const noexcept {
   return replica_.delivered_index();
 }
 
-Index Log::propagated_index() const noexcept {
-  return replica_.propagation_tracker().propagated_index();
+Index Log::site_propagated_index() const noexcept {
+  return replica_.propagation_tracker().site_propagated_index();
 }
 
 void Log::notify_when_propagated(Index index, std::move_only_function<void()> callback) {

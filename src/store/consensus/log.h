@@ -38,7 +38,7 @@ class StateMachine {
 
   struct AppliedPosition {
     Index index = 0;
-    std::uint32_t crc = 0;  // CRC-32 of the last applied command
+    std::uint32_t command_crc = 0;  // CRC-32 of the last applied command
   };
   // Returns the position of the last command, as of the last commit() or restore().
   virtual AppliedPosition last_applied() const = 0;
@@ -46,10 +46,10 @@ class StateMachine {
   // clusters reject each other.
   virtual std::string cluster_id() const = 0;
 
-  // `supported` is the latest command version that this program understands, and `active` the latest that the cluster
+  // `max_supported` is the latest command version that this program understands, and `active` the latest that the cluster
   // may use. Peers reject a node that does not support the active version.
   struct CommandVersions {
-    std::uint64_t supported = 0, active = 0;
+    std::uint64_t max_supported = 0, active = 0;
     friend bool operator==(const CommandVersions&, const CommandVersions&) = default;
   };
   virtual CommandVersions command_versions() const { return {}; }
@@ -71,12 +71,12 @@ class StateMachine {
 
   // Called on the leader for commands from other nodes, so that changes carry the leader's time. Returns a replacement
   // command, or nullopt to keep the original.
-  virtual std::optional<std::string> correct_command_time(std::string_view /*command*/, Timestamp /*now*/) const {
+  virtual std::optional<std::string> restamp_command(std::string_view /*command*/, Timestamp /*now*/) const {
     return {};
   }
 
   // Returns the bytes that Log::propose() appends to each command to identify the proposing node. Called on any thread.
-  virtual std::string encode_proposer_suffix(const NodeId& /*node*/) const { return {}; }
+  virtual std::string encode_proposer_field(const NodeId& /*node*/) const { return {}; }
 
   // Called on the leader for commands from observers. Returns the command to propose, or an error if observers are not
   // allowed to propose it.
@@ -85,10 +85,10 @@ class StateMachine {
     return std::string(command);
   }
 
-  // Makes everything applied since the last call visible to readers, then runs `callback` exactly once, on any thread.
-  // The commands need not be in the state machine's file yet, because they are durable in the log. On error, `callback`
+  // Makes everything applied since the last call visible to readers, then runs `on_visible` exactly once, on any thread.
+  // The commands need not be in the state machine's file yet, because they are durable in the log. On error, `on_visible`
   // must never run, and roll_back() follows.
-  virtual Result<> deliver(std::move_only_function<void()> callback) = 0;
+  virtual Result<> deliver_to_readers(std::move_only_function<void()> on_visible) = 0;
   // Commits the open transaction, which may span many delivered batches, and advances last_applied().
   virtual Result<> commit() = 0;
   // Undoes everything since the last commit(). Commands that were delivered already are applied and delivered again.
@@ -103,7 +103,7 @@ class StateMachine {
     virtual Result<> write(const Path& file) = 0;  // Creates `file`. Called at most once, on any thread.
     // Called instead of write(). Syncs the state machine's own file, so that at least this state survives a power
     // failure.
-    virtual Result<> sync_in_place() = 0;
+    virtual Result<> sync_live_state_file() = 0;
   };
   // requires: every applied command has been committed with commit()
   virtual Result<std::unique_ptr<Snapshot>> begin_snapshot() = 0;
@@ -125,23 +125,23 @@ std::string_view to_string(MemberType type) noexcept;
 struct Options {
   Path directory;  // Created if missing. No other process may use it.
   NodeId node_id = 1;
-  std::string address = "127.0.0.1:7848";  // The host:port at which other nodes reach this one.
+  std::string advertise_address = "127.0.0.1:7848";  // The host:port at which other nodes reach this one.
   std::string site{};  // The site where this node runs; empty for the default site.
-  std::vector<Peer> peers;  // The initial members, including this node; empty for a cluster of one.
+  std::vector<Peer> initial_peers;  // The initial members, including this node; empty for a cluster of one.
   bool join_existing = false;  // A node without a log waits to be added instead of forming a cluster.
   // If set, a node without a log requests to be added as a voter or an observer (Status::join_requests).
   std::optional<MemberType> join_as{};
   bool observer_only = false;  // This node lacks the voters' secrets, so it never gets a vote.
-  // Starts a new cluster from a backup instead of empty (LogCallbacks::on_restore_allowed). Must be the same on all
-  // `peers`.
+  // Starts a new cluster from a backup instead of empty (LogCallbacks::on_ready_to_restore_backup). Must be the same on all
+  // `initial_peers`.
   bool restore_from_backup = false;
   // If the state machine is empty, fetches the state from another node instead of trusting the local snapshot. A sole
   // voter then fails to open with `corruption`.
   bool fetch_state_from_peers = false;
   std::string listen_address;  // The host:port to listen on for peers. Defaults to `address`.
   // The shared secret with which nodes authenticate each other. Required if there are peers.
-  std::string secret;
-  std::string previous_secret{};  // If set, also accepted on incoming connections.
+  std::string cluster_secret;
+  std::string previous_cluster_secret{};  // If set, also accepted on incoming connections.
   std::string encryption_public_key{};  // Announced to peers; see Status::MemberStatus.
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // For peer connections. Set all three or none.
   std::chrono::milliseconds election_timeout{1000};
@@ -164,7 +164,7 @@ struct Options {
   SynchronizedClock* clock = nullptr;
   std::chrono::milliseconds reopen_delay{1000};  // Doubles with each consecutive failure, up to eightfold.
   std::uint64_t max_pending_bytes = 256u << 20;  // Beyond this, new proposals fail with `exhausted`.
-  std::stop_token stop{};  // Aborts snapshot reads and writes, which then fail with `unavailable`.
+  std::stop_token stop_token{};  // Aborts snapshot reads and writes, which then fail with `unavailable`.
 };
 
 enum class Role { unavailable, follower, candidate, leader };
@@ -216,7 +216,7 @@ struct Status {
   std::uint64_t election_count = 0, snapshots_taken = 0, proposal_count = 0, failed_proposal_count = 0;
   std::uint64_t pending_proposal_count = 0;
   std::string error;  // Why the log is unavailable; otherwise empty.
-  std::string wait_reason;  // Describes what a node without a log is waiting for.
+  std::string bootstrap_wait_reason;  // Describes what a node without a log is waiting for.
   struct MemberStatus {
     NodeId id;
     std::string address;
@@ -246,7 +246,7 @@ struct Status {
   // An observer that reaches no voter searches for only one election timeout, and never diverts clients once it has
   // served them.
   bool catching_up = false;
-  // True if Log::is_stale() has held for ten leases while another node of the site is up to date. Clients should use
+  // True if Log::is_local_read_stale() has held for ten leases while another node of the site is up to date. Clients should use
   // other nodes.
   bool left_behind = false;
   std::optional<PendingWork> oldest_pending_work{};
@@ -268,7 +268,7 @@ struct Status {
   };
   std::vector<JoinRequest> join_requests{};
   // Set while so many voters have returned with empty directories that no leader can be elected. It contains the
-  // Log::read_recovery_code() of the best survivor. Its message is also in `error`.
+  // Log::read_quorum_recovery_code() of the best survivor. Its message is also in `error`.
   std::optional<Error> quorum_loss_error{};
 };
 
@@ -293,7 +293,7 @@ struct LogCallbacks {
   std::function<void(Index)> on_state_diverged = [](auto) {};
   // With Options::restore_from_backup, called once on the first initial member when all of them are connected and have
   // no log. The others wait until it returns with a log from Log::create_from_snapshot().
-  std::function<void()> on_restore_allowed = [] {};
+  std::function<void()> on_ready_to_restore_backup = [] {};
 };
 
 // A query to another member; see Log::query_peer().
@@ -327,7 +327,7 @@ class Log {
 
   // Replicates and applies `command`, proposing it again if the leader changes. Runs `on_response` exactly once, on any
   // thread. On success it receives the result of StateMachine::apply(), after the change is visible on this node and
-  // has propagated (see propagated_index()).
+  // has propagated (see site_propagated_index()).
   //
   // Fails with `unavailable` (no leader in time, disk failure, shutdown), `exhausted` or `timeout`. After `unavailable`
   // or `timeout` the outcome is unknown, unless is_definitely_not_applied().
@@ -343,13 +343,13 @@ class Log {
   void read_barrier(Timeout timeout, DoneCallback callback);
   // Returns true if a read without read_barrier() may miss a change: Status::stale is set, or this node has no read
   // lease. Costs at most one clock read.
-  bool is_stale() const noexcept;
+  bool is_local_read_stale() const noexcept;
 
-  // Returns the latest entry for which StateMachine::deliver() was called. Lock-free.
+  // Returns the latest entry for which StateMachine::deliver_to_readers() was called. Lock-free.
   Index delivered_index() const noexcept;
   // Returns the index up to which every other node of this site has delivered, or else knows that it is stale
   // (read_lease.h). Returns the maximum Index if the site has no other node. Lock-free.
-  Index propagated_index() const noexcept;
+  Index site_propagated_index() const noexcept;
   // Runs `callback` once, on any thread, when `index` has propagated or the log stops. The wait is at most slightly
   // longer than a lease.
   // requires: index <= delivered_index()
@@ -422,13 +422,13 @@ class Log {
                                            PeerRecoveryMode peer_mode = PeerRecoveryMode::remove);
   // Returns a code that identifies a stopped node, its directory and its last entry. Any new entry changes it, as does
   // force_new_cluster(), so it is valid only once. Fails like read_last_entry_id().
-  static Result<std::string> read_recovery_code(const Options& options);
-  // Creates a log for a stopped node that starts with a snapshot at `last_entry`. `snapshot` is a file written by the
+  static Result<std::string> read_quorum_recovery_code(const Options& options);
+  // Creates a log for a stopped node that starts with a snapshot at `last_entry`. `snapshot_file` is a file written by the
   // state machine, and is moved into the directory. Fails with `already_exists` if there is a log.
   //
   // All initial members must do this with the same backup. With Options::restore_from_backup only this node does, and
   // it is the sole voter until the others have caught up.
-  static Result<> create_from_snapshot(const Options& options, const Path& snapshot, const EntryId& last_entry);
+  static Result<> create_from_snapshot(const Options& options, const Path& snapshot_file, const EntryId& last_entry);
 
  private:
   explicit Log(std::unique_ptr<LogThread> thread);

@@ -91,7 +91,7 @@ class LogFixture : public testing::Test {
 
   static std::vector<std::string> applied_commands(const FakeStateMachine& state_machine) {
     std::vector<std::string> commands;
-    for (const auto& [index, command] : state_machine.commands())
+    for (const auto& [index, command] : state_machine.committed_commands())
       commands.push_back(command);
     return commands;
   }

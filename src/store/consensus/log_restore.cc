@@ -18,7 +18,7 @@ class FileSnapshot final : public StateMachine::Snapshot {
   StateMachine::AppliedPosition last_applied() const override { return {.index = index_}; }
   std::uint64_t size_bytes() const override { return 0; }
   Result<> write(const Path& to) override { return move_file(file_, to); }
-  Result<> sync_in_place() override { return fail(Code::internal, "no machine has it"); }
+  Result<> sync_live_state_file() override { return fail(Code::internal, "no machine has it"); }
 
  private:
   Path file_;
@@ -27,30 +27,30 @@ class FileSnapshot final : public StateMachine::Snapshot {
 
 }  // namespace
 
-Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot, const EntryId& last_entry) {
+Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot_file, const EntryId& last_entry) {
   MemberList initial_members = initial_members_from_backup(options, last_entry);
   if (initial_members.empty()) return fail(errors::RestoreOnJoiningNode{});
   const Member* const self = options.restore_from_backup ? nullptr : initial_members.find_by_node_id(options.node_id);
   TRY(const LogDirectory directory,
-      LogDirectory::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
-  TRY(const bool exists, directory.recover());
+      LogDirectory::open(options.directory, options.node_id, self == nullptr ? 0 : self->member_id));
+  TRY(const bool exists, directory.recover_if_exists());
   if (exists) {
     return fail(errors::RestoreOverExistingLog{.directory = directory.path().string()});
   }
   if (options.restore_from_backup) {
     for (Member& member : initial_members.items) {
       if (member.node_id == options.node_id) {
-        member.id = directory.member_id();
+        member.member_id = directory.member_id();
       } else {
         member.type = MemberType::joining;
       }
     }
   } else {
-    TRYV(RestoreRegistry(directory.path()).generate_restore_id(directory.member_id()));
+    TRYV(RestoreRegistry(directory.path()).assign_restore_id(directory.member_id()));
   }
-  const FileSnapshotStore snapshots(directory.path(), 0, options.stop);
+  const FileSnapshotStore snapshots(directory.path(), 0, options.stop_token);
   TRYV(snapshots.initialize());
-  FileSnapshot file_snapshot(snapshot, last_entry.index);
+  FileSnapshot file_snapshot(snapshot_file, last_entry.index);
   TRY(const SnapshotReference reference, snapshots.write(file_snapshot));
   OfflineStorage storage(directory);
   TRY(const auto unused, (*storage).load());
@@ -58,7 +58,7 @@ Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot,
   return storage.save_snapshot({.index = last_entry.index,
                                 .term = last_entry.term,
                                 .members = initial_members,
-                                .members_index = last_entry.index},
+                                .membership_log_index = last_entry.index},
                                reference.encode(), 0);
 }
 

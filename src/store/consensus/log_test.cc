@@ -132,7 +132,7 @@ TEST_F(LogTest, ReportsCommittedChangesOnTheLogThread) {
   std::promise<std::size_t> seen;
   log->flush([&](const Result<>& flushed) {
     EXPECT_TRUE(flushed);
-    seen.set_value(state_machine.commands().size());
+    seen.set_value(state_machine.committed_commands().size());
   });
   EXPECT_EQ(seen.get_future().get(), 1u);
 }
@@ -171,7 +171,7 @@ TEST_F(LogTest, AnswersEveryProposalOnceAtShutdown) {
   }
   log.reset();
   EXPECT_EQ(done + rejected, 5000);
-  EXPECT_EQ(static_cast<int>(state_machine.commands().size()), done);
+  EXPECT_EQ(static_cast<int>(state_machine.committed_commands().size()), done);
 }
 
 TEST_F(LogTest, AcceptsACommandLargerThanASegment) {
@@ -191,7 +191,7 @@ TEST_F(LogTest, AcceptsACommandLargerThanASegment) {
   FakeStateMachine state_machine;
   auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  ASSERT_EQ(state_machine.commands().size(), 3u);
+  ASSERT_EQ(state_machine.committed_commands().size(), 3u);
   EXPECT_TRUE(applied_commands(state_machine)[1] == large);
 }
 

@@ -16,15 +16,15 @@ namespace cc::consensus {
 
 LogThread::LogThread(Options options, StateMachine& state_machine, LogCallbacks callbacks, LogDirectory directory)
     : directory_(std::move(directory)),
-      snapshots_(directory_.path(), options.min_free_bytes, options.stop),
+      snapshots_(directory_.path(), options.min_free_bytes, options.stop_token),
       replica_({.clock = clock_,
                 .disk = *this,
-                .wake = [this] { wake(); },
+                .wake_event_loop = [this] { wake(); },
                 .first_request_id = get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t)))},
                std::move(options), state_machine, std::move(callbacks)) {}
 
 LogThread::~LogThread() {
-  replica_.stop();
+  replica_.request_stop();
   if (thread_.joinable()) thread_.join();
 }
 
@@ -52,7 +52,7 @@ void LogThread::run(std::promise<Result<>> opened) {
 
   const auto work = boost::asio::make_work_guard(io_);
   Result<> outcome = open();
-  if (!outcome) replica_.stop();
+  if (!outcome) replica_.request_stop();
   opened.set_value(std::move(outcome));
   for (SteadyTime next = replica_.poll(); !replica_.is_stopped(); next = replica_.poll()) {
     io_.run_one_until(next);
@@ -65,11 +65,11 @@ void LogThread::run(std::promise<Result<>> opened) {
 Result<> LogThread::open() {
   TRYV(replica_.open());
   const Options& options = replica_.options();
-  if (options.secret.empty()) return {};
+  if (options.cluster_secret.empty()) return {};
   TRY(network_,
-      make_tcp_network({.listen_address = options.listen_address.empty() ? options.address : options.listen_address,
-                        .secret = options.secret,
-                        .previous_secret = options.previous_secret,
+      make_tcp_network({.listen_address = options.listen_address.empty() ? options.advertise_address : options.listen_address,
+                        .cluster_secret = options.cluster_secret,
+                        .previous_cluster_secret = options.previous_cluster_secret,
                         .tls_certificate_file = options.tls_certificate_file,
                         .tls_key_file = options.tls_key_file,
                         .tls_ca_file = options.tls_ca_file,
@@ -77,7 +77,7 @@ Result<> LogThread::open() {
                         .timeout = options.election_timeout,
                         .clock = options.clock,
                         .address_cache_file = directory_.path() / "addresses",
-                        .allow_wildcard_fallback = options.listen_address.empty()},
+                        .allow_wildcard_bind_fallback = options.listen_address.empty()},
                        replica_.node_info(), replica_));
   replica_.attach_network(*network_);
   return {};

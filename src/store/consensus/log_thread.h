@@ -29,7 +29,7 @@ class LogThread final : Replica::Disk {
   // Replica::Disk
   MemberId member_id() const override { return directory_.member_id(); }
   std::unique_ptr<LogStorage> open_log() override;
-  SnapshotStore& snapshots() override { return snapshots_; }
+  SnapshotStore& snapshot_store() override { return snapshots_; }
   Result<std::uint64_t> free_bytes() const override { return free_disk_bytes(directory_.path()); }
   Usage usage() const override {
     return {.log_bytes = directory_.log_bytes(), .snapshot_bytes = snapshots_.bytes_on_disk()};

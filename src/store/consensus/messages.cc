@@ -62,10 +62,10 @@ std::uint64_t to_wire_ns(std::chrono::nanoseconds time) {
 using MessageContent = decltype(DecodedMessage::content);
 
 Result<MessageContent> decode_request(const peer::Request& in, std::string_view payload) {
-  LeaderRequest request{.id = in.id(), .timeout = Log::Timeout(in.timeout_ms())};
+  LeaderRequest request{.request_id = in.id(), .timeout = Log::Timeout(in.timeout_ms())};
   if (in.kind() == peer::Request::PROPOSE || in.kind() == peer::Request::FORWARD) {
-    if (in.kind() == peer::Request::FORWARD) request.kind = LeaderRequest::Kind::forward;
-    request.command = payload;
+    if (in.kind() == peer::Request::FORWARD) request.kind = LeaderRequest::Kind::forward_client_request;
+    request.payload = payload;
     return request;
   }
   const auto* const kinds = std::ranges::find(kChangeKinds, in.kind(), [](const auto& pair) { return pair.second; });
@@ -79,14 +79,14 @@ Result<MessageContent> decode_request(const peer::Request& in, std::string_view 
 }
 
 LeaderResponse decode_reply(const peer::Reply& in, std::string_view payload) {
-  LeaderResponse response{.id = in.id(), .result = std::string(payload), .index = in.index()};
+  LeaderResponse response{.request_id = in.id(), .result = std::string(payload), .barrier_index = in.index()};
   if (in.has_error()) response.result = fail(from_proto(in.error()), *std::move(response.result));
   return response;
 }
 
 Result<MessageContent> decode_voter_list(const peer::VoterList& in) {
   if (in.nodes_size() > kMaxListedVoters) return unknown_message_error();
-  VoterList list{.members_index = in.index(), .nodes = {}};
+  VoterList list{.membership_log_index = in.index(), .nodes = {}};
   for (const std::string& text : in.nodes()) {
     TRY(NodeId node, NodeId::parse(text, "a node"));
     list.nodes.push_back(std::move(node));
@@ -100,7 +100,7 @@ Result<MessageContent> decode_query_request(const peer::CallRequest& in, std::st
   if (!in.origin_node().empty()) {
     TRY(origin_node, NodeId::parse(in.origin_node(), "a node"));
   }
-  return QueryRequest{.id = in.id(),
+  return PeerQueryRequest{.request_id = in.id(),
                       .timeout = Log::Timeout(in.timeout_ms()),
                       .query = {.target_node = std::move(to),
                                 .payload = std::string(payload),
@@ -110,17 +110,17 @@ Result<MessageContent> decode_query_request(const peer::CallRequest& in, std::st
 
 Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
   using std::chrono::nanoseconds;
-  if (std::max(in.sent_ns(), in.sent_after_ns()) > kMaxReportedTimeNs) return unknown_message_error();
+  if (std::max(in.sent_ns(), in.min_receiver_time_ns()) > kMaxReportedTimeNs) return unknown_message_error();
   return ProgressReport{.delivered_index = in.delivered_index(),
                         .sent_at = SteadyTime(nanoseconds(in.sent_ns())),
-                        .min_receiver_time = SteadyTime(nanoseconds(in.sent_after_ns())),
+                        .receiver_clock_lower_bound = SteadyTime(nanoseconds(in.min_receiver_time_ns())),
                         .follower_term = in.follower_term(),
                         .commit_index = in.commit_index(),
-                        .is_up_to_date = in.is_current(),
+                        .is_up_to_date = in.is_up_to_date(),
                         .has_waiters = in.has_waiters(),
                         .slow = in.slow(),
                         .stalled = in.stalled(),
-                        .left_behind = in.persistently_stale(),
+                        .persistently_stale = in.left_behind(),
                         .latencies = {.write = nanoseconds(std::min(in.write_ns(), kMaxReportedWorkNs)),
                                       .apply = nanoseconds(std::min(in.apply_ns(), kMaxReportedWorkNs))}};
 }
@@ -135,15 +135,15 @@ Result<MessageContent> decode_content(const peer::Message& in, std::string_view 
       return decode_reply(in.reply(), payload);
     case peer::Message::kHashes:
       return StateHashReport{
-          .applied = {.index = in.hashes().applied_index(), .hash = in.hashes().applied_hash()},
-          .confirmed = {.index = in.hashes().confirmed_index(), .hash = in.hashes().confirmed_hash()}};
+          .last_applied = {.index = in.hashes().applied_index(), .hash = in.hashes().applied_hash()},
+          .quorum_confirmed = {.index = in.hashes().confirmed_index(), .hash = in.hashes().confirmed_hash()}};
     case peer::Message::kVoters:
       return decode_voter_list(in.voters());
     case peer::Message::kCall:
       return decode_query_request(in.call(), payload);
     case peer::Message::kCallResponse:
-      return QueryResponse{
-          .id = in.call_response().id(),
+      return PeerQueryResponse{
+          .request_id = in.call_response().id(),
           .payload = in.call_response().handled() ? std::optional<std::string>(payload) : std::nullopt};
     case peer::Message::kProgress:
       return decode_progress_report(in.progress());
@@ -168,11 +168,11 @@ std::string encode(const cc_message& message) {
 std::string encode(const LeaderRequest& request) {
   peer::Message message;
   peer::Request& out = *message.mutable_request();
-  out.set_id(request.id);
+  out.set_id(request.request_id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
   if (request.kind != LeaderRequest::Kind::change_membership) {
     out.set_kind(request.kind == LeaderRequest::Kind::propose ? peer::Request::PROPOSE : peer::Request::FORWARD);
-    return serialize_with_payload(message, request.command);
+    return serialize_with_payload(message, request.payload);
   }
   for (const auto& [kind, on_wire] : kChangeKinds) {
     if (kind == request.membership_change.kind) out.set_kind(on_wire);
@@ -185,8 +185,8 @@ std::string encode(const LeaderRequest& request) {
 std::string encode(const LeaderResponse& response) {
   peer::Message message;
   peer::Reply& out = *message.mutable_reply();
-  out.set_id(response.id);
-  out.set_index(response.index);
+  out.set_id(response.request_id);
+  out.set_index(response.barrier_index);
   if (!response.result) *out.mutable_error() = to_proto(response.result.error());
   return serialize_with_payload(message, response.result ? *response.result : response.result.error().details_json);
 }
@@ -194,26 +194,26 @@ std::string encode(const LeaderResponse& response) {
 std::string encode(const StateHashReport& report) {
   peer::Message message;
   peer::HashReport& out = *message.mutable_hashes();
-  out.set_applied_index(report.applied.index);
-  out.set_applied_hash(report.applied.hash);
-  out.set_confirmed_index(report.confirmed.index);
-  out.set_confirmed_hash(report.confirmed.hash);
+  out.set_applied_index(report.last_applied.index);
+  out.set_applied_hash(report.last_applied.hash);
+  out.set_confirmed_index(report.quorum_confirmed.index);
+  out.set_confirmed_hash(report.quorum_confirmed.hash);
   return message.SerializeAsString();
 }
 
 std::string encode(const VoterList& list) {
   peer::Message message;
   peer::VoterList& out = *message.mutable_voters();
-  out.set_index(list.members_index);
+  out.set_index(list.membership_log_index);
   for (const NodeId& node : list.nodes)
     out.add_nodes(node.text());
   return message.SerializeAsString();
 }
 
-std::string encode(const QueryRequest& request) {
+std::string encode(const PeerQueryRequest& request) {
   peer::Message message;
   peer::CallRequest& out = *message.mutable_call();
-  out.set_id(request.id);
+  out.set_id(request.request_id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
   out.set_target_node(request.query.target_node.text());
   if (!request.query.origin_node.empty()) out.set_origin_node(request.query.origin_node.text());
@@ -221,9 +221,9 @@ std::string encode(const QueryRequest& request) {
   return serialize_with_payload(message, request.query.payload);
 }
 
-std::string encode(const QueryResponse& response) {
+std::string encode(const PeerQueryResponse& response) {
   peer::Message message;
-  message.mutable_call_response()->set_id(response.id);
+  message.mutable_call_response()->set_id(response.request_id);
   message.mutable_call_response()->set_handled(response.payload.has_value());
   return response.payload ? serialize_with_payload(message, *response.payload) : message.SerializeAsString();
 }
@@ -236,14 +236,14 @@ std::string encode(const ProgressReport& report) {
   peer::ProgressReport& out = *message.mutable_progress();
   out.set_delivered_index(delivered);
   out.set_sent_ns(to_wire_ns(sent.time_since_epoch()));
-  out.set_sent_after_ns(to_wire_ns(sent_after.time_since_epoch()));
+  out.set_min_receiver_time_ns(to_wire_ns(sent_after.time_since_epoch()));
   out.set_follower_term(follows);
   out.set_commit_index(committed);
-  out.set_is_current(current);
+  out.set_is_up_to_date(current);
   out.set_has_waiters(waits);
   out.set_slow(slow);
   out.set_stalled(stalled);
-  out.set_persistently_stale(left_behind);
+  out.set_left_behind(left_behind);
   out.set_write_ns(to_wire_ns(times.write));
   out.set_apply_ns(to_wire_ns(times.apply));
   return message.SerializeAsString();

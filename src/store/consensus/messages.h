@@ -20,28 +20,28 @@
 namespace cc::consensus {
 
 struct LeaderRequest {
-  enum class Kind : std::uint8_t { propose = 1, change_membership, forward };
+  enum class Kind : std::uint8_t { propose = 1, change_membership, forward_client_request };
   Kind kind = Kind::propose;
-  std::uint64_t id = 0;  // chosen by the requesting node
+  std::uint64_t request_id = 0;  // chosen by the requesting node
   Log::Timeout timeout{};
-  std::string_view command;  // Not owned. The command to propose, or the client request to forward.
+  std::string_view payload;  // Not owned. The command to propose, or the client request to forward.
   MembershipChange membership_change;  // for Kind::change_membership
 };
 
 struct LeaderResponse {
-  std::uint64_t id = 0;
+  std::uint64_t request_id = 0;
   Result<std::string> result;  // For a proposal, the result of StateMachine::apply().
-  Index index = 0;  // The requester delivers this entry before responding to its client.
+  Index barrier_index = 0;  // The requester delivers this entry before responding to its client.
 };
 
 // See peer_rpc.h.
-struct QueryRequest {
-  std::uint64_t id = 0;  // chosen by the sender
+struct PeerQueryRequest {
+  std::uint64_t request_id = 0;  // chosen by the sender
   Log::Timeout timeout{};
   PeerQuery query;
 };
-struct QueryResponse {
-  std::uint64_t id = 0;
+struct PeerQueryResponse {
+  std::uint64_t request_id = 0;
   std::optional<std::string> payload{};  // nullopt if the query failed.
 };
 
@@ -50,8 +50,8 @@ std::string encode(const LeaderRequest& request);
 std::string encode(const LeaderResponse& response);
 std::string encode(const StateHashReport& report);
 std::string encode(const VoterList& list);
-std::string encode(const QueryRequest& request);
-std::string encode(const QueryResponse& response);
+std::string encode(const PeerQueryRequest& request);
+std::string encode(const PeerQueryResponse& response);
 std::string encode(const ProgressReport& report);
 
 struct RaftMessage {
@@ -61,7 +61,7 @@ struct RaftMessage {
 
 struct DecodedMessage {
   std::shared_ptr<const std::string> buffer;  // `content` refers to these bytes
-  std::variant<RaftMessage, LeaderRequest, LeaderResponse, StateHashReport, VoterList, QueryRequest, QueryResponse,
+  std::variant<RaftMessage, LeaderRequest, LeaderResponse, StateHashReport, VoterList, PeerQueryRequest, PeerQueryResponse,
                ProgressReport>
       content;
 };

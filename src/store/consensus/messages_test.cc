@@ -46,21 +46,21 @@ TEST_P(MessagesTest, CarryMessagesOfRaft) {
 
 TEST_P(MessagesTest, CarrySnapshotOffers) {
   const SnapshotMessage offer{.reference = {.last_applied = {.index = 9}, .size_bytes = 100},
-                              .members = {{{.id = 1, .address = "127.0.0.1:7848", .node_id = 1}}},
-                              .members_index = 7};
+                              .members = {{{.member_id = 1, .address = "127.0.0.1:7848", .node_id = 1}}},
+                              .membership_log_index = 7};
   const auto decoded = SnapshotMessage::decode(offer.encode().append(GetParam() ? kUnknownField : "")).value();
   EXPECT_EQ(decoded.reference.last_applied.index, 9u);
   EXPECT_EQ(decoded.members, offer.members);
-  EXPECT_EQ(decoded.members_index, 7u);
+  EXPECT_EQ(decoded.membership_log_index, 7u);
 }
 
 TEST_P(MessagesTest, CarryRequests) {
   const auto proposal =
-      round_trip<LeaderRequest>(encode(LeaderRequest{.id = ~0ull, .timeout = Log::Timeout(5), .command = "\xff"}));
+      round_trip<LeaderRequest>(encode(LeaderRequest{.request_id = ~0ull, .timeout = Log::Timeout(5), .payload = "\xff"}));
   EXPECT_EQ(proposal.kind, LeaderRequest::Kind::propose);
-  EXPECT_EQ(proposal.id, ~0ull);
+  EXPECT_EQ(proposal.request_id, ~0ull);
   EXPECT_EQ(proposal.timeout.count(), 5);
-  EXPECT_EQ(proposal.command, "\xff");
+  EXPECT_EQ(proposal.payload, "\xff");
   for (int number = 0; number <= static_cast<int>(MembershipChange::Kind::step_down); ++number) {
     const MembershipChange change{
         .kind = static_cast<MembershipChange::Kind>(number), .node_id = number, .address = "a:1"};
@@ -74,10 +74,10 @@ TEST_P(MessagesTest, CarryRequests) {
 }
 
 TEST_P(MessagesTest, CarryReplies) {
-  const auto done = round_trip<LeaderResponse>(encode(LeaderResponse{.id = 3, .result = "outcome", .index = 4}));
-  EXPECT_EQ(done.id, 3u);
+  const auto done = round_trip<LeaderResponse>(encode(LeaderResponse{.request_id = 3, .result = "outcome", .barrier_index = 4}));
+  EXPECT_EQ(done.request_id, 3u);
   EXPECT_EQ(done.result.value(), "outcome");
-  EXPECT_EQ(done.index, 4u);
+  EXPECT_EQ(done.barrier_index, 4u);
   const Error error = errors::CommandTooLarge{.size = "2 MiB", .limit = "1 MiB"};
   const Error decoded =
       round_trip<LeaderResponse>(encode(LeaderResponse{.result = fail(error, R"({"a":1})")})).result.error();
@@ -90,16 +90,16 @@ TEST_P(MessagesTest, CarryReplies) {
 
 TEST_P(MessagesTest, CarryReports) {
   using std::chrono::nanoseconds;
-  const StateHashReport hashes{.applied = {.index = 1, .hash = 2}, .confirmed = {.index = 3, .hash = ~0ull}};
+  const StateHashReport hashes{.last_applied = {.index = 1, .hash = 2}, .quorum_confirmed = {.index = 3, .hash = ~0ull}};
   EXPECT_EQ(round_trip<StateHashReport>(encode(hashes)), hashes);
-  const auto voters = round_trip<VoterList>(encode(VoterList{.members_index = 5, .nodes = {1, 2}}));
-  EXPECT_EQ(voters.members_index, 5u);
+  const auto voters = round_trip<VoterList>(encode(VoterList{.membership_log_index = 5, .nodes = {1, 2}}));
+  EXPECT_EQ(voters.membership_log_index, 5u);
   EXPECT_THAT(voters.nodes, testing::ElementsAre(NodeId(1), NodeId(2)));
   for (const auto flag : {&ProgressReport::is_up_to_date, &ProgressReport::has_waiters, &ProgressReport::slow,
-                          &ProgressReport::stalled, &ProgressReport::left_behind}) {
+                          &ProgressReport::stalled, &ProgressReport::persistently_stale}) {
     ProgressReport progress{.delivered_index = 1,
                             .sent_at = SteadyTime(nanoseconds(2)),
-                            .min_receiver_time = SteadyTime(nanoseconds(3)),
+                            .receiver_clock_lower_bound = SteadyTime(nanoseconds(3)),
                             .follower_term = 4,
                             .commit_index = 5,
                             .latencies = {.write = nanoseconds(6), .apply = nanoseconds(7)}};
@@ -109,16 +109,16 @@ TEST_P(MessagesTest, CarryReports) {
 }
 
 TEST_P(MessagesTest, CarryCalls) {
-  const auto call = round_trip<QueryRequest>(encode(QueryRequest{
-      .id = 1, .timeout = Log::Timeout(2), .query = {.target_node = 3, .payload = "?", .max_response_bytes = 4}}));
-  EXPECT_EQ(call.id, 1u);
+  const auto call = round_trip<PeerQueryRequest>(encode(PeerQueryRequest{
+      .request_id = 1, .timeout = Log::Timeout(2), .query = {.target_node = 3, .payload = "?", .max_response_bytes = 4}}));
+  EXPECT_EQ(call.request_id, 1u);
   EXPECT_EQ(call.timeout.count(), 2);
   EXPECT_EQ(call.query.target_node, 3);
   EXPECT_EQ(call.query.payload, "?");
   EXPECT_EQ(call.query.max_response_bytes, 4u);
   for (const auto& payload : std::vector<std::optional<std::string>>{std::nullopt, "", "!"}) {
-    const auto response = round_trip<QueryResponse>(encode(QueryResponse{.id = 1, .payload = payload}));
-    EXPECT_EQ(response.id, 1u);
+    const auto response = round_trip<PeerQueryResponse>(encode(PeerQueryResponse{.request_id = 1, .payload = payload}));
+    EXPECT_EQ(response.request_id, 1u);
     EXPECT_EQ(response.payload, payload);
   }
 }
@@ -151,14 +151,14 @@ TEST(Messages, MayHaveTheirPayloadAtTheEnd) {
 }
 
 TEST(Messages, ThatAreCutOffAreNotUnderstood) {
-  const std::string whole = encode(LeaderRequest{.id = 1, .command = std::string(200, 'x')});
+  const std::string whole = encode(LeaderRequest{.request_id = 1, .payload = std::string(200, 'x')});
   for (std::size_t size = 0; size < whole.size(); ++size)
     EXPECT_FALSE(decode_message(whole.substr(0, size))) << size;
 }
 
 TEST(Messages, HaveNoTimesThatOverflow) {
   EXPECT_FALSE(decode_message(encode(ProgressReport{.sent_at = SteadyTime::max()})));
-  EXPECT_FALSE(decode_message(encode(ProgressReport{.min_receiver_time = SteadyTime::max()})));
+  EXPECT_FALSE(decode_message(encode(ProgressReport{.receiver_clock_lower_bound = SteadyTime::max()})));
   constexpr auto kMax = SteadyTime::duration::max();
   const DecodedMessage decoded =
       decode_message(encode(ProgressReport{.latencies = {.write = kMax, .apply = kMax}})).value();

@@ -90,7 +90,7 @@ void PeerRpc::process_calls(const NodeId& leader, SteadyTime now) {
     if (call.sent_to.empty() && in_flight_bytes_[next] + call.reserved_bytes() <= kMaxInFlightBytes) {
       call.sent_to = next;
       in_flight_bytes_[next] += call.reserved_bytes();
-      send_(next, encode(QueryRequest{.id = it->first,
+      send_(next, encode(PeerQueryRequest{.request_id = it->first,
                                       .timeout = std::chrono::ceil<Log::Timeout>(call.deadline - now),
                                       .query = call.query}));
     }
@@ -98,10 +98,10 @@ void PeerRpc::process_calls(const NodeId& leader, SteadyTime now) {
   }
 }
 
-void PeerRpc::handle_request(const NodeId& from, QueryRequest request, SteadyTime now) {
-  const auto respond = [this, from, id = request.id,
+void PeerRpc::handle_request(const NodeId& from, PeerQueryRequest request, SteadyTime now) {
+  const auto respond = [this, from, id = request.request_id,
                         max = request.query.max_response_bytes](Result<std::string> result) {
-    QueryResponse response{.id = id};
+    PeerQueryResponse response{.request_id = id};
     if (result && result->size() <= std::min(max, PeerQuery::kMaxBytes)) response.payload = *std::move(result);
     send_(from, encode(response));
   };
@@ -128,8 +128,8 @@ void PeerRpc::handle_request(const NodeId& from, QueryRequest request, SteadyTim
                     });
 }
 
-void PeerRpc::handle_response(const NodeId& from, QueryResponse response) {
-  const auto call = calls_.find(response.id);
+void PeerRpc::handle_response(const NodeId& from, PeerQueryResponse response) {
+  const auto call = calls_.find(response.request_id);
   if (call != calls_.end() && call->second.sent_to == from) finish_call(call, std::move(response.payload));
 }
 

@@ -47,8 +47,8 @@ class PeerRpc {
   void record_contact(const NodeId& node, SteadyTime now) { last_contact_[node] = now; }  // Call for every message.
   void on_disconnected(const NodeId& node) { last_contact_.erase(node); }
   // requires: `from` is a member
-  void handle_request(const NodeId& from, QueryRequest request, SteadyTime now);
-  void handle_response(const NodeId& from, QueryResponse response);
+  void handle_request(const NodeId& from, PeerQueryRequest request, SteadyTime now);
+  void handle_response(const NodeId& from, PeerQueryResponse response);
   // Sends queued calls, and fails those that have expired or have no route. Call in every poll. `leader` may be empty.
   void process_calls(const NodeId& leader, SteadyTime now);
   // Fails all calls, and blocks until a running handler returns. Afterwards, only a new request can invoke the send

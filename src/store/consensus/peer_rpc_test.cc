@@ -61,10 +61,10 @@ class PeerRpcTest : public testing::Test {
       wire.pop_front();
       lock.unlock();
       auto received = decode_message(std::move(packet.bytes));
-      if (auto* request = std::get_if<QueryRequest>(&received->content)) {
+      if (auto* request = std::get_if<PeerQueryRequest>(&received->content)) {
         nodes.at(packet.to).handle_request(packet.from, std::move(*request), now);
       } else {
-        nodes.at(packet.to).handle_response(packet.from, std::get<QueryResponse>(received->content));
+        nodes.at(packet.to).handle_response(packet.from, std::get<PeerQueryResponse>(received->content));
       }
       run();
     }
@@ -122,7 +122,7 @@ TEST_F(PeerRpcTest, FailWhenTheConnectionEndsOrTheTimeIsUp) {
 TEST_F(PeerRpcTest, AcceptAnAnswerOnlyFromTheNodeThatGotTheQuestion) {
   connect(2, 3);
   const Outcome& outcome = send_query(2, 3);
-  nodes.at(2).handle_response(1, {.id = 1, .payload = "forged"});
+  nodes.at(2).handle_response(1, {.request_id = 1, .payload = "forged"});
   EXPECT_EQ(wait_for(outcome), "3 answers x");
 }
 

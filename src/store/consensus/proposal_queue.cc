@@ -22,10 +22,10 @@ bool is_definitely_not_applied(const Error& error) {
 }
 
 Error to_unavailable_error(const Error& error) {
-  return restore_error(Code::unavailable, error.reason, error.values, error.message);
+  return error_from_fields(Code::unavailable, error.reason, error.values, error.message);
 }
 
-Error with_outcome_details(Error error, bool outcome_unknown) {
+Error annotate_proposal_error(Error error, bool outcome_unknown) {
   error.details_json = outcome_unknown ? "" : kNotAppliedErrorDetails;
   return error;
 }
@@ -35,7 +35,7 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
   std::optional<Error> rejection;
   if (command.size() > kMaxCommandBytes) {
     rejection =
-        Error(errors::CommandTooLarge{.size = format_size(command.size()), .limit = format_size(kMaxCommandBytes)});
+        Error(errors::CommandTooLarge{.size = format_byte_size(command.size()), .limit = format_byte_size(kMaxCommandBytes)});
   } else {
     Entry entry = make_framed_entry(command);  // not under the lock
     const bool essential = full_disk_mode_ && is_allowed_on_full_disk_(command);
@@ -43,9 +43,9 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
     if (close_error_ && !(full_disk_mode_ && essential)) {
       rejection = *close_error_;
     } else if (pending_bytes_ + command.size() > max_bytes_) {
-      rejection = Error(errors::TooManyUncommittedChanges{.waiting = format_size(pending_bytes_),
-                                                          .size = format_size(command.size()),
-                                                          .limit = format_size(max_bytes_)});
+      rejection = Error(errors::TooManyUncommittedChanges{.waiting = format_byte_size(pending_bytes_),
+                                                          .size = format_byte_size(command.size()),
+                                                          .limit = format_byte_size(max_bytes_)});
     } else {
       const bool first = waiting_.empty();
       pending_bytes_ += command.size();
@@ -62,7 +62,7 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
     }
   }
   record_failures(1);
-  on_response(std::unexpected(with_outcome_details(*std::move(rejection), false)), 0);
+  on_response(std::unexpected(annotate_proposal_error(*std::move(rejection), false)), 0);
   return false;
 }
 
@@ -111,10 +111,10 @@ void ProposalQueue::open() {
   full_disk_mode_ = false;
 }
 
-void ProposalQueue::release_capacity(std::size_t count, std::uint64_t bytes) {
+void ProposalQueue::release_capacity(std::size_t proposal_count, std::uint64_t bytes) {
   const MutexLock lock(mutex_);
-  CHECK(count <= stats_.pending_count && bytes <= pending_bytes_, count, stats_.pending_count, bytes, pending_bytes_);
-  stats_.pending_count -= count;
+  CHECK(proposal_count <= stats_.pending_count && bytes <= pending_bytes_, proposal_count, stats_.pending_count, bytes, pending_bytes_);
+  stats_.pending_count -= proposal_count;
   pending_bytes_ -= bytes;
 }
 
@@ -130,7 +130,7 @@ void ProposalQueue::reject(std::vector<Proposal> batch, const Error& error) {
   release_capacity(batch.size(), bytes);
   record_failures(batch.size());
   for (Proposal& proposal : batch)
-    proposal.on_response(std::unexpected(with_outcome_details(error, proposal.outcome_unknown)), 0);
+    proposal.on_response(std::unexpected(annotate_proposal_error(error, proposal.outcome_unknown)), 0);
 }
 
 std::size_t ProposalQueue::reject_waiting(const Error& error, const std::function<bool(const Proposal&)>& predicate) {

@@ -33,7 +33,7 @@ struct Proposal {
 };
 
 // Replaces the details of `error`, so that is_definitely_not_applied() returns `!outcome_unknown`.
-Error with_outcome_details(Error error, bool outcome_unknown);
+Error annotate_proposal_error(Error error, bool outcome_unknown);
 
 // Returns `error` with the code `unavailable` and without details.
 Error to_unavailable_error(const Error& error);
@@ -65,7 +65,7 @@ class ProposalQueue {
   void enter_full_disk_mode(const Error& error);
   void open();
 
-  void release_capacity(std::size_t count, std::uint64_t bytes);  // Call when taken proposals have been applied.
+  void release_capacity(std::size_t proposal_count, std::uint64_t bytes);  // Call when taken proposals have been applied.
   void record_failures(std::uint64_t count);
   // Fails taken proposals with `error` and releases their capacity. The error is_definitely_not_applied() unless the
   // proposal's outcome is unknown.

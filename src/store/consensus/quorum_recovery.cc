@@ -16,7 +16,7 @@ namespace {
 
 Result<LogDirectory> open_existing(const Options& options) {
   TRY(LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
-  TRY(const bool exists, directory.recover());
+  TRY(const bool exists, directory.recover_if_exists());
   if (exists) return directory;
   return fail(errors::RaftLogNotFound{.directory = directory.path().string()});
 }
@@ -35,10 +35,10 @@ Result<Log::EntryId> Log::read_last_entry_id(const Options& options) {
   return last_entry_id(loaded.state);
 }
 
-Result<std::string> Log::read_recovery_code(const Options& options) {
+Result<std::string> Log::read_quorum_recovery_code(const Options& options) {
   TRY(const EntryId last_entry, read_last_entry_id(options));
   TRY(const LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
-  return make_recovery_code(options.node_id, directory.member_id(), last_entry);
+  return make_quorum_recovery_code(options.node_id, directory.member_id(), last_entry);
 }
 
 Result<Log::EntryId> Log::force_new_cluster(const Options& options, PeerRecoveryMode peer_mode) {
@@ -46,13 +46,13 @@ Result<Log::EntryId> Log::force_new_cluster(const Options& options, PeerRecovery
   OfflineStorage storage(directory);
   TRY(const auto loaded, (*storage).load());
   MemberList new_members;
-  new_members.items.push_back({.id = directory.member_id(), .address = options.address, .node_id = options.node_id});
+  new_members.items.push_back({.member_id = directory.member_id(), .address = options.advertise_address, .node_id = options.node_id});
   if (peer_mode == PeerRecoveryMode::rejoin) {
     TRY(InitialRaftState latest,
         compute_initial_state(loaded.state, directory.member_id(), last_entry_id(loaded.state).index));
     for (Member& member : latest.members.items) {
       if (member.node_id == options.node_id) continue;
-      member.id = generate_member_id();  // no directory has it
+      member.member_id = generate_member_id();  // no directory has it
       if (member.type == MemberType::voter) member.type = MemberType::joining;
       new_members.items.push_back(std::move(member));
     }

@@ -63,31 +63,31 @@ std::string encode_conf_state(const MemberList& members) {
   std::vector<MemberId> voters;
   std::vector<MemberId> learners;
   for (const Member& member : members.items)
-    (member.type == MemberType::voter ? voters : learners).push_back(member.id);
+    (member.type == MemberType::voter ? voters : learners).push_back(member.member_id);
   return take_cc_bytes(cc_encode_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
 std::vector<cc_conf_change> diff_members(const MemberList& from, const MemberList& to) {
   std::vector<cc_conf_change> changes;
   for (const Member& member : from.items) {
-    if (to.find(member.id) == nullptr) changes.push_back({.kind = CC_REMOVE, .id = member.id});
+    if (to.find(member.member_id) == nullptr) changes.push_back({.kind = CC_REMOVE, .id = member.member_id});
   }
   for (const Member& member : to.items) {
     const bool is_voter = member.type == MemberType::voter;
-    const Member* const before = from.find(member.id);
+    const Member* const before = from.find(member.member_id);
     if (before != nullptr && (before->type == MemberType::voter) == is_voter) continue;
-    changes.push_back({.kind = is_voter ? CC_ADD_VOTER : CC_ADD_LEARNER, .id = member.id});
+    changes.push_back({.kind = is_voter ? CC_ADD_VOTER : CC_ADD_LEARNER, .id = member.member_id});
   }
   return changes;
 }
 
-Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self,
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& persistent_state, MemberId self,
                                                Index commit_index) {
   InitialRaftState out{
-      .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};
-  const Index last = log.entries.empty() ? log.snapshot.index : log.first_index + log.entries.size() - 1;
-  std::vector<std::pair<Index, MemberList>> lists{{log.snapshot.members_index, log.snapshot.members}};
-  for (Index index = log.first_index; const Entry& entry : log.entries) {
+      .term = persistent_state.snapshot.term, .members = persistent_state.snapshot.members, .membership_log_index = persistent_state.snapshot.membership_log_index};
+  const Index last = persistent_state.entries.empty() ? persistent_state.snapshot.index : persistent_state.first_index + persistent_state.entries.size() - 1;
+  std::vector<std::pair<Index, MemberList>> lists{{persistent_state.snapshot.membership_log_index, persistent_state.snapshot.members}};
+  for (Index index = persistent_state.first_index; const Entry& entry : persistent_state.entries) {
     if (entry.kind == EntryKind::membership) {
       // Committed, but not a change that raft-rs knows. Nodes that lack this entry get a snapshot.
       out.entries.clear();
@@ -102,12 +102,12 @@ Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState
   }
   const MemberList& latest = lists.back().second;
   if (latest.voter_count() == 1 && latest.is_voter(self)) commit_index = last;
-  out.commit_index = std::clamp(commit_index, log.snapshot.index, std::max(last, log.snapshot.index));
-  if (out.commit_index > log.snapshot.index) out.term = log.entries[out.commit_index - log.first_index].term;
+  out.commit_index = std::clamp(commit_index, persistent_state.snapshot.index, std::max(last, persistent_state.snapshot.index));
+  if (out.commit_index > persistent_state.snapshot.index) out.term = persistent_state.entries[out.commit_index - persistent_state.first_index].term;
   for (auto& [index, members] : lists) {
     if (index > out.commit_index) break;
     out.members = std::move(members);
-    out.members_index = index;
+    out.membership_log_index = index;
   }
   return out;
 }

@@ -38,13 +38,13 @@ struct InitialRaftState {
   Index commit_index = 0;  // everything up to here is known to be committed
   Term term = 0;  // The term of the entry at `commit_index`.
   MemberList members;  // As of `commit_index`.
-  Index members_index = 0;
+  Index membership_log_index = 0;
   std::vector<cc_entry> entries;  // Includes committed entries. Points into the PersistentState.
 };
 // Computes the state to start raft-rs with. `commit_index` is a lower bound from another source, such as the state
 // machine. If this node is the sole voter in the latest member list, its whole log counts as committed, because nothing
 // can have been committed without it.
-Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self,
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& persistent_state, MemberId self,
                                                Index commit_index);
 
 }  // namespace cc::consensus

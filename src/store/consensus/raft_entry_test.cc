@@ -17,7 +17,7 @@ constexpr Index kNothing = 0;
 MemberList make_voters(std::initializer_list<MemberId> ids) {
   MemberList members;
   for (const MemberId id : ids)
-    members.items.push_back({.id = id,
+    members.items.push_back({.member_id = id,
                              .address = fmt::format("10.0.0.{}:7848", id),
                              .node_id = NodeId::from_unchecked(std::to_string(id))});
   return members;
@@ -61,7 +61,7 @@ TEST(RestartPoint, InitialMembersKnowOnlyAppliedEntriesAsCommitted) {
   EXPECT_EQ(start->commit_index, 3u);
   EXPECT_EQ(start->term, 1u);
   EXPECT_EQ(start->members, make_voters({1, 2, 3}));
-  EXPECT_EQ(start->members_index, 1u);
+  EXPECT_EQ(start->membership_log_index, 1u);
   EXPECT_THAT(entry_kinds(*start), ElementsAre(CC_COMMAND, CC_COMMAND, CC_COMMAND)) << "not who founded it";
   EXPECT_EQ(compute_initial_state(log, 1, kNothing)->commit_index, 1u) << "that list is on all founders' disks";
 }
@@ -93,7 +93,7 @@ TEST(RestartPoint, IgnoresACorrectedAddress) {
   MemberList moved = make_voters({1, 2, 3});
   moved.items[2].address = "10.0.0.33:7848";
   const LogStorage::PersistentState log{
-      .entries = {list(make_voters({1, 2, 3})), make_framed_entry(moved.encode(), FrameType::membership)}};
+      .entries = {list(make_voters({1, 2, 3})), make_framed_entry(moved.encode(), FrameType::member_metadata)}};
   const auto start = compute_initial_state(log, 1, 2);
   ASSERT_TRUE(start);
   EXPECT_THAT(entry_kinds(*start), ElementsAre(CC_COMMAND));
@@ -109,7 +109,7 @@ TEST(RestartPoint, RejectsACommandWithoutAFrame) {
 
 TEST(RestartPoint, IsTheSnapshotWithoutALog) {
   LogStorage::PersistentState log{.term = 5, .first_index = 10};
-  log.snapshot = {.index = 9, .term = 4, .members = make_voters({1, 2, 3}), .members_index = 7};
+  log.snapshot = {.index = 9, .term = 4, .members = make_voters({1, 2, 3}), .membership_log_index = 7};
   const auto start = compute_initial_state(log, 1, 8);
   ASSERT_TRUE(start);
   EXPECT_EQ(start->commit_index, 9u);
@@ -138,7 +138,7 @@ TEST(RaftEntry, RoundTrips) {
 
 TEST(RaftEntry, RemovesMembersBeforeItAddsOthers) {
   MemberList next = make_voters({1, 2, 3});
-  next.items[2].id = 30;
+  next.items[2].member_id = 30;
   next.items[2].type = MemberType::joining;
   const auto changes = diff_members(make_voters({1, 2, 3}), next);
   ASSERT_THAT(changes, SizeIs(2));

@@ -44,7 +44,7 @@ RaftNode::RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snaps
 // --- opening and closing ---
 
 Result<> RaftNode::open(Index applied_index) {
-  TRY(const bool exists, storage_.recover());
+  TRY(const bool exists, storage_.recover_if_exists());
   TRYV(snapshots_.initialize());
   if (!exists && applied_index > 0) {
     return fail(errors::StateWithoutLog{.directory = storage_.path().string()});
@@ -64,10 +64,10 @@ Result<> RaftNode::load(Index applied_index) {
   // The snapshot may have the same fault as the state. As one without a file, it is neither restored nor offered to
   // others.
   if (options_.fetch_state_from_peers && applied_index == 0)
-    loaded.snapshot_reference = SnapshotReference{.last_applied = {.index = 1}, .in_place = true}.encode();
-  if (!loaded.snapshot_reference.empty()) {
-    TRY(reference, SnapshotReference::decode(loaded.snapshot_reference));
-    missing_state_ = reference.in_place && applied_index < reference.last_applied.index;
+    loaded.encoded_snapshot_reference = SnapshotReference{.last_applied = {.index = 1}, .uses_live_state_file = true}.encode();
+  if (!loaded.encoded_snapshot_reference.empty()) {
+    TRY(reference, SnapshotReference::decode(loaded.encoded_snapshot_reference));
+    missing_state_ = reference.uses_live_state_file && applied_index < reference.last_applied.index;
     if (!reference.is_empty()) {
       if (!missing_state_) TRYV(delegate_.restore(reference, false));
       snapshots_.on_loaded(reference);
@@ -87,7 +87,7 @@ Result<> RaftNode::load(Index applied_index) {
     this->mark_applied(applied_.index + 1, entry.term, entry.bytes.size());
   }
   members_ = std::move(start.members);
-  members_index_ = start.members_index;
+  membership_log_index_ = start.membership_log_index;
   if (missing_state_) {
     if (is_sole_voter()) {
       return fail(errors::StateBehindLogStart{
@@ -124,7 +124,7 @@ Result<> RaftNode::load(Index applied_index) {
   // For nodes that lack the beginning of the log: until the first snapshot, this is the list of the initial members.
   if (metadata.index == 0 && loaded.state.first_index == 1 && !loaded.state.entries.empty()) {
     TRY(auto initial_members, decode_membership_entry(loaded.state.entries.front()));
-    if (initial_members) metadata = {.index = 1, .term = 1, .members = *std::move(initial_members), .members_index = 1};
+    if (initial_members) metadata = {.index = 1, .term = 1, .members = *std::move(initial_members), .membership_log_index = 1};
   }
   snapshotter_.on_loaded(metadata, reference);
   if (metadata.index > 0) compact(reference, 0);
@@ -190,7 +190,7 @@ void RaftNode::tick() {
 
 // A slow voter only waits longer than the others. It must campaign in the end: it may be the only one with all entries.
 bool RaftNode::should_defer_campaign() const {
-  if (!latency_monitor_.is_slow() || role() == Role::leader || !members_.is_voter(self_)) return false;
+  if (!latency_monitor_.is_slower_than_peers() || role() == Role::leader || !members_.is_voter(self_)) return false;
   const SteadyTime::duration silence = clock_.now() - last_leader_contact_;
   return silence >= options_.election_timeout - 3 * tick_interval(options_) &&
          silence < kSlowNodeCampaignTimeouts * options_.election_timeout;
@@ -220,7 +220,7 @@ bool RaftNode::is_allowed_from_observer(std::string_view message) const {
   return is_running() && cc_raft_allows_from_observer(raft_.get(), to_ffi_bytes(message));
 }
 
-void RaftNode::on_hello(MemberId member) {
+void RaftNode::on_peer_connected(MemberId member) {
   if (!is_running()) return;
   fail_on_error(cc_raft_report_unreachable(raft_.get(), member));
   process_ready();
@@ -230,7 +230,7 @@ void RaftNode::on_peer_exited(MemberId member) {
   if (!is_running() || member == 0 || status_.leader != member || role() == Role::leader) return;
   kLog.info("the leader closed its connections; a new leader will be elected",
             {{"leader", find_node_id(member).text()}, {"term", term()}});
-  if (!latency_monitor_.is_slow()) early_election_.emplace(members_, self_, member, options_, clock_.now());
+  if (!latency_monitor_.is_slower_than_peers()) early_election_.emplace(members_, self_, member, options_, clock_.now());
   fail_on_error(cc_raft_forget_leader(raft_.get(), member));
   process_ready();
   campaign_early();
@@ -249,7 +249,7 @@ void RaftNode::poll() {
   if (is_running()) step_fetched_snapshot();
 }
 
-void RaftNode::flush() {
+void RaftNode::broadcast_commit_and_persist() {
   if (!is_running()) return;
   if (role() == Role::leader) {
     fail_on_error(cc_raft_announce_commit(raft_.get()));
@@ -277,7 +277,7 @@ void RaftNode::process_ready() {
           last_index());
   }
   latency_monitor_.on_log_advanced(status_.last, status_.commit);
-  snapshotter_.set_copy_requested(status_.needs_snapshot, status_.last);
+  snapshotter_.set_peer_needs_snapshot(status_.needs_snapshot, status_.last);
   if (role() != Role::leader) pending_change_index_ = 0;
 }
 
@@ -418,7 +418,7 @@ void RaftNode::mark_applied(Index index, Term term, std::size_t bytes) {
 // Persists the commit index, because after a restart votes are counted by the last list known to be committed.
 void RaftNode::apply_membership(MemberList members, Index index) {
   members_ = std::move(members);
-  members_index_ = index;
+  membership_log_index_ = index;
   fail_on_error(storage_.save_commit_index(index));
 }
 
@@ -445,8 +445,8 @@ bool RaftNode::has_pending_membership_change() const {
   return !status_.can_change_membership || applied_.index < pending_change_index_;
 }
 
-void RaftNode::request_read_index(std::uint64_t context) {
-  fail_on_error(cc_raft_read_index(raft_.get(), context));
+void RaftNode::request_read_index(std::uint64_t request_id) {
+  fail_on_error(cc_raft_read_index(raft_.get(), request_id));
   process_ready();
 }
 
@@ -458,12 +458,12 @@ Role RaftNode::role() const {
   return status_.role == 0 ? Role::follower : status_.role == kLeader ? Role::leader : Role::candidate;
 }
 
-bool RaftNode::is_stale() const {
+bool RaftNode::has_lost_leader_contact() const {
   if (role() == Role::unavailable) return true;
   return role() != Role::leader && clock_.now() - last_leader_contact_ >= options_.election_timeout;
 }
 
-SteadyTime RaftNode::last_contact() const {
+SteadyTime RaftNode::last_quorum_contact() const {
   if (is_sole_voter()) return SteadyTime::max();
   if (role() != Role::leader) return last_leader_contact_;
   const auto has_quorum_contact_since = [this](SteadyTime since) {
@@ -492,12 +492,12 @@ bool RaftNode::is_recently_active(MemberId member) const {
 
 bool RaftNode::is_reachable(const NodeId& node) const {
   const Member* const member = members_.find_by_node_id(node);
-  return member != nullptr && is_recently_active(member->id);
+  return member != nullptr && is_recently_active(member->member_id);
 }
 
 void RaftNode::fill_status(Status& status) const {
   status.role = role();
-  status.stale = is_stale() || missing_state_;
+  status.stale = has_lost_leader_contact() || missing_state_;
   if (status.role == Role::unavailable) return;
   if (const NodeId leader_id = leader(); status.leader_id != leader_id || status.leader_address.empty()) {
     status.leader_id = leader_id;
@@ -521,7 +521,7 @@ void RaftNode::fill_status(Status& status) const {
   const bool is_leader = status.role == Role::leader;
   for (std::size_t i = 0; i < members_.items.size(); ++i) {
     Status::MemberStatus& server = status.members[i];
-    const MemberId id = members_.items[i].id;
+    const MemberId id = members_.items[i].member_id;
     const bool self = id == self_;
     cc_progress progress{};
     server.site = self ? options_.site : members_.items[i].site;

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "store/consensus/early_election.h"
+#include "store/consensus/early_election_timer.h"
 #include "store/consensus/engine/cc_raft.h"
 #include "store/consensus/latency_monitor.h"
 #include "store/consensus/log.h"
@@ -51,7 +51,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
     virtual ~Delegate() = default;
     virtual Result<> apply(Index index, std::string_view command) = 0;
     virtual Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() = 0;
-    virtual Result<> restore(const SnapshotReference& reference, bool verified) = 0;
+    virtual Result<> restore(const SnapshotReference& reference, bool checksum_verified) = 0;
     virtual void on_failure(Error error) = 0;  // close() must follow soon
     virtual void on_snapshot_taken() = 0;
     virtual void on_entries_written(std::chrono::nanoseconds elapsed) = 0;  // A batch has reached the local disk.
@@ -60,9 +60,9 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
     virtual MemberId find_member_id(const NodeId& node) const = 0;
     virtual NodeId find_node_id(MemberId member) const = 0;
     virtual bool can_vote(const NodeId& node) const = 0;  // False if the node is NodeInfo::observer_only.
-    virtual bool is_slow(const NodeId& node) const = 0;  // True if the peer has reported Status::slow.
+    virtual bool is_peer_slow(const NodeId& node) const = 0;  // True if the peer has reported Status::slow.
     // Returns the first index of the member's log if it has reported a missing state, and otherwise nullopt.
-    virtual std::optional<Index> first_index_if_state_missing(MemberId member) const = 0;
+    virtual std::optional<Index> first_index_if_needs_snapshot(MemberId member) const = 0;
     // Starts downloading a snapshot file. The result must be passed to RaftNode::on_snapshot_fetched().
     virtual void fetch_snapshot(const Peer& from, const SnapshotReference& reference, const Path& destination) = 0;
     virtual void on_closed() = 0;  // close() has finished. Destroy the RaftNode only after the current call returns.
@@ -92,8 +92,8 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   bool is_allowed_from_observer(std::string_view message) const;  // see cc_raft_allows_from_observer()
   // Handles a message that offers a snapshot. If the file is needed, it is fetched and verified before raft-rs sees the
   // message.
-  void receive_snapshot(MemberId from, std::string message);
-  void on_hello(MemberId member);  // Call on a new connection: earlier messages may have been lost.
+  void handle_snapshot_offer(MemberId from, std::string message);
+  void on_peer_connected(MemberId member);  // Call on a new connection: earlier messages may have been lost.
   // The process of this member has probably ended. If it was the leader, the voters elect another one without waiting
   // for the election timeout, unless a majority still hears from it.
   void on_peer_exited(MemberId member);
@@ -104,7 +104,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   void poll();
   // Announces the commit index to the followers, and starts the next disk write. Call after the events and proposals of
   // each poll, so that they share one write.
-  void flush();
+  void broadcast_commit_and_persist();
 
   // --- on the leader ---
   // Appends the commands as one batch. Returns the index of the first, or 0 if raft-rs cannot accept them now.
@@ -119,24 +119,24 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // Records that a node has returned with a new data directory. A voter loses its vote until it has caught up.
   Result<> replace_member_id(const NodeId& node, MemberId new_id);
   // Proposes a new site for `node`, which must be a member. Returns the index of the entry.
-  Result<Index> set_site(const NodeId& node, const std::string& site);
+  Result<Index> propose_site_change(const NodeId& node, const std::string& site);
   // Returns the other voters that are reachable, have a state and are not slow, longest log first.
-  std::vector<NodeId> transfer_candidates() const;
-  // Starts a transfer to `to` or, if that is empty, to the first of transfer_candidates(). Fails with `unavailable`
+  std::vector<NodeId> leadership_transfer_candidates() const;
+  // Starts a transfer to `to` or, if that is empty, to the first of leadership_transfer_candidates(). Fails with `unavailable`
   // while the target has no state, and with `conflict` if it is slow.
   Result<> transfer_leadership(const NodeId& to);
   bool is_transferring_leadership() const { return status_.transferee != 0; }
 
   // --- linearizable reads, on any node ---
   // Starts a ReadIndex request (section 6.4 of Ongaro's thesis). take_read_states() later returns the index that must
-  // be applied before the read is served. `context` must be unique across all nodes. The response can be lost silently;
+  // be applied before the read is served. `request_id` must be unique across all nodes. The response can be lost silently;
   // retry with a new context.
-  void request_read_index(std::uint64_t context);
+  void request_read_index(std::uint64_t request_id);
   std::vector<cc_read_state> take_read_states() { return std::exchange(read_states_, {}); }
 
   // Starts a snapshot, after which the log is compacted. Returns false if another is being written or received; retry
   // in the next poll.
-  bool take_snapshot();
+  bool try_start_snapshot();
 
   // --- status ---
   Role role() const;
@@ -148,11 +148,11 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // Returns true until this node has formed a cluster or been added to one.
   bool is_log_empty() const { return status_.last == 0; }
   bool is_bootstrapped() const { return status_.last > 1; }  // True once an entry follows the initial member list.
-  bool is_stale() const;  // True if no leader has been in contact for an election timeout.
+  bool has_lost_leader_contact() const;  // True if no leader has been in contact for an election timeout.
   SteadyTime last_leader_contact() const { return last_leader_contact_; }
   // On the leader, returns the latest time since which a majority has been in contact. Returns last_leader_contact() on
   // other nodes, and SteadyTime::max() on a sole voter.
-  SteadyTime last_contact() const;
+  SteadyTime last_quorum_contact() const;
   NodeId leader() const { return find_node_id(status_.leader); }
   Term term() const { return status_.term; }
   Index first_index() const { return status_.first; }
@@ -161,20 +161,20 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   Index commit_index() const { return status_.commit; }
   // Returns true if this node is the leader and has committed an entry of its own term. Until then, its commit index
   // may be outdated (section 8 of the Raft paper).
-  bool has_committed_in_term() const { return role() == Role::leader && status_.has_committed_in_term; }
+  bool has_committed_in_current_term() const { return role() == Role::leader && status_.has_committed_in_term; }
   Index applied_index() const { return missing_state_ ? 0 : applied_.index; }  // Passed to the delegate so far.
   Index snapshot_index() const {
     return snapshotter_.has_snapshot() ? snapshotter_.latest().index : 0;
   }
   const MemberList& members() const { return members_; }
-  Index members_index() const { return members_index_; }
+  Index membership_log_index() const { return membership_log_index_; }
   bool has_pending_membership_change() const;
   bool is_reachable(const NodeId& node) const;  // Meaningful only on the leader.
   // Returns true if the state predates the start of the log, because its file was lost or replaced with an old one.
   // Nothing is applied until another node has sent a snapshot.
-  bool is_state_missing() const { return missing_state_; }
+  bool needs_snapshot() const { return missing_state_; }
   // Returns advice for the operator if this node leads without a state and no other can take over; otherwise empty.
-  std::string_view error() const;
+  std::string_view missing_state_message() const;
   void fill_status(Status& status) const;
 
  private:
@@ -192,7 +192,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   void on_storage_closed() override;
   // Snapshotter::Delegate
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() override { return delegate_.begin_snapshot(); }
-  bool has_lagging_member(Index index) const override;
+  bool has_member_behind(Index index) const override;
 
   bool is_running() const { return raft_ && !closing_ && !failure_ && !error_after_write_; }
   void fail_on_error(Result<> outcome);
@@ -255,12 +255,12 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
     Term term = 0;
   } applied_;
   MemberList members_;                 // after the last applied entry
-  Index members_index_ = 0;            // the entry with this list
+  Index membership_log_index_ = 0;            // the entry with this list
   Index pending_change_index_ = 0;     // the latest membership change in the log of this leader
   std::set<Index> unapplied_changes_;  // membership changes on disk that are not applied
   std::map<MemberId, SteadyTime> last_contacts_;
   SteadyTime last_leader_contact_{};
-  std::optional<EarlyElection> early_election_;  // while no leader is known
+  std::optional<EarlyElectionTimer> early_election_;  // while no leader is known
   std::vector<cc_read_state> read_states_;
 
   std::uint64_t cached_entry_bytes_ = 0;  // Bytes applied since the last cc_raft_evict_applied().

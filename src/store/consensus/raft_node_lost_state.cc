@@ -20,7 +20,7 @@
 namespace cc::consensus {
 
 bool RaftNode::has_state(MemberId member) const {
-  return member == self_ ? !missing_state_ : !delegate_.first_index_if_state_missing(member);
+  return member == self_ ? !missing_state_ : !delegate_.first_index_if_needs_snapshot(member);
 }
 
 // What fails here is repeated at the next tick.
@@ -47,15 +47,15 @@ MemberId RaftNode::choose_successor() {
   Index first = status_.first;
   for (const Member& member : members_.items) {
     cc_progress progress{};
-    const bool can_lead = member.type == MemberType::voter && member.id != self_ && is_recently_active(member.id) &&
-                          cc_raft_progress(raft_.get(), member.id, &progress) && progress.match == status_.last;
+    const bool can_lead = member.type == MemberType::voter && member.member_id != self_ && is_recently_active(member.member_id) &&
+                          cc_raft_progress(raft_.get(), member.member_id, &progress) && progress.match == status_.last;
     if (!can_lead) continue;
-    const std::optional<Index> log_start = delegate_.first_index_if_state_missing(member.id);
+    const std::optional<Index> log_start = delegate_.first_index_if_needs_snapshot(member.member_id);
     if (!log_start) {
-      with_state.push_back(member.id);
+      with_state.push_back(member.member_id);
     } else if (*log_start < first) {
       first = *log_start;
-      earliest = member.id;
+      earliest = member.member_id;
     }
   }
   // In turn, because one of them may not reach a majority.
@@ -67,9 +67,9 @@ MemberId RaftNode::choose_successor() {
 std::string RaftNode::no_successor_reason() const {
   NodeId observer, too_old;
   for (const Member& member : members_.items) {
-    if (!is_recently_active(member.id) || !has_state(member.id)) continue;
+    if (!is_recently_active(member.member_id) || !has_state(member.member_id)) continue;
     cc_progress progress{};
-    if (status_.needs_snapshot && cc_raft_progress(raft_.get(), member.id, &progress) &&
+    if (status_.needs_snapshot && cc_raft_progress(raft_.get(), member.member_id, &progress) &&
         progress.match + 1 < status_.first) {
       too_old = member.node_id;
     } else if (member.type == MemberType::observer) {
@@ -102,7 +102,7 @@ void RaftNode::report_no_successor() {
   no_successor_.reason = std::move(reason);
 }
 
-std::string_view RaftNode::error() const {
+std::string_view RaftNode::missing_state_message() const {
   if (role() != Role::leader || no_successor_.term != term()) return {};
   return no_successor_.reason;
 }

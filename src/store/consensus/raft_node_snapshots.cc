@@ -21,7 +21,7 @@ constexpr std::uint64_t kMaxSingleNodeCacheBytes = 2u << 20;
 
 // --- snapshots of this node ---
 
-bool RaftNode::take_snapshot() {
+bool RaftNode::try_start_snapshot() {
   if (is_writing_snapshot() || snapshot_receiver_.is_busy()) return false;
   snapshots_.reset_backoff();
   take_snapshot_if_due(true);
@@ -30,18 +30,18 @@ bool RaftNode::take_snapshot() {
 
 void RaftNode::take_snapshot_if_due(bool force) {
   if (is_writing_snapshot() || snapshot_receiver_.is_busy() || failure_ || closing_ || missing_state_) return;
-  if (applied_.index < members_index_ || !snapshotter_.is_due(applied_.index, members_, force)) return;
+  if (applied_.index < membership_log_index_ || !snapshotter_.is_due(applied_.index, members_, force)) return;
   snapshotter_.start(
-      {.index = applied_.index, .term = applied_.term, .members = members_, .members_index = members_index_}, force);
+      {.index = applied_.index, .term = applied_.term, .members = members_, .membership_log_index = membership_log_index_}, force);
 }
 
-bool RaftNode::has_lagging_member(Index index) const {
+bool RaftNode::has_member_behind(Index index) const {
   if (role() != Role::leader) return false;
   return std::ranges::any_of(members_.items, [&](const Member& member) {
     cc_progress progress{};
-    const auto contact = last_contacts_.find(member.id);
+    const auto contact = last_contacts_.find(member.member_id);
     if (contact == last_contacts_.end() || clock_.now() - contact->second >= kLaggingMemberGracePeriod) return false;
-    return cc_raft_progress(raft_.get(), member.id, &progress) && (progress.snapshot || progress.match < index);
+    return cc_raft_progress(raft_.get(), member.member_id, &progress) && (progress.snapshot || progress.match < index);
   });
 }
 
@@ -65,10 +65,10 @@ void RaftNode::on_snapshot_saved(Result<> result) {
 void RaftNode::compact(const SnapshotReference& reference, Index compact_index) {
   const SnapshotMetadata& metadata = snapshotter_.latest();
   MemberList self_only;
-  self_only.items.push_back({.id = self_, .type = MemberType::voter});
-  const std::string members = encode_conf_state(reference.in_place ? self_only : metadata.members);
+  self_only.items.push_back({.member_id = self_, .type = MemberType::voter});
+  const std::string members = encode_conf_state(reference.uses_live_state_file ? self_only : metadata.members);
   const std::string offer =
-      SnapshotMessage{.reference = reference, .members = metadata.members, .members_index = metadata.members_index}
+      SnapshotMessage{.reference = reference, .members = metadata.members, .membership_log_index = metadata.membership_log_index}
           .encode();
   const cc_snapshot snapshot{
       .index = metadata.index, .term = metadata.term, .members = to_ffi_bytes(members), .data = to_ffi_bytes(offer)};
@@ -88,7 +88,7 @@ void RaftNode::evict_entries_if_single_node() {
 
 // --- snapshots from the leader ---
 
-void RaftNode::receive_snapshot(MemberId from, std::string message) {
+void RaftNode::handle_snapshot_offer(MemberId from, std::string message) {
   if (!is_running() || snapshot_receiver_.is_busy()) return;  // the leader offers it again
   last_contacts_[from] = clock_.now();
   cc_snapshot snapshot{};
@@ -103,11 +103,11 @@ void RaftNode::receive_snapshot(MemberId from, std::string message) {
   // raft-rs responds to the offer itself. The leader may not know which entries this node has.
   const bool is_redundant = missing_state_ ? snapshot.index < status_.commit : snapshot.index <= status_.commit;
   if (is_redundant || offer->reference.is_empty()) {
-    snapshot_receiver_.start_without_file({.sender = from, .message = std::move(message)}, offer->reference);
+    snapshot_receiver_.accept_metadata_only_offer({.sender = from, .raft_message = std::move(message)}, offer->reference);
     return step_fetched_snapshot();
   }
   const auto destination =
-      snapshot_receiver_.start_fetch({.sender = from, .message = std::move(message)}, offer->reference);
+      snapshot_receiver_.start_fetch({.sender = from, .raft_message = std::move(message)}, offer->reference);
   if (!destination) {
     kLog.warn("cannot fetch a snapshot from the leader; this node stays behind",
               {{"node", node.text()}, {"reason", destination.error()}});
@@ -127,7 +127,7 @@ void RaftNode::step_fetched_snapshot() {
   if (!snapshot_receiver_.is_busy() || is_writing_snapshot()) return;
   const auto offer = snapshot_receiver_.take_verified_offer();
   if (!offer) return;
-  step(offer->sender, offer->message);
+  step(offer->sender, offer->raft_message);
   if (std::ranges::none_of(unpersisted_readies_, [](const ReadyPtr& ready) { return ready->snapshot.index > 0; }))
     snapshot_receiver_.abort_transfer();
 }
@@ -139,7 +139,7 @@ void RaftNode::install_fetched_snapshot(const cc_snapshot& snapshot) {
   fail_on_error(snapshot_receiver_.install({.index = snapshot.index,
                                             .term = snapshot.term,
                                             .members = offer->members,
-                                            .members_index = offer->members_index},
+                                            .membership_log_index = offer->membership_log_index},
                                            offer->reference));
 }
 
@@ -155,7 +155,7 @@ Result<> RaftNode::on_snapshot_installed(const SnapshotMetadata& metadata, const
   last_stored_index_ = metadata.index;
   unapplied_changes_.clear();
   members_ = metadata.members;
-  members_index_ = metadata.members_index;
+  membership_log_index_ = metadata.membership_log_index;
   return {};
 }
 

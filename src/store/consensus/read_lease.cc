@@ -25,9 +25,9 @@ constexpr std::chrono::seconds kWaiterFlagTtl{1};
 // --- PropagationTracker ---
 
 void PropagationTracker::notify_when_reached(Index index, std::move_only_function<void()> callback) {
-  if (propagated_index() < index) {
+  if (site_propagated_index() < index) {
     const MutexLock lock(mutex_);
-    if (propagated_index() < index) {
+    if (site_propagated_index() < index) {
       waiters_.emplace(index, std::move(callback));
       had_waiters_ = true;
       if (std::exchange(should_wake_, false)) wake_();
@@ -37,8 +37,8 @@ void PropagationTracker::notify_when_reached(Index index, std::move_only_functio
   callback();
 }
 
-void PropagationTracker::set_propagated_index(Index index) {
-  if (index == propagated_index()) return;
+void PropagationTracker::set_site_propagated_index(Index index) {
+  if (index == site_propagated_index()) return;
   std::vector<std::move_only_function<void()>> due;
   {
     const MutexLock lock(mutex_);
@@ -51,7 +51,7 @@ void PropagationTracker::set_propagated_index(Index index) {
     callback();
 }
 
-bool PropagationTracker::consume_had_waiters(bool wake_on_next_waiter) {
+bool PropagationTracker::test_and_clear_waiter_flag(bool wake_on_next_waiter) {
   const MutexLock lock(mutex_);
   should_wake_ = wake_on_next_waiter;
   return std::exchange(had_waiters_, false);
@@ -94,12 +94,12 @@ void ReadLease::on_report(const NodeId& from, const ProgressReport& report, Stea
   if (!connection.last_received) connection.last_sent = {};  // earlier reports may have been lost
   connection.last_received = report;
   connection.received_at = now;
-  connection.idle_duration = {};
+  connection.since_last_contact = {};
   // A time in the future was meant for an earlier process, on another machine.
-  if (report.min_receiver_time > now) connection.last_received->min_receiver_time = {};
+  if (report.receiver_clock_lower_bound > now) connection.last_received->receiver_clock_lower_bound = {};
   // The lease begins when the report was sent, not when it arrives: it may have been on its way for long.
-  if (link->second.is_voter && report.commit_index != 0 && connection.last_received->min_receiver_time != SteadyTime{})
-    offered_leases_.push_back({.commit_index = report.commit_index, .starts_at = report.min_receiver_time});
+  if (link->second.is_voter && report.commit_index != 0 && connection.last_received->receiver_clock_lower_bound != SteadyTime{})
+    offered_leases_.push_back({.commit_index = report.commit_index, .starts_at = report.receiver_clock_lower_bound});
 }
 
 void ReadLease::on_disconnected(const NodeId& node) {
@@ -112,7 +112,7 @@ const ProgressReport* ReadLease::last_report(const NodeId& node) const {
                                                                              : nullptr;
 }
 
-const ProgressReport* ReadLease::recent_report(const NodeId& node) const {
+const ProgressReport* ReadLease::find_unexpired_report(const NodeId& node) const {
   const auto link = peer_states_.find(node);
   return link != peer_states_.end() && is_active(link->second.connection) ? &*link->second.connection.last_received
                                                                           : nullptr;
@@ -122,7 +122,7 @@ void ReadLease::update(const ReplicaState& state, SteadyTime now) {
   const SteadyTime::duration elapsed = std::min(now - std::exchange(updated_at_, now), report_interval());
   if (!state.log_closed) {  // otherwise this node drops their reports
     for (PeerState& link : peer_states_ | std::views::values)
-      link.connection.idle_duration += elapsed;
+      link.connection.since_last_contact += elapsed;
   }
   // The leader gets its lease as the others do: only with the entries. Its followers can commit and deliver what its
   // own disk has not written yet. It offers leases to them also while it lacks entries itself.
@@ -143,7 +143,7 @@ std::optional<SteadyTime> ReadLease::quorum_confirmed_at(Term term, SteadyTime n
     if (!is_voter) continue;
     ++voters;
     if (connection.last_received && connection.last_received->follower_term == term)
-      times.push_back(connection.last_received->min_receiver_time);
+      times.push_back(connection.last_received->receiver_clock_lower_bound);
   }
   if (times.size() <= voters / 2) return std::nullopt;
   std::ranges::sort(times, std::ranges::greater());
@@ -188,14 +188,14 @@ void ReadLease::advance_propagated_index(Index delivered_index, SteadyTime now) 
   if (std::ranges::none_of(peer_states_ | std::views::values, &PeerState::same_site)) {
     recent_deliveries_.clear();
     overdue_index_ = delivered_index;
-    return propagation_tracker_->set_propagated_index(PropagationTracker::kUnbounded);
+    return propagation_tracker_->set_site_propagated_index(PropagationTracker::kAllPropagated);
   }
   if (delivered_index > (recent_deliveries_.empty() ? overdue_index_ : recent_deliveries_.back().index))
     recent_deliveries_.push_back({.index = delivered_index, .delivered_at = now});
   for (; !recent_deliveries_.empty() && now - recent_deliveries_.front().delivered_at >= peer_timeout();
        recent_deliveries_.pop_front())
     overdue_index_ = recent_deliveries_.front().index;
-  Index propagated = PropagationTracker::kUnbounded;
+  Index propagated = PropagationTracker::kAllPropagated;
   for (const auto& [same_site, is_voter, connection] : peer_states_ | std::views::values) {
     if (!same_site) continue;
     const auto& last_received = connection.last_received;
@@ -206,16 +206,16 @@ void ReadLease::advance_propagated_index(Index delivered_index, SteadyTime now) 
                                       : recent_deliveries_.empty() ? overdue_index_
                                                                    : recent_deliveries_.back().index);
   }
-  propagation_tracker_->set_propagated_index(propagated);
+  propagation_tracker_->set_site_propagated_index(propagated);
 }
 
 void ReadLease::send_reports(const ReplicaState& state, Index commit_index, SteadyTime now) {
-  if (propagation_tracker_->consume_had_waiters(now >= has_waiters_until_)) has_waiters_until_ = now + kWaiterFlagTtl;
-  const bool left_behind = is_left_behind(now);
+  if (propagation_tracker_->test_and_clear_waiter_flag(now >= has_waiters_until_)) has_waiters_until_ = now + kWaiterFlagTtl;
+  const bool left_behind = is_persistently_stale(now);
   for (auto& [node, link] : peer_states_) {
     const bool follows = node == state.leader;
     if (!link.same_site && !state.is_leader && !follows && !(link.is_voter && state.is_voter)) continue;
-    auto& [last_received, received_at, idle_duration, last_sent] = link.connection;
+    auto& [last_received, received_at, since_last_contact, last_sent] = link.connection;
     ProgressReport next{.delivered_index = state.delivered_index,
                         .sent_at = now,
                         .follower_term = follows ? state.term : 0,
@@ -224,17 +224,17 @@ void ReadLease::send_reports(const ReplicaState& state, Index commit_index, Stea
                         .has_waiters = link.same_site && now < has_waiters_until_,
                         .slow = state.slow,
                         .stalled = state.stalled,
-                        .left_behind = left_behind,
+                        .persistently_stale = left_behind,
                         .latencies = state.latencies};
     // The receiver's clock has advanced at least as much as ours since its report arrived. Clocks drift, so this bound
     // is used only for a short time.
     if (last_received && now - received_at < peer_timeout())
-      next.min_receiver_time = last_received->sent_at + (now - received_at);
+      next.receiver_clock_lower_bound = last_received->sent_at + (now - received_at);
     const bool is_awaited =
         last_received && last_received->has_waiters && last_sent.delivered_index < next.delivered_index;
     const bool has_changed = (next.has_waiters && !last_sent.has_waiters) ||
                              next.is_up_to_date != last_sent.is_up_to_date ||
-                             (next.min_receiver_time != SteadyTime{} && last_sent.min_receiver_time == SteadyTime{}) ||
+                             (next.receiver_clock_lower_bound != SteadyTime{} && last_sent.receiver_clock_lower_bound == SteadyTime{}) ||
                              (next.commit_index != 0 && last_sent.commit_index == 0) ||
                              next.follower_term > last_sent.follower_term || next.slow != last_sent.slow;
     if (!is_awaited && !has_changed && now - last_sent.sent_at < report_interval()) continue;
@@ -261,7 +261,7 @@ std::optional<SteadyTime::duration> ReadLease::time_behind_site_peers(SteadyTime
   return now - std::max(site_up_to_date_since_, last_up_to_date_at_.load(std::memory_order_relaxed));
 }
 
-bool ReadLease::is_left_behind(SteadyTime now) const {
+bool ReadLease::is_persistently_stale(SteadyTime now) const {
   return time_behind_site_peers(now).value_or(SteadyTime::duration{}) > kLeasesUntilLeftBehind * lease_duration_.load();
 }
 

@@ -28,38 +28,38 @@ struct ProgressReport {
   Index delivered_index = 0;
   SteadyTime sent_at{};  // by the sender's clock
   // A lower bound on the receiver's clock at the time of sending, or zero if unknown.
-  SteadyTime min_receiver_time{};
+  SteadyTime receiver_clock_lower_bound{};
   Term follower_term = 0;  // The term in which the sender follows the receiver, or 0.
   Index commit_index = 0;  // Nonzero only from a leader that a majority has confirmed within a lease.
   bool is_up_to_date = false;
   bool has_waiters = false;  // Clients are waiting on the sender, so it wants a report after each delivery.
-  bool slow = false, stalled = false, left_behind = false;  // as in Status
+  bool slow = false, stalled = false, persistently_stale = false;  // as in Status
   Latencies latencies{};  // LatencyMonitor::max_latencies()
   friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
 
   // False while the log of the sender is closed, or it has no state.
-  bool has_open_log() const { return delivered_index != 0; }
+  bool is_sender_available() const { return delivered_index != 0; }
 };
 
 // Holds the propagated index and the callbacks waiting for it to advance. Thread-safe, and may outlive the log.
 class PropagationTracker {
  public:
-  static constexpr Index kUnbounded = std::numeric_limits<Index>::max();  // there is no node to wait for
+  static constexpr Index kAllPropagated = std::numeric_limits<Index>::max();  // there is no node to wait for
 
-  // `wake` must schedule a ReadLease::update(). It is called with the lock held, and never while the index is
-  // kUnbounded.
-  explicit PropagationTracker(std::function<void()> wake) : wake_(std::move(wake)) {}
+  // `wake_event_loop` must schedule a ReadLease::update(). It is called with the lock held, and never while the index is
+  // kAllPropagated.
+  explicit PropagationTracker(std::function<void()> wake_event_loop) : wake_(std::move(wake_event_loop)) {}
 
-  Index propagated_index() const noexcept { return index_.load(std::memory_order_acquire); }
-  // Runs `callback` once: immediately if `index` has propagated, and otherwise from set_propagated_index().
+  Index site_propagated_index() const noexcept { return index_.load(std::memory_order_acquire); }
+  // Runs `callback` once: immediately if `index` has propagated, and otherwise from set_site_propagated_index().
   void notify_when_reached(Index index, std::move_only_function<void()> callback);
-  void set_propagated_index(Index index);
+  void set_site_propagated_index(Index index);
   // Returns true if a callback has had to wait since the last call. If `wake_on_next_waiter`, the next one to wait
   // wakes the log thread.
-  bool consume_had_waiters(bool wake_on_next_waiter);
+  bool test_and_clear_waiter_flag(bool wake_on_next_waiter);
 
  private:
-  std::atomic<Index> index_ = kUnbounded;
+  std::atomic<Index> index_ = kAllPropagated;
   Mutex mutex_;  // also serializes changes of index_
   const std::function<void()> wake_;
   std::multimap<Index, std::move_only_function<void()>> waiters_ GUARDED_BY(mutex_);
@@ -94,7 +94,7 @@ class ReadLease {
     return peer_states_.at(node).connection.received_at;
   }
   // Like last_report(), but returns null once the node has been silent for somewhat longer than a lease.
-  const ProgressReport* recent_report(const NodeId& node) const;
+  const ProgressReport* find_unexpired_report(const NodeId& node) const;
 
   struct ReplicaState {
     Index delivered_index = 0;  // Visible to requests that arrive from now on.
@@ -120,7 +120,7 @@ class ReadLease {
   void record_report_arrival(const NodeId& from, const ProgressReport& report, SteadyTime now);
   // Returns true if this node is not up to date but another node of its site is.
   bool is_behind_site_peers(SteadyTime now) const { return time_behind_site_peers(now).has_value(); }
-  bool is_left_behind(SteadyTime now) const;  // True after ten leases of is_behind_site_peers().
+  bool is_persistently_stale(SteadyTime now) const;  // True after ten leases of is_behind_site_peers().
 
  private:
   struct Lease {
@@ -135,7 +135,7 @@ class ReadLease {
     std::optional<ProgressReport> last_received;
     SteadyTime received_at{};
     // Time since the peer's last report. Excludes our own stalls, which would make healthy peers look dead.
-    SteadyTime::duration idle_duration{};
+    SteadyTime::duration since_last_contact{};
     ProgressReport last_sent;
   };
   struct PeerState {
@@ -144,7 +144,7 @@ class ReadLease {
   };
 
   bool is_active(const Connection& connection) const {
-    return connection.last_received && connection.idle_duration < peer_timeout();
+    return connection.last_received && connection.since_last_contact < peer_timeout();
   }
   SteadyTime::duration peer_timeout() const;
   SteadyTime::duration report_interval() const;

@@ -38,8 +38,8 @@ class TwoSites : public testing::Test {
     for (std::size_t self = 0; self < kNodes; ++self) {
       nodes[self].read_lease.emplace(
           nodes[self].propagated, [this, self](const NodeId& to, const ProgressReport& report) {
-            Simulated& other = nodes[to.number() - 1];
-            other.reports[self].emplace_back(clock.now() + delay(self, to.number() - 1), encode(report));
+            Simulated& other = nodes[to.to_number_or_zero() - 1];
+            other.reports[self].emplace_back(clock.now() + delay(self, to.to_number_or_zero() - 1), encode(report));
             ++nodes[self].sent;
           });
       std::vector<ReadLease::PeerInfo> others;
@@ -67,7 +67,7 @@ class TwoSites : public testing::Test {
     if (nodes[0].disk == 0ms) nodes[0].delivered = committed;
     return committed;
   }
-  bool is_left_behind(std::size_t node) const { return nodes[node].read_lease->is_left_behind(clock.now()); }
+  bool is_left_behind(std::size_t node) const { return nodes[node].read_lease->is_persistently_stale(clock.now()); }
 
   void pass(std::chrono::milliseconds time) {
     for (; time > 0ms; --time) {
@@ -265,7 +265,7 @@ TEST(Settling, CostsASingleNodeNothing) {
   read_lease.update(
       {.delivered_index = 7, .visible_index = 7, .is_leader = true, .is_voter = true, .term = 1, .commit_index = 7},
       clock.now());
-  EXPECT_EQ(propagated->propagated_index(), PropagationTracker::kUnbounded);
+  EXPECT_EQ(propagated->site_propagated_index(), PropagationTracker::kAllPropagated);
   EXPECT_TRUE(read_lease.is_up_to_date(clock));
 }
 

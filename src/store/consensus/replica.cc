@@ -24,7 +24,7 @@ Error shutdown_error() {
 Replica::Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks)
     : clock_(dependencies.clock),
       disk_(dependencies.disk),
-      wake_(std::move(dependencies.wake)),
+      wake_(std::move(dependencies.wake_event_loop)),
       engine_options_(dependencies.engine_options),
       options_(std::move(options)),
       state_machine_(state_machine),
@@ -46,7 +46,7 @@ void Replica::propose(std::string_view command, Log::Timeout timeout, Log::Respo
   const SteadyTime now = clock_.now();
   if (auto error = hung_disk_error(now)) {
     proposals_.record_failures(1);
-    return on_response(std::unexpected(with_outcome_details(*std::move(error), false)));
+    return on_response(std::unexpected(annotate_proposal_error(*std::move(error), false)));
   }
   if (proposals_.enqueue(command, now, now + timeout, false, defer_until_propagated(std::move(on_response)))) wake_();
 }
@@ -54,7 +54,7 @@ void Replica::propose(std::string_view command, Log::Timeout timeout, Log::Respo
 void Replica::forward_request(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response) {
   const SteadyTime now = clock_.now();
   if (auto error = hung_disk_error(now))
-    return on_response(std::unexpected(with_outcome_details(*std::move(error), false)));
+    return on_response(std::unexpected(annotate_proposal_error(*std::move(error), false)));
   router_.forwarder().enqueue(std::move(request), now + timeout, defer_until_propagated(std::move(on_response)));
   wake_();
 }
@@ -62,7 +62,7 @@ void Replica::forward_request(std::string request, Log::Timeout timeout, Log::Re
 RequestForwarder::ResponseCallback Replica::defer_until_propagated(Log::ResponseCallback on_response) const {
   return [on_response = std::move(on_response), propagated = propagation_tracker_](Result<std::string> outcome,
                                                                                    Index index) mutable {
-    if (!outcome || index <= propagated->propagated_index()) return on_response(std::move(outcome));
+    if (!outcome || index <= propagated->site_propagated_index()) return on_response(std::move(outcome));
     propagated->notify_when_reached(index,
                                     [on_response = std::move(on_response), outcome = std::move(outcome)]() mutable {
                                       on_response(std::move(outcome));
@@ -80,7 +80,7 @@ void Replica::read_barrier(Log::Timeout timeout, Log::DoneCallback callback) {
 void Replica::change_membership(MembershipChange change, Log::Timeout timeout, Log::DoneCallback callback) {
   const bool adds =
       change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::add_observer;
-  if (adds && options_.secret.empty()) return callback(fail(errors::RaftSecretNeededToAddNode{}));
+  if (adds && options_.cluster_secret.empty()) return callback(fail(errors::RaftSecretNeededToAddNode{}));
   const SteadyTime now = clock_.now();
   if (auto error = hung_disk_error(now)) return callback(std::unexpected(*std::move(error)));
   router_.change_membership(std::move(change), now + timeout, std::move(callback));
@@ -102,7 +102,7 @@ void Replica::request_snapshot() {
   wake_();
 }
 
-void Replica::stop() {
+void Replica::request_stop() {
   stopping_ = true;
   wake_();
 }
@@ -111,7 +111,7 @@ void Replica::stop() {
 
 SteadyTime Replica::poll() {
   CHECK(!is_stopped());
-  latency_monitor_.on_poll_started();
+  latency_monitor_.on_event_loop_iteration();
   // Before the tick: after a pause of this thread, the waiting messages show that the others are there.
   process_events();
   if (lease_update_due_) update_read_lease();
@@ -127,7 +127,7 @@ SteadyTime Replica::poll() {
     if (!failure_) apply_committed();
     if (failure_ || stopping_) {
       // Committed entries are applied in spite of other failures.
-      const Result<> result = pipeline_.commit();
+      const Result<> result = pipeline_.commit_transaction();
       start_close(failure_ ? *failure_ : result ? shutdown_error() : result.error());
     }
   }
@@ -145,20 +145,20 @@ SteadyTime Replica::poll() {
   finish_close();
   return lease_update_due_
              ? now
-             : std::min({next_tick_at_, next_periodic_check_at_, reopen_at_, pipeline_.commit_deadline()});
+             : std::min({next_tick_at_, next_periodic_check_at_, reopen_at_, pipeline_.transaction_commit_deadline()});
 }
 
 // Missed ticks are skipped: a stalled thread has read no messages either, so they would cause a false timeout.
 void Replica::tick(SteadyTime now) {
   // A node that stays alone has no heartbeats: its ticks only check deadlines.
   const SteadyTime::duration interval =
-      options_.secret.empty() ? options_.heartbeat_interval : RaftNode::tick_interval(options_);
+      options_.cluster_secret.empty() ? options_.heartbeat_interval : RaftNode::tick_interval(options_);
   next_tick_at_ = (now - next_tick_at_ < interval ? next_tick_at_ : now) + interval;
   router_.expire_requests(now);
   pipeline_.expire_waiters(now);
   if (!is_running()) return;
   bootstrap_or_join();
-  if (!raft_->is_log_empty()) discovery_.clear_wait_reason();
+  if (!raft_->is_log_empty()) discovery_.clear_bootstrap_wait_reason();
   record_voters(now);
   mark_busy_peers_alive(now);
   compare_latencies();
@@ -176,34 +176,34 @@ void Replica::tick(SteadyTime now) {
 }
 
 void Replica::handle_requests(SteadyTime now) {
-  if (snapshot_requested_ && raft_->take_snapshot()) snapshot_requested_ = false;
+  if (snapshot_requested_ && raft_->try_start_snapshot()) snapshot_requested_ = false;
   if (rejecting_proposals_ || (role_ == Role::leader && !proposals_.empty() && !raft_->is_persisting()))
     check_disk_space();
   catch_up_.update(*raft_,
                    {.can_reach_voter = discovery_.can_reach_voter(raft_->members()),
                     .can_reach_quorum = discovery_.can_reach_quorum(raft_->members()),
-                    .has_lease = read_lease_.is_up_to_date(clock_)},
+                    .has_read_lease = read_lease_.is_up_to_date(clock_)},
                    now);
   // Publish first, because callers that get a response from router_ expect the current status.
-  if (raft_->leader() != status_.leader_id || raft_->members_index() != published_members_index_) publish_status();
+  if (raft_->leader() != status_.leader_id || raft_->membership_log_index() != published_members_index_) publish_status();
   fail_fast_if_unavailable(now);
   // On a full disk, the queue holds only the commands that are still allowed.
   router_.process_requests(*raft_, !disk_full_ || full_disk_mode_, now);
-  raft_->flush();
+  raft_->broadcast_commit_and_persist();
 }
 
 // A leader puts off applying until it has told the others what is committed. So all apply a long command at the same
 // time, and know why the others are silent. What waits on a leader is limited by Options::max_pending_bytes.
 Result<> Replica::apply(Index index, std::string_view command) {
   TRYV(pipeline_.enqueue_committed(index, command));
-  return role_ != Role::leader && pipeline_.is_full() ? pipeline_.commit() : Result<>();
+  return role_ != Role::leader && pipeline_.is_full() ? pipeline_.commit_transaction() : Result<>();
 }
 
 void Replica::apply_committed() {
-  pipeline_.advance_processed_index(raft_->applied_index());
+  pipeline_.mark_enqueued_through(raft_->applied_index());
   Result<> result = pipeline_.apply_and_deliver();
-  if (result && (pipeline_.commit_deadline() <= clock_.now() || pipeline_.is_flush_requested()))
-    result = pipeline_.commit();
+  if (result && (pipeline_.transaction_commit_deadline() <= clock_.now() || pipeline_.is_flush_requested()))
+    result = pipeline_.commit_transaction();
   if (!result) on_failure(std::move(result).error());
 }
 
@@ -230,7 +230,7 @@ void Replica::update_role() {
 
 void Replica::update_read_lease() {
   const SteadyTime now = clock_.now();
-  ReadLease::ReplicaState state{.slow = latency_monitor_.is_slow(),
+  ReadLease::ReplicaState state{.slow = latency_monitor_.is_slower_than_peers(),
                                 .stalled = latency_monitor_.is_stalled(latency_monitor_.oldest_pending_work(now)),
                                 .latencies = latency_monitor_.max_latencies()};
   if (phase_ == Phase::open) {
@@ -240,7 +240,7 @@ void Replica::update_read_lease() {
     if (!state.is_leader) state.leader = raft_->leader();
     state.is_voter = raft_->members().is_voter(disk_.member_id());
     state.term = raft_->term();
-    if (raft_->has_committed_in_term()) state.commit_index = raft_->commit_index();
+    if (raft_->has_committed_in_current_term()) state.commit_index = raft_->commit_index();
   } else if (sole_voter_) {  // nothing is committed while its log is closed
     state.delivered_index = pipeline_.delivered_index();
     state.visible_index = std::max(last_progress_.visible_index, pipeline_.delivered_index());
@@ -259,7 +259,7 @@ Result<> Replica::open() {
   Result<> opened = open_raft();
   if (opened) opened = check_members();
   if (opened) {
-    catch_up_.update(*raft_, {.has_lease = true}, clock_.now());  // Only a sole voter has caught up by now.
+    catch_up_.update(*raft_, {.has_read_lease = true}, clock_.now());  // Only a sole voter has caught up by now.
     publish_status();
   } else {
     stopping_ = true;  // the caller reports the error
@@ -280,15 +280,15 @@ Result<> Replica::open_raft() {
   pipeline_.reset();
   storage_ = disk_.open_log();
   RaftNode::Delegate& owner = *this;
-  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshots(), options_, latency_monitor_, owner,
+  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshot_store(), options_, latency_monitor_, owner,
                                      engine_options_);
   TRYV(raft_->open(pipeline_.applied_index()));
-  if (raft_->is_log_empty() && options_.secret.empty() && !options_.join_existing && !options_.restore_from_backup) {
+  if (raft_->is_log_empty() && options_.cluster_secret.empty() && !options_.join_existing && !options_.restore_from_backup) {
     TRYV(raft_->bootstrap(evaluate_bootstrap(options_, disk_.member_id(), {}).members));
   }
   if (!raft_->is_log_empty())
     TRYV(pipeline_.check_state_matches_log(raft_->snapshot_index(), raft_->last_index(), raft_->is_sole_voter()));
-  TRYV(pipeline_.commit());
+  TRYV(pipeline_.commit_transaction());
   failure_count_ = 0;
   phase_ = Phase::open;
   error_ = {};
@@ -301,10 +301,10 @@ Result<> Replica::open_raft() {
 // Checks the settings against the members in the log. The log takes precedence.
 Result<> Replica::check_members() const {
   const MemberList& members = raft_->members();
-  if (members.items.size() > 1 && options_.secret.empty()) {
+  if (members.items.size() > 1 && options_.cluster_secret.empty()) {
     return fail(errors::RaftSecretNeededByMember{.members = format_members(members)});
   }
-  for (const Peer& peer : options_.peers) {
+  for (const Peer& peer : options_.initial_peers) {
     if (members.empty() || members.find_by_node_id(peer.id) != nullptr) continue;
     kLog.warn(
         "raft.peers has a node that is not a member; the setting is only used to form a new cluster. To add the node: "
@@ -325,7 +325,7 @@ void Replica::start_close(Error error) {
   last_progress_.commit_index = std::max(last_progress_.commit_index, raft_->commit_index());
   disk_full_ = rejecting_proposals_ = full_disk_mode_ = false;
   router_.reject_all(error_);
-  const std::size_t lost = pipeline_.roll_back(error_) + proposals_.reject_waiting(error_);
+  const std::size_t lost = pipeline_.roll_back_and_reject_proposals(error_) + proposals_.reject_waiting(error_);
   if (!stopping_) kLog.error("the log failed; it will be reopened", {{"error", error}, {"lost", lost}});
   on_failure(std::move(error));
   raft_->close();
@@ -345,7 +345,7 @@ void Replica::finish_close() {
   phase_ = Phase::stopped;
   router_.reject_all(shutdown_error());
   peer_rpc_.stop();
-  propagation_tracker_->set_propagated_index(PropagationTracker::kUnbounded);
+  propagation_tracker_->set_site_propagated_index(PropagationTracker::kAllPropagated);
 }
 
 void Replica::reopen() {

@@ -41,7 +41,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
     virtual ~Disk() = default;
     virtual MemberId member_id() const = 0;
     virtual std::unique_ptr<LogStorage> open_log() = 0;  // Called only after the previous storage is destroyed.
-    virtual SnapshotStore& snapshots() = 0;
+    virtual SnapshotStore& snapshot_store() = 0;
     virtual Result<std::uint64_t> free_bytes() const = 0;
     struct Usage {
       std::uint64_t log_bytes = 0, snapshot_bytes = 0;
@@ -53,19 +53,19 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   struct Dependencies {
     const Clock& clock;
     Disk& disk;
-    std::function<void()> wake;  // Schedules a poll(). Must be thread-safe.
+    std::function<void()> wake_event_loop;  // Schedules a poll(). Must be thread-safe.
     std::uint64_t first_request_id = 0;  // See RequestRouter's constructor.
     RaftEngineOptions engine_options{};
   };
   Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks);
 
   // --- log thread only ---
-  // Reads the log, blocking. Fails like Log::open(), and then shuts down as if stop() had been called.
+  // Reads the log, blocking. Fails like Log::open(), and then shuts down as if request_stop() had been called.
   Result<> open();
   NodeInfo node_info() { return discovery_.local_info(raft_.get()); }
   // `network` must have this object as its receiver, and live until is_stopped(). Without one, the node runs alone.
   void attach_network(Network& network);
-  // Runs one iteration of the event loop, and returns when the next is due. Call it earlier after Dependencies::wake or
+  // Runs one iteration of the event loop, and returns when the next is due. Call it earlier after Dependencies::wake_event_loop or
   // a completed disk write.
   SteadyTime poll();
   // Returns true once shutdown has completed all requests. The replica may then be destroyed.
@@ -74,7 +74,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   const std::optional<Error>& failure() const { return failure_; }  // why the log is not open
 
   // --- thread-safe; see Log for the contracts ---
-  void stop();
+  void request_stop();
   void propose(std::string_view command, Log::Timeout timeout, Log::ResponseCallback on_response);
   void read_barrier(Log::Timeout timeout, Log::DoneCallback callback);
   void change_membership(MembershipChange change, Log::Timeout timeout, Log::DoneCallback callback);
@@ -82,12 +82,12 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   void set_query_handler(Log::QueryHandler handler) { peer_rpc_.set_handler(std::move(handler)); }
   void forward_request(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response);
   void set_forward_handler(Log::ForwardHandler handler) { router_.forwarder().set_handler(std::move(handler)); }
-  std::string proposer_suffix() const { return state_machine_.encode_proposer_suffix(options_.node_id); }
+  std::string proposer_field() const { return state_machine_.encode_proposer_field(options_.node_id); }
   bool is_observer() const noexcept { return options_.observer_only || is_observer_.load(std::memory_order_relaxed); }
   void flush(Log::DoneCallback callback);
   bool is_flushed() const { return pipeline_.is_flushed(); }
   void request_snapshot();
-  bool is_stale() const noexcept {
+  bool is_local_read_stale() const noexcept {
     return stale_.load(std::memory_order_relaxed) || !read_lease_.is_up_to_date(clock_);
   }
   bool is_single_node() const noexcept { return single_node_.load(std::memory_order_relaxed); }
@@ -102,7 +102,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   void on_hello(const NodeInfo& info) override;
   void on_disconnected(NodeId node) override;
   void on_peer_exited(NodeId node) override;
-  void on_rejected(const Peer& peer, const Error& error) override;
+  void on_rejected_by_peer(const Peer& peer, const Error& error) override;
 
  private:
   enum class Phase { closed, open, closing, stopped };
@@ -110,8 +110,8 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   // RaftNode::Delegate
   Result<> apply(Index index, std::string_view command) override;
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() override;
-  Result<> restore(const SnapshotReference& reference, bool verified) override {
-    return pipeline_.restore(reference, verified);
+  Result<> restore(const SnapshotReference& reference, bool checksum_verified) override {
+    return pipeline_.restore(reference, checksum_verified);
   }
   void on_failure(Error error) override {
     if (!failure_) failure_ = std::move(error);
@@ -128,10 +128,10 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   MemberId find_member_id(const NodeId& node) const override;
   NodeId find_node_id(MemberId member) const override;
   bool can_vote(const NodeId& node) const override { return trust_.can_vote(node); }
-  bool is_slow(const NodeId& node) const override;
-  std::optional<Index> first_index_if_state_missing(MemberId member) const override {
+  bool is_peer_slow(const NodeId& node) const override;
+  std::optional<Index> first_index_if_needs_snapshot(MemberId member) const override {
     const NodeInfo* const info = discovery_.find_peer_info(find_node_id(member));
-    return info != nullptr && info->missing_state ? std::optional(info->first_index) : std::nullopt;
+    return info != nullptr && info->needs_snapshot ? std::optional(info->first_log_index) : std::nullopt;
   }
   void fetch_snapshot(const Peer& from, const SnapshotReference& reference, const Path& destination) override;
 
@@ -197,7 +197,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   // These classes document which of their methods are thread-safe.
   LatencyMonitor latency_monitor_{clock_, options_};
   ProposalQueue proposals_;
-  CommitPipeline pipeline_{clock_,         latency_monitor_, options_.directory, disk_.snapshots(),
+  CommitPipeline pipeline_{clock_,         latency_monitor_, options_.directory, disk_.snapshot_store(),
                            state_machine_, proposals_,       callbacks_};
   RequestRouter router_;
   PeerRpc peer_rpc_;

@@ -23,7 +23,7 @@ std::vector<NodeId> node_ids(const MemberList& members) {
 
 // --- slow nodes ---
 
-bool Replica::is_slow(const NodeId& node) const {
+bool Replica::is_peer_slow(const NodeId& node) const {
   const ProgressReport* const report = read_lease_.last_report(node);
   return report != nullptr && report->slow;
 }
@@ -31,13 +31,13 @@ bool Replica::is_slow(const NodeId& node) const {
 void Replica::compare_latencies() {
   std::vector<LatencyMonitor::VoterStats> peers;
   for (const Member& member : raft_->members().items) {
-    const ProgressReport* const report = read_lease_.recent_report(member.node_id);
-    if (report != nullptr && report->has_open_log() && member.type == MemberType::voter)
+    const ProgressReport* const report = read_lease_.find_unexpired_report(member.node_id);
+    if (report != nullptr && report->is_sender_available() && member.type == MemberType::voter)
       peers.push_back({.delivered_index = report->delivered_index, .max_latencies = report->latencies});
   }
-  const bool was_slow = latency_monitor_.is_slow();
-  latency_monitor_.compare_with_peers(peers, raft_->members().quorum_size());
-  if (latency_monitor_.is_slow() == was_slow) return;
+  const bool was_slow = latency_monitor_.is_slower_than_peers();
+  latency_monitor_.update_slow_status(peers, raft_->members().quorum_size());
+  if (latency_monitor_.is_slower_than_peers() == was_slow) return;
   if (was_slow) return kLog.info("this node is no longer much slower than the others");
   const auto to_ms = [](SteadyTime::duration time) {
     return std::chrono::floor<std::chrono::milliseconds>(time).count();
@@ -51,10 +51,10 @@ void Replica::compare_latencies() {
 // A transfer needs no write of this node: the successor has all entries, and the others elect it. One that fails holds
 // up proposals for an election timeout, so they get the same time before the next.
 void Replica::transfer_leadership_if_slow(SteadyTime now) {
-  if (!latency_monitor_.is_slow() || raft_->role() != Role::leader || raft_->is_transferring_leadership() ||
+  if (!latency_monitor_.is_slower_than_peers() || raft_->role() != Role::leader || raft_->is_transferring_leadership() ||
       now < transfer_attempts_.next_attempt_at)
     return;
-  const std::vector<NodeId> candidates = raft_->transfer_candidates();
+  const std::vector<NodeId> candidates = raft_->leadership_transfer_candidates();
   if (candidates.empty()) return;
   const NodeId& successor = candidates[transfer_attempts_.count++ % candidates.size()];
   transfer_attempts_.next_attempt_at = now + 2 * options_.election_timeout;
@@ -81,11 +81,11 @@ void Replica::record_long_apply() {
 void Replica::mark_busy_peers_alive(SteadyTime now) {
   for (const Member& member : raft_->members().items) {
     const ProgressReport* const report = read_lease_.last_report(member.node_id);
-    if (report == nullptr || !report->has_open_log() || report->delivered_index >= long_apply_.index || report->slow)
+    if (report == nullptr || !report->is_sender_available() || report->delivered_index >= long_apply_.index || report->slow)
       continue;
     const SteadyTime followed_at =
         report->follower_term == raft_->term() ? read_lease_.last_contact(member.node_id) : SteadyTime{};
-    if (now - std::max(long_apply_.finished_at, followed_at) < long_apply_.grace_period) raft_->mark_alive(member.id);
+    if (now - std::max(long_apply_.finished_at, followed_at) < long_apply_.grace_period) raft_->mark_alive(member.member_id);
   }
 }
 
@@ -98,12 +98,12 @@ std::optional<Error> Replica::hung_disk_error(SteadyTime now) const {
 
 void Replica::fail_fast_if_unavailable(SteadyTime now) {
   if (raft_->is_log_empty()) return;  // The cluster is still forming.
-  const bool has_no_leader = raft_->is_stale();
-  leaderless_timer_.update(raft_->last_contact(), !has_no_leader || discovery_.can_reach_quorum(raft_->members()), now);
-  if (has_no_leader && leaderless_timer_.has_expired()) router_.expire_all(discovery_.quorum_loss());
+  const bool has_no_leader = raft_->has_lost_leader_contact();
+  leaderless_timer_.update(raft_->last_quorum_contact(), !has_no_leader || discovery_.can_reach_quorum(raft_->members()), now);
+  if (has_no_leader && leaderless_timer_.has_expired()) router_.expire_all(discovery_.last_quorum_loss_error());
   // Now, because this thread will hang as well when it writes its vote for the next leader.
   if (const auto error = hung_disk_error(now)) {
-    proposals_.requeue(pipeline_.reclaim_in_flight(*error));
+    proposals_.requeue(pipeline_.abort_in_flight(*error));
     router_.expire_all(error);
     pipeline_.expire_waiters(SteadyTime::max());
   }
@@ -127,9 +127,9 @@ void Replica::check_disk_space() {
   if (full != disk_full_) {
     disk_full_ = full;
     if (full) {
-      error_ = errors::DiskNearlyFull{.free = format_size(*free_bytes),
+      error_ = errors::DiskNearlyFull{.free = format_byte_size(*free_bytes),
                                       .directory = options_.directory.string(),
-                                      .least = format_size(options_.min_free_bytes)};
+                                      .least = format_byte_size(options_.min_free_bytes)};
       kLog.error("the disk is nearly full; changes are refused",
                  {{"directory", options_.directory.string()}, {"free", *free_bytes}});
     } else {
@@ -155,7 +155,7 @@ void Replica::transfer_leadership_for_full_disk() {
   constexpr std::chrono::minutes kRetryInterval{1};
   const SteadyTime now = clock_.now();
   if (now - last_transfer_at_ >= kRetryInterval) tried_transferees_.clear();
-  for (const NodeId& candidate : raft_->transfer_candidates()) {
+  for (const NodeId& candidate : raft_->leadership_transfer_candidates()) {
     if (!tried_transferees_.insert(candidate).second) continue;
     last_transfer_at_ = now;
     kLog.info("transferring leadership to a node that may have disk space", {{"to", candidate.text()}});
@@ -179,7 +179,7 @@ void Replica::run_periodic_checks() {
 void Replica::publish_status() {
   const SteadyTime now = clock_.now();
   if (phase_ == Phase::open) {
-    if (options_.clock != nullptr && raft_->members_index() != published_members_index_)
+    if (options_.clock != nullptr && raft_->membership_log_index() != published_members_index_)
       options_.clock->set_members(options_.node_id, node_ids(raft_->members()),
                                   make_voter_list(raft_->members(), 0).nodes);
   } else {
@@ -190,17 +190,17 @@ void Replica::publish_status() {
   if (phase_ == Phase::open) {
     raft_->fill_status(status_);
     for (Status::MemberStatus& server : status_.members) {
-      const ProgressReport* const report = read_lease_.recent_report(server.id);
+      const ProgressReport* const report = read_lease_.find_unexpired_report(server.id);
       server.encryption_public_key = discovery_.find_encryption_public_key(server.id);
       server.slow = report != nullptr && report->slow;
       server.stalled = report != nullptr && report->stalled;
-      server.left_behind = report != nullptr && report->left_behind;
+      server.left_behind = report != nullptr && report->persistently_stale;
     }
-    published_members_index_ = raft_->members_index();
+    published_members_index_ = raft_->membership_log_index();
     sole_voter_ = raft_->is_sole_voter();
     status_.command_versions = state_machine_.command_versions();
     status_.max_common_command_version =
-        discovery_.max_common_command_version(raft_->members(), status_.command_versions.supported);
+        discovery_.max_common_command_version(raft_->members(), status_.command_versions.max_supported);
     status_.join_requests = discovery_.join_requests(raft_->members());
   } else {
     status_.role = Role::unavailable;
@@ -208,11 +208,11 @@ void Replica::publish_status() {
     status_.leader_address.clear();
     status_.stale = !sole_voter_;
   }
-  if (status_.wait_reason != discovery_.wait_reason()) status_.wait_reason = discovery_.wait_reason();
-  status_.removed = discovery_.is_removed() && status_.stale;  // the node may have been added again
+  if (status_.bootstrap_wait_reason != discovery_.bootstrap_wait_reason()) status_.bootstrap_wait_reason = discovery_.bootstrap_wait_reason();
+  status_.removed = discovery_.is_local_node_removed() && status_.stale;  // the node may have been added again
   status_.stale = status_.stale || (phase_ == Phase::open && !catch_up_.is_caught_up());
   status_.catching_up = catch_up_.should_divert_clients(read_lease_.is_behind_site_peers(now), now);
-  status_.slow = latency_monitor_.is_slow();
+  status_.slow = latency_monitor_.is_slower_than_peers();
   stale_.store(status_.stale, std::memory_order_relaxed);
   single_node_.store(sole_voter_ && status_.members.size() == 1, std::memory_order_relaxed);
   if (is_open()) is_observer_.store(raft_->is_observer(), std::memory_order_relaxed);
@@ -220,8 +220,8 @@ void Replica::publish_status() {
   status_.snapshot_bytes = disk_usage_.snapshot_bytes;
   status_.election_count = election_count_;
   status_.snapshots_taken = snapshots_taken_;
-  status_.quorum_loss_error = discovery_.quorum_loss();
-  std::string_view error = error_.message.empty() && phase_ == Phase::open ? raft_->error() : error_.message;
+  status_.quorum_loss_error = discovery_.last_quorum_loss_error();
+  std::string_view error = error_.message.empty() && phase_ == Phase::open ? raft_->missing_state_message() : error_.message;
   if (status_.quorum_loss_error) error = status_.quorum_loss_error->message;
   if (status_.error != error) status_.error = error;
 }
@@ -237,7 +237,7 @@ Status Replica::status() const {
   status.failed_proposal_count = counts.failed_count;
   status.pending_proposal_count = counts.pending_count;
   const SteadyTime now = clock_.now();
-  status.left_behind = read_lease_.is_left_behind(now);
+  status.left_behind = read_lease_.is_persistently_stale(now);
   status.oldest_pending_work = latency_monitor_.oldest_pending_work(now);
   status.stalled = latency_monitor_.is_stalled(status.oldest_pending_work);
   if (const auto self = std::ranges::find(status.members, status.node_id, &Status::MemberStatus::id);

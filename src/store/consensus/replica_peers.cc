@@ -52,7 +52,7 @@ void Replica::on_disconnected(NodeId node) {
     discovery_.on_disconnected(node);
     peer_rpc_.on_disconnected(node);
     read_lease_.on_disconnected(node);
-    router_.forwarder().mark_suspect(node);
+    router_.forwarder().shorten_request_deadlines(node);
     router_.resend_in_flight(node);
   });
 }
@@ -63,12 +63,12 @@ void Replica::on_peer_exited(NodeId node) {
   });
 }
 
-void Replica::on_rejected(const Peer& peer, const Error& error) {
+void Replica::on_rejected_by_peer(const Peer& peer, const Error& error) {
   post([this, peer, error] {
     if (!is_trusted(peer.id)) {  // it must not make this node stop
       kLog.error("this node and another one refuse each other",
                  {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
-    } else if (discovery_.on_rejected(peer, error, raft())) {
+    } else if (discovery_.on_rejected_by_peer(peer, error, raft())) {
       callbacks_.on_rejected_by_peers(error);
     }
   });
@@ -105,22 +105,22 @@ void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
     if (member == 0) return;  // the node is being rejected
     discovery_.record_contact(from);
     if (message->is_snapshot) {
-      raft_->receive_snapshot(member, std::string(message->bytes));
+      raft_->handle_snapshot_offer(member, std::string(message->bytes));
     } else {
       raft_->step(member, message->bytes);
     }
   } else if (auto* request = std::get_if<LeaderRequest>(&decoded.content)) {
     std::optional<std::string> corrected;
     if (request->kind == LeaderRequest::Kind::propose && options_.clock != nullptr)
-      corrected = state_machine_.correct_command_time(request->command, options_.clock->wall_time());
-    if (corrected) request->command = *corrected;
+      corrected = state_machine_.restamp_command(request->payload, options_.clock->wall_time());
+    if (corrected) request->payload = *corrected;
     router_.handle_request(*raft_, from, *request, now);
-  } else if (auto* call = std::get_if<QueryRequest>(&decoded.content)) {
+  } else if (auto* call = std::get_if<PeerQueryRequest>(&decoded.content)) {
     const Member* const sender = raft_->members().find(find_member_id(from));
     if (sender == nullptr) return;
     if (sender->type != MemberType::voter) call->query.origin_node = from;  // Only a leader relays queries.
     peer_rpc_.handle_request(from, std::move(*call), now);
-  } else if (auto* response = std::get_if<QueryResponse>(&decoded.content)) {
+  } else if (auto* response = std::get_if<PeerQueryResponse>(&decoded.content)) {
     peer_rpc_.handle_response(from, std::move(*response));
   } else if (auto* progress = std::get_if<ProgressReport>(&decoded.content)) {
     // No change waits for a node that was removed. A leader that has not applied the removal yet still offers it
@@ -142,7 +142,7 @@ void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
 }
 
 void Replica::handle_hello(const NodeInfo& info) {
-  trust_.record_certificate(info.node_id, info.observer_only);  // First, since a peer can get its hello rejected.
+  trust_.set_observer_only(info.node_id, info.observer_only);  // First, since a peer can get its hello rejected.
   if (has_conflicting_member_id(info)) {
     network_->reject_peer(info.node_id, errors::MemberIdOfAnotherNode{.node = info.node_id.text()});
     return;
@@ -153,14 +153,14 @@ void Replica::handle_hello(const NodeInfo& info) {
   }
   router_.resend_in_flight(info.node_id);  // requests or replies may have been lost with the old connection
   if (!is_open()) return;
-  raft_->on_hello(info.member_id);
+  raft_->on_peer_connected(info.member_id);
   bootstrap_or_join();
 }
 
 void Replica::bootstrap_or_join() {
   if (!raft_->is_log_empty()) return;
   if (auto outcome = discovery_.bootstrap_or_join(*raft_); !outcome) on_failure(std::move(outcome).error());
-  if (discovery_.can_restore() && !std::exchange(restoring_, true)) callbacks_.on_restore_allowed();
+  if (discovery_.is_ready_to_restore_backup() && !std::exchange(restoring_, true)) callbacks_.on_ready_to_restore_backup();
 }
 
 void Replica::fetch_snapshot(const Peer& from, const SnapshotReference& reference, const Path& destination) {
@@ -168,7 +168,7 @@ void Replica::fetch_snapshot(const Peer& from, const SnapshotReference& referenc
   // The leader may have joined after the snapshot, whose members are all that a new node knows.
   if (const NodeInfo* const info = discovery_.find_peer_info(leader.id); info != nullptr && leader.address.empty())
     leader.address = info->address;
-  network_->fetch_file(leader, disk_.snapshots().file_path(reference).filename().string(), destination,
+  network_->fetch_file(leader, disk_.snapshot_store().file_path(reference).filename().string(), destination,
                        [this, destination](Result<> result) {
                          post([this, destination, result = std::move(result)]() mutable {
                            if (raft_) raft_->on_snapshot_fetched(destination, std::move(result));

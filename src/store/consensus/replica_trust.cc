@@ -33,18 +33,18 @@ NodeId Replica::find_node_id(MemberId member) const {
 
 bool Replica::is_trusted(const NodeId& node) const {
   if (!has_certificates()) return true;
-  return raft_ && trust_.is_voter(node, raft_->members(), raft_->members_index());
+  return raft_ && trust_.is_trusted_voter(node, raft_->members(), raft_->membership_log_index());
 }
 
 Result<> Replica::restrict_observer_request(const NodeId& from, LeaderRequest& request,
                                             std::shared_ptr<const std::string>& bytes) {
-  if (request.kind == LeaderRequest::Kind::forward)
+  if (request.kind == LeaderRequest::Kind::forward_client_request)
     return {};  // it is authenticated like any other request of a client
   if (request.kind == LeaderRequest::Kind::change_membership)
     return has_certificates() ? Result<>(fail(errors::ObserverCannotChangeMembers{})) : Result<>();
   if (last_seen_as_voter_at_.contains(from)) return {};  // it has begun this command before it was demoted
   const Timestamp now = options_.clock != nullptr ? options_.clock->wall_time() : clock_.wall_time();
-  TRY(std::string command, state_machine_.sanitize_observer_command(request.command, from, now));
+  TRY(std::string command, state_machine_.sanitize_observer_command(request.payload, from, now));
   // Rate-limit the observer: its audit records are retained, and could fill every node's disk. It keeps rejected
   // records and proposes them again.
   constexpr std::chrono::microseconds kRefillTimePerByte{125};
@@ -54,7 +54,7 @@ Result<> Replica::restrict_observer_request(const NodeId& from, LeaderRequest& r
   if (full_at - steady_time > kBudget) return fail(errors::ObserverProposesTooMuch{});
   full_at = std::max(full_at, steady_time) + kRefillTimePerByte * static_cast<std::int64_t>(command.size());
   bytes = std::make_shared<const std::string>(std::move(command));
-  request.command = *bytes;
+  request.payload = *bytes;
   return {};
 }
 
@@ -79,11 +79,11 @@ bool Replica::admit_message(const NodeId& from, DecodedMessage& decoded) {
     const Result<> allowed = restrict_observer_request(from, *request, decoded.buffer);
     if (!allowed)
       send(from,
-           encode(LeaderResponse{.id = request->id, .result = fail(with_outcome_details(allowed.error(), false))}));
+           encode(LeaderResponse{.request_id = request->request_id, .result = fail(annotate_proposal_error(allowed.error(), false))}));
     return allowed.has_value();
   }
   // A confirmed hash can make this node discard its state, so only voters may report one.
-  if (auto* report = std::get_if<StateHashReport>(&decoded.content)) report->confirmed = {};
+  if (auto* report = std::get_if<StateHashReport>(&decoded.content)) report->quorum_confirmed = {};
   return !std::holds_alternative<LeaderResponse>(decoded.content);
 }
 
@@ -112,9 +112,9 @@ void Replica::record_voters(SteadyTime now) {
 
 void Replica::broadcast_voters(SteadyTime now) {
   const bool due =
-      raft_->members_index() != reported_voters_index_ || now - voters_reported_at_ >= options_.election_timeout;
+      raft_->membership_log_index() != reported_voters_index_ || now - voters_reported_at_ >= options_.election_timeout;
   if (!due || !has_certificates()) return;
-  reported_voters_index_ = raft_->members_index();
+  reported_voters_index_ = raft_->membership_log_index();
   voters_reported_at_ = now;
   const std::string message = encode(make_voter_list(raft_->members(), reported_voters_index_));
   for (const Member& member : raft_->members().items) {

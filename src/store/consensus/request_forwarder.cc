@@ -49,22 +49,22 @@ void RequestForwarder::send_pending(const NodeId& leader, SteadyTime now) {
     in_flight_bytes_ += request.payload.size();
     send_(leader,
           encode(LeaderRequest{
-              .kind = LeaderRequest::Kind::forward, .id = id, .command = request.payload, .membership_change = {}}));
+              .kind = LeaderRequest::Kind::forward_client_request, .request_id = id, .payload = request.payload, .membership_change = {}}));
   }
 }
 
 bool RequestForwarder::try_handle_response(LeaderResponse& response, SteadyTime now) {
-  auto found = in_flight_by_id_.extract(response.id);
+  auto found = in_flight_by_id_.extract(response.request_id);
   if (found.empty()) return false;
   PendingRequest& request = found.mapped();
   in_flight_bytes_ -= request.payload.size();
   if (response.result) {
     // Respond only after this node has delivered the entry, so that later local reads see it.
-    pipeline_.notify_when_delivered(response.index, request.deadline,
+    pipeline_.notify_when_delivered(response.barrier_index, request.deadline,
                                     [on_response = std::move(request.on_response), outcome = std::move(response.result),
-                                     index = response.index](Result<> delivered) mutable {
+                                     index = response.barrier_index](Result<> delivered) mutable {
                                       if (!delivered)
-                                        outcome = fail(with_outcome_details(std::move(delivered).error(), true));
+                                        outcome = fail(annotate_proposal_error(std::move(delivered).error(), true));
                                       on_response(std::move(outcome), index);
                                     });
   } else if (response.result.error().code == Code::unavailable && is_definitely_not_applied(response.result.error())) {
@@ -81,7 +81,7 @@ void RequestForwarder::expire_requests(SteadyTime now, const Error& error) {
   const auto fail_if_expired = [&](PendingRequest& request, bool was_sent) {
     if (request.deadline > now) return false;
     if (was_sent) in_flight_bytes_ -= request.payload.size();
-    request.on_response(fail(with_outcome_details(error, was_sent)), 0);
+    request.on_response(fail(annotate_proposal_error(error, was_sent)), 0);
     return true;
   };
   for (auto it = waiting_.begin(); it != waiting_.end();)
@@ -96,12 +96,12 @@ void RequestForwarder::set_handler(Log::ForwardHandler handler) {
 }
 
 void RequestForwarder::handle_request(const NodeId& from, const LeaderRequest& request) {
-  const auto response = [this, from, id = request.id](Result<std::string> outcome) {
-    send_(from, encode(LeaderResponse{.id = id, .result = std::move(outcome), .index = pipeline_.delivered_index()}));
+  const auto response = [this, from, id = request.request_id](Result<std::string> outcome) {
+    send_(from, encode(LeaderResponse{.request_id = id, .result = std::move(outcome), .barrier_index = pipeline_.delivered_index()}));
   };
   const MutexLock lock(mutex_);
-  if (!handler_) return response(fail(with_outcome_details(errors::NoReachableLeader{}, false)));
-  handler_(from, std::string(request.command), response);
+  if (!handler_) return response(fail(annotate_proposal_error(errors::NoReachableLeader{}, false)));
+  handler_(from, std::string(request.payload), response);
 }
 
 }  // namespace cc::consensus

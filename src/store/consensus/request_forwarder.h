@@ -37,7 +37,7 @@ class RequestForwarder {
   // If `response` belongs to a forwarded request, moves from it and returns true.
   bool try_handle_response(LeaderResponse& response, SteadyTime now);
   // Shortens the deadlines of the requests sent to `voter`, because its responses may have been lost.
-  void mark_suspect(const NodeId& voter) { suspects_.push_back(voter); }
+  void shorten_request_deadlines(const NodeId& voter) { suspects_.push_back(voter); }
   // Fails requests whose deadline has passed with `error`.
   void expire_requests(SteadyTime now, const Error& error);
 

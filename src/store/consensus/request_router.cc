@@ -77,7 +77,7 @@ void RequestRouter::process_requests(RaftNode& raft, bool can_append, SteadyTime
   drain_inbox();
   if (raft.leader() != current_leader_) {
     requeue_in_flight();
-    forwarder_.mark_suspect(current_leader_);
+    forwarder_.shorten_request_deadlines(current_leader_);
     current_leader_ = raft.leader();
     retry_at_ = {};
     backoff_ = {};
@@ -157,7 +157,7 @@ void RequestRouter::complete_changes(RaftNode& raft) {
 std::optional<Result<Index>> RequestRouter::poll_change(const RaftNode& raft, PendingMembershipChange& pending) {
   const bool is_leader = raft.role() == Role::leader;
   if (!is_leadership_transfer(pending.change)) {
-    if (pending.index == 0 || !is_leader || raft.members_index() < pending.index) return std::nullopt;
+    if (pending.index == 0 || !is_leader || raft.membership_log_index() < pending.index) return std::nullopt;
     return pending.index;
   }
   if (pending.change.kind == MembershipChange::Kind::step_down && !is_leader) return 1;
@@ -184,7 +184,7 @@ void RequestRouter::forward_to_leader(NodeId leader, SteadyTime now) {
       const auto command = parse_frame_payload(entry.bytes);
       const LeaderRequest request{.kind = LeaderRequest::Kind::propose,
                                   .timeout = remaining_timeout(proposal.deadline, now),
-                                  .command = *command};
+                                  .payload = *command};
       in_flight_bytes_ += proposal.size_bytes;
       send_request(leader, request, std::move(proposal));
     }
@@ -203,8 +203,8 @@ void RequestRouter::forward_to_leader(NodeId leader, SteadyTime now) {
 }
 
 void RequestRouter::send_request(NodeId leader, LeaderRequest request, ForwardedRequest forwarded) {
-  request.id = next_request_id_++;
-  in_flight_by_id_.emplace(request.id, std::move(forwarded));
+  request.request_id = next_request_id_++;
+  in_flight_by_id_.emplace(request.request_id, std::move(forwarded));
   send_(leader, encode(request));
 }
 
@@ -216,10 +216,10 @@ Log::Timeout RequestRouter::remaining_timeout(SteadyTime deadline, SteadyTime no
 // --- requests from other nodes ---
 
 void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequest& request, SteadyTime now) {
-  const auto reply = [this, from, id = request.id](Result<std::string> outcome, Index index) {
-    send_(from, encode(LeaderResponse{.id = id, .result = std::move(outcome), .index = index}));
+  const auto reply = [this, from, id = request.request_id](Result<std::string> outcome, Index index) {
+    send_(from, encode(LeaderResponse{.request_id = id, .result = std::move(outcome), .barrier_index = index}));
   };
-  if (raft.role() != Role::leader) return reply(std::unexpected(with_outcome_details(no_leader_error(), false)), 0);
+  if (raft.role() != Role::leader) return reply(std::unexpected(annotate_proposal_error(no_leader_error(), false)), 0);
   const auto on_done = [reply](Result<Index> index) {
     if (!index) return reply(std::unexpected(std::move(index).error()), 0);
     reply(std::string(), *index);
@@ -227,13 +227,13 @@ void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequ
   const SteadyTime deadline = now + request.timeout;
   switch (request.kind) {
     case LeaderRequest::Kind::propose:
-      proposals_.enqueue(request.command, now, deadline, true, reply);
+      proposals_.enqueue(request.payload, now, deadline, true, reply);
       break;
     case LeaderRequest::Kind::change_membership:
       changes_.push_back(
           {.change = request.membership_change, .deadline = deadline, .on_done = on_done, .from_peer = true});
       break;
-    case LeaderRequest::Kind::forward:
+    case LeaderRequest::Kind::forward_client_request:
       forwarder_.handle_request(from, request);
       break;
   }
@@ -241,7 +241,7 @@ void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequ
 
 void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
   if (forwarder_.try_handle_response(response, now)) return;
-  const auto found = in_flight_by_id_.find(response.id);
+  const auto found = in_flight_by_id_.find(response.request_id);
   if (found == in_flight_by_id_.end()) return;  // expired, or sent again
   ForwardedRequest forwarded = std::move(found->second);
   in_flight_by_id_.erase(found);
@@ -270,14 +270,14 @@ void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
     if (!response.result) {
       proposals_.record_failures(1);
       const bool in_doubt = proposal->outcome_unknown || !is_definitely_not_applied(response.result.error());
-      return proposal->on_response(std::unexpected(with_outcome_details(std::move(response.result).error(), in_doubt)),
+      return proposal->on_response(std::unexpected(annotate_proposal_error(std::move(response.result).error(), in_doubt)),
                                    0);
     }
     // Respond only after this node has delivered the entry, so that later local reads see it.
     pipeline_.notify_when_delivered(
-        response.index, proposal->deadline,
+        response.barrier_index, proposal->deadline,
         [on_response = std::move(proposal->on_response), outcome = std::move(response.result),
-         index = response.index](Result<> delivered) mutable {
+         index = response.barrier_index](Result<> delivered) mutable {
           if (!delivered) outcome = std::unexpected(std::move(delivered).error());
           on_response(std::move(outcome), index);
         });
@@ -292,7 +292,7 @@ void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
     pending.index = 1;  // done when this node sees the new leader
     changes_.push_back(std::move(pending));
   } else {
-    pending.on_done(response.index);
+    pending.on_done(response.barrier_index);
   }
 }
 
@@ -322,7 +322,7 @@ void RequestRouter::requeue_in_flight() {
 }
 
 void RequestRouter::on_leadership_lost(const Error& error, Index commit_index) {
-  proposals_.requeue(pipeline_.reclaim_in_flight(error));
+  proposals_.requeue(pipeline_.abort_in_flight(error));
   proposals_.reject_waiting(error, [](const Proposal& proposal) { return proposal.from_peer; });
   for (PendingMembershipChange& pending : std::exchange(changes_, {})) {
     if (pending.index == 0 && pending.from_peer) {

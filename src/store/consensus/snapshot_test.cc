@@ -113,7 +113,7 @@ TEST_F(SnapshotTest, DoesNotReplaceANewerState) {
   auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
   EXPECT_EQ(state_machine.restore_count, 0);
-  EXPECT_EQ(state_machine.commands().size(), 40u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 40u);
 }
 
 TEST_F(SnapshotTest, ReplacesAStateThatIsFarBehind) {
@@ -131,7 +131,7 @@ TEST_F(SnapshotTest, ReplacesAStateThatIsFarBehind) {
   auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
   EXPECT_EQ(state_machine.restore_count, 1);
-  EXPECT_EQ(state_machine.commands().size(), 100u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 100u);
 }
 
 TEST_F(SnapshotTest, RejectsTheStateOfAnotherLog) {
@@ -169,7 +169,7 @@ TEST_F(SnapshotTest, RejectsADamagedFile) {
   }
   FakeStateMachine state_machine;
   EXPECT_EQ(expect_open_error(often(), state_machine).code, Code::corruption);
-  EXPECT_EQ(state_machine.commands().size(), 0u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 0u);
 }
 
 TEST_F(SnapshotTest, FailureDoesNotStopTheLog) {
@@ -213,7 +213,7 @@ TEST_F(SnapshotTest, AllowsClosingTheLogWhileItIsWritten) {
   FakeStateMachine again;
   auto reopened = open_log(options(), again);
   ASSERT_TRUE(reopened);
-  EXPECT_EQ(again.commands().size(), 10u);
+  EXPECT_EQ(again.committed_commands().size(), 10u);
 }
 
 TEST_F(SnapshotTest, FreesTheMemoryOfLargeEntries) {
@@ -256,7 +256,7 @@ TEST_F(LargeState, CompactsTheLogWithoutACopy) {
   ASSERT_TRUE(log);
   EXPECT_GT(log->status().first_index, 20u);
   EXPECT_EQ(state_machine.restore_count, 0);
-  EXPECT_EQ(state_machine.commands().size(), 110u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 110u);
   EXPECT_TRUE(propose_async(*log, "next").get());
 }
 
@@ -271,7 +271,7 @@ TEST_F(LargeState, RemovesCopiesFromWhenItWasSmaller) {
   FakeStateMachine state_machine(state_file());
   auto log = open_log(often(), state_machine);
   ASSERT_TRUE(log);
-  EXPECT_EQ(state_machine.commands().size(), 150u);
+  EXPECT_EQ(state_machine.committed_commands().size(), 150u);
 }
 
 TEST_F(LargeState, RejectsALostOrOldStateWithAnExplanation) {

@@ -26,7 +26,7 @@ struct IndexedHash {
 };
 
 struct StateHashReport {
-  IndexedHash applied, confirmed;
+  IndexedHash last_applied, quorum_confirmed;
   friend bool operator==(const StateHashReport&, const StateHashReport&) = default;
 };
 
@@ -35,8 +35,8 @@ class StateHashChecker {
   // The number of local hashes retained. A member that is further behind does the comparison on its side.
   static constexpr std::size_t kMaxRetainedHashes = 32'768;
 
-  void reset(IndexedHash state);  // Call after the state machine is opened, rolled back or restored.
-  void record_applied(IndexedHash result);
+  void reset(IndexedHash initial_hash);  // Call after the state machine is opened, rolled back or restored.
+  void record_applied(IndexedHash applied_hash);
   void on_report(MemberId from, const StateHashReport& report);
 
   struct CheckResult {

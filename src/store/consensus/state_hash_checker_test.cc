@@ -15,7 +15,7 @@ class StateHashCheckerTest : public testing::Test {
   void start(const std::vector<std::uint64_t>& hashes) {
     for (const std::uint64_t hash : hashes) {
       const MemberId id = members_.items.size() + 1;
-      members_.items.push_back({.id = id, .node_id = NodeId(static_cast<int>(id))});
+      members_.items.push_back({.member_id = id, .node_id = NodeId(static_cast<int>(id))});
       nodes_[id].reset({.index = 1, .hash = hash});
     }
   }

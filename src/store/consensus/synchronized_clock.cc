@@ -98,8 +98,8 @@ std::string SynchronizedClock::make_ping() const {
   return out.SerializeAsString();
 }
 
-std::string SynchronizedClock::make_pong(std::string_view request) const {
-  const auto in = parse_proto<peer::Ping>(request);
+std::string SynchronizedClock::make_pong(std::string_view ping) const {
+  const auto in = parse_proto<peer::Ping>(ping);
   if (!in || !in->has_sent_ms()) return {};
   peer::Pong out;
   out.set_ping_sent_ms(in->sent_ms());
@@ -107,8 +107,8 @@ std::string SynchronizedClock::make_pong(std::string_view request) const {
   return out.SerializeAsString();
 }
 
-void SynchronizedClock::on_pong(const NodeId& from, std::string_view response) {
-  const auto in = parse_proto<peer::Pong>(response);
+void SynchronizedClock::on_pong(const NodeId& from, std::string_view pong) {
+  const auto in = parse_proto<peer::Pong>(pong);
   if (!in || !in->has_wall_ms()) return;
   const milliseconds sent_at(in->ping_sent_ms()), wall(in->wall_ms()),
       now = milliseconds_since_epoch(local_clock_.now());

@@ -47,9 +47,9 @@ class SynchronizedClock final : public Clock {
 
   // To sample a peer's clock, send it make_ping(). It responds with make_pong(), which goes to on_pong().
   std::string make_ping() const;
-  std::string make_pong(std::string_view request) const;
+  std::string make_pong(std::string_view ping) const;
   // Ignores empty pongs, which nodes without a SynchronizedClock send, and those that took too long to be accurate.
-  void on_pong(const NodeId& from, std::string_view response);
+  void on_pong(const NodeId& from, std::string_view pong);
 
  private:
   using Offset = std::chrono::milliseconds;  // A wall clock minus the local monotonic clock.

@@ -93,11 +93,11 @@ std::string escape_xml_text(std::string_view text) {
 
 // How transform_string_values() and escape_xml_text() write a value within a text of this format, without the quotes
 // around it.
-std::string escape_for_format(Format format, std::string_view value) {
-  if (format == Format::text) return std::string(value);
-  if (format == Format::xml) return escape_xml_text(value);
+std::string escape_for_format(ConfigFormat format, std::string_view value) {
+  if (format == ConfigFormat::text) return std::string(value);
+  if (format == ConfigFormat::xml) return escape_xml_text(value);
   const std::string notation = make_literal_candidates(format, "\"", value).front();
-  return format == Format::properties ? notation : notation.substr(1, notation.size() - 2);
+  return format == ConfigFormat::properties ? notation : notation.substr(1, notation.size() - 2);
 }
 
 // Returns true if offset `at` of an XML document lies between the delimiters `begin` and `end`.
@@ -118,7 +118,7 @@ std::unexpected<Error> line_error(const auto& error) {
 }
 
 // The keys and values as a client reads them; the content passes validate_syntax().
-FlatKeyValues flatten_keys(Format format, std::string_view content) {
+FlatKeyValues flatten_keys(ConfigFormat format, std::string_view content) {
   FlatKeyValues keys;
   if (!can_flatten(format)) return keys;
   auto documents = flatten_config(format, content);
@@ -129,9 +129,9 @@ FlatKeyValues flatten_keys(Format format, std::string_view content) {
 }
 
 // Whether a value can be written at these positions, independent of the actual values.
-Result<> validate_positions(Format format, std::string_view content) {
-  if (format == Format::text) return {};
-  if (format == Format::xml) {
+Result<> validate_positions(ConfigFormat format, std::string_view content) {
+  if (format == ConfigFormat::text) return {};
+  if (format == ConfigFormat::xml) {
     for (const std::string_view token : find_all_values(content)) {
       if (is_within(content, static_cast<std::size_t>(token.data() - content.data()), "<![CDATA[", "]]>"))
         return line_error(errors::EncryptedValueInCdata{.line = line_number_at(content, token)});
@@ -175,7 +175,7 @@ using DisplayedLines = std::multimap<std::string, std::string_view, std::less<>>
 DisplayedLines displayed_lines(const Keyring& keyring, const ConfigAddress& address, Document document) {
   DisplayedLines lines;
   const auto encrypted = split(document.content, '\n');
-  if (document.format == Format::text) {  // Go line by line: a multiline value would shift later lines.
+  if (document.format == ConfigFormat::text) {  // Go line by line: a multiline value would shift later lines.
     for (const std::string_view line : encrypted) {
       std::string seen = decrypt_values(keyring, address, document.format, line);
       if (seen != line) lines.emplace(std::move(seen), line);
@@ -231,23 +231,23 @@ std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, 
   return encode_token(keyring.encrypt_value(value_scope(address), value));
 }
 
-std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view scope, std::string_view content) {
+std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope, std::string_view content) {
   if (keyring.key_count() < 2) return std::nullopt;
   return replace_values(content, [&](std::string_view token) {
-    return keyring.reencrypt_value(scope, decode_token(token)).transform(encode_token);
+    return keyring.reencrypt_value(application_scope, decode_token(token)).transform(encode_token);
   });
 }
 
-std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view scope, std::string_view content) {
+std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope, std::string_view content) {
   std::vector<std::string> ids;
   for (const std::string_view token : find_all_values(content)) {
     const std::string bytes = decode_token(token);
-    if (keyring.decrypt_value(scope, bytes)) ids.push_back(bytes.substr(0, kKeyIdBytes));
+    if (keyring.decrypt_value(application_scope, bytes)) ids.push_back(bytes.substr(0, kEncryptionKeyIdBytes));
   }
   return ids;
 }
 
-std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, Format format,
+std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                            std::string_view content) {
   const auto decrypt_token = [&](std::string_view token) { return decrypt_value(keyring, address, token); };
   if (can_flatten(format)) {
@@ -255,7 +255,7 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
                                           [&](std::string_view text) { return replace_values(text, decrypt_token); });
     return result ? *std::move(result) : std::string(content);
   }
-  if (format == Format::text) return replace_values(content, decrypt_token).value_or(std::string(content));
+  if (format == ConfigFormat::text) return replace_values(content, decrypt_token).value_or(std::string(content));
   const auto as_xml = [&](std::string_view token) -> std::optional<std::string> {
     const auto at = static_cast<std::size_t>(token.data() - content.data());
     if (is_within(content, at, "<!--", "-->") || is_within(content, at, "<![CDATA[", "]]>")) return std::nullopt;
@@ -265,7 +265,7 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
   return replace_values(content, as_xml).value_or(std::string(content));
 }
 
-Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format,
+Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                                    std::string_view content) {
   const auto tokens = find_all_values(content);
   if (tokens.size() > kMaxEncryptedValuesPerConfig) {
@@ -278,12 +278,12 @@ Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& 
     return line_error(
         errors::EncryptedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
   }
-  if (format != Format::text && estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
-    return fail(errors::TooLargeForEncryptedValues{.limit = format_size(kMaxDocumentParseCost)});
+  if (format != ConfigFormat::text && estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
+    return fail(errors::TooLargeForEncryptedValues{.limit = format_byte_size(kMaxDocumentParseCost)});
   return validate_positions(format, content);
 }
 
-std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view content,
+std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view source_content,
                                         const ConfigAddress& target, std::string_view target_content) {
   std::map<std::string, std::string> encrypted;  // by value
   for (const std::string_view token : find_all_values(target_content)) {
@@ -296,7 +296,7 @@ std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddr
     if (is_new) known->second = encrypt_value(keyring, target, known->first);
     return known->second;
   };
-  return replace_values(content, rescope).value_or(std::string(content));
+  return replace_values(source_content, rescope).value_or(std::string(source_content));
 }
 
 Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document previous, Document updated,
@@ -326,11 +326,11 @@ Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document pre
   return {};
 }
 
-Result<std::string> restore_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
+Result<std::string> reencrypt_revealed_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
                                              Document updated, PlaintextPolicy policy, const Deadline& deadline) {
   const std::vector<KnownValue> known = known_values(keyring, address, previous.content);
   std::string out(updated.content);
-  if (previous.format == updated.format || updated.format == Format::text)
+  if (previous.format == updated.format || updated.format == ConfigFormat::text)
     out = restore_unchanged_lines(displayed_lines(keyring, address, previous), out);
   TRYV(check_encryption_deadline(deadline));
   if (can_flatten(updated.format)) {
@@ -342,7 +342,7 @@ Result<std::string> restore_encrypted_values(const Keyring& keyring, const Confi
     for (const KnownValue& entry : known) {
       if (entry.value.size() < kMinMatchLength) continue;
       TRYV(check_encryption_deadline(deadline));
-      for (const Format format : {Format::text, previous.format, updated.format})
+      for (const ConfigFormat format : {ConfigFormat::text, previous.format, updated.format})
         out = replace_all(out, escape_for_format(format, entry.value), entry.encrypted);
     }
   }

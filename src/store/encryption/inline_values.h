@@ -32,29 +32,29 @@ bool has_encrypted_values(std::string_view content);
 std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view value);
 
 // Returns `content` with its tokens decrypted. Tokens in comments, and those that fail to decrypt, are left unchanged.
-std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, Format format,
+std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                            std::string_view content);
 
 // Fails with invalid_argument if a token is truncated, belongs to another scope, or is somewhere decrypt_values()
 // cannot substitute it, or if the document exceeds one of the limits above.
 // REQUIRES: `content` passes validate_syntax().
-Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format,
+Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                                    std::string_view content);
 
-// Re-encrypts the tokens in `content` so that it can be copied from `source` to `target`. `target_content` is the
+// Re-encrypts the tokens in `source_content` so that it can be copied from `source` to `target`. `target_content` is the
 // target's current content, or empty. Its tokens are reused for equal values, so those do not appear to change. Tokens
 // that fail to decrypt are left unchanged.
-std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view content,
+std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view source_content,
                                         const ConfigAddress& target, std::string_view target_content);
 
 // Applies Keyring::reencrypt_value() to every token. Returns nullopt if none changed.
-std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view scope, std::string_view content);
-// Returns the key ID of each token that decrypts in `scope`.
-std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view scope, std::string_view content);
+std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope, std::string_view content);
+// Returns the key ID of each token that decrypts in `application_scope`.
+std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope, std::string_view content);
 
 // A document that passes validate_syntax().
 struct Document {
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   std::string_view content;
 };
 
@@ -69,7 +69,7 @@ enum class PlaintextPolicy { reject, allow };
 // Returns `updated` with the plaintext of any value from `previous` replaced by its original token, keeping all other
 // edits. With PlaintextPolicy::reject, it then applies check_no_plaintext_downgrade().
 // REQUIRES: The author of `updated` may see the values in `previous`, because the result would confirm a guess.
-Result<std::string> restore_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
+Result<std::string> reencrypt_revealed_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
                                              Document updated, PlaintextPolicy policy, const Deadline& deadline = {});
 
 }  // namespace cc::encryption

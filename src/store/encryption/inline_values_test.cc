@@ -21,7 +21,7 @@ std::string encrypted(std::string_view value) {
   return encrypt_value(kKeys, kAddress, value);
 }
 
-std::string read(Format format, const std::string& content, std::string_view key) {
+std::string read(ConfigFormat format, const std::string& content, std::string_view key) {
   const auto documents = flatten_config(format, decrypt_values(kKeys, kAddress, format, content));
   if (!documents) return "not valid: " + documents.error().message;
   for (const FlatKeyValue& entry : documents->front().keys) {
@@ -32,57 +32,57 @@ std::string read(Format format, const std::string& content, std::string_view key
 
 TEST(SealedValues, RoundTripAnyText) {
   const std::string value = encrypted(kHard);
-  EXPECT_EQ(read(Format::yaml, "a: 1\npassword: " + value + "  # of the database\n", "password"), kHard);
-  EXPECT_EQ(read(Format::yaml, "password: \"" + value + "\"\n", "password"), kHard);
-  EXPECT_EQ(read(Format::yaml, "password: '" + value + "'\n", "password"), kHard);
-  EXPECT_EQ(read(Format::yaml, "it's: x\npassword: !!str " + value + "\n", "password"), kHard);
-  EXPECT_EQ(read(Format::yaml, "list:\n- " + value + "\n", "list[0]"), kHard);
-  EXPECT_EQ(read(Format::yaml, "map: {password: " + value + ", b: 1}\n", "map.password"), kHard);
-  EXPECT_EQ(read(Format::json, R"({"password": ")" + value + "\"}", "password"), kHard);
-  EXPECT_EQ(read(Format::toml, "password = \"" + value + "\"\n", "password"), kHard);
-  EXPECT_EQ(read(Format::toml, "password = '" + value + "'\n", "password"), kHard);
-  EXPECT_EQ(read(Format::properties, "password = " + value + "\n", "password"), kHard);
-  EXPECT_EQ(read(Format::yaml, "url: db://shop:" + encrypted("a #b") + "@db\n", "url"), "db://shop:a #b@db");
-  EXPECT_EQ(decrypt_values(kKeys, kAddress, Format::xml, "<a b=\"" + encrypted("\"&") + "\"/>"),
+  EXPECT_EQ(read(ConfigFormat::yaml, "a: 1\npassword: " + value + "  # of the database\n", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::yaml, "password: \"" + value + "\"\n", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::yaml, "password: '" + value + "'\n", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::yaml, "it's: x\npassword: !!str " + value + "\n", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::yaml, "list:\n- " + value + "\n", "list[0]"), kHard);
+  EXPECT_EQ(read(ConfigFormat::yaml, "map: {password: " + value + ", b: 1}\n", "map.password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::json, R"({"password": ")" + value + "\"}", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::toml, "password = \"" + value + "\"\n", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::toml, "password = '" + value + "'\n", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::properties, "password = " + value + "\n", "password"), kHard);
+  EXPECT_EQ(read(ConfigFormat::yaml, "url: db://shop:" + encrypted("a #b") + "@db\n", "url"), "db://shop:a #b@db");
+  EXPECT_EQ(decrypt_values(kKeys, kAddress, ConfigFormat::xml, "<a b=\"" + encrypted("\"&") + "\"/>"),
             "<a b=\"&#34;&#38;\"/>");
 }
 
 TEST(SealedValues, RemainTexts) {
-  EXPECT_EQ(decrypt_values(kKeys, kAddress, Format::yaml, "pin: " + encrypted("0123")), "pin: \"0123\"");
+  EXPECT_EQ(decrypt_values(kKeys, kAddress, ConfigFormat::yaml, "pin: " + encrypted("0123")), "pin: \"0123\"");
 }
 
 TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
-  const auto refused = [](Format format, const std::string& content) {
+  const auto refused = [](ConfigFormat format, const std::string& content) {
     const auto checked = validate_encrypted_values(kKeys, kAddress, format, content);
     return checked ? "" : checked.error().message;
   };
   for (const std::string_view value : {std::string_view("correct-horse"), kHard, std::string_view("two\nlines")}) {
-    EXPECT_EQ(refused(Format::yaml, "url: db://shop:" + encrypted(value) + "@db\n"), "");
+    EXPECT_EQ(refused(ConfigFormat::yaml, "url: db://shop:" + encrypted(value) + "@db\n"), "");
     const std::string as_key = "{\"" + encrypted(value) + "\": 1, \"" + encrypted(value) + "\": 2}";
-    EXPECT_EQ(refused(Format::json, as_key), english_message(errors::EncryptedValueMisplaced{}));
-    EXPECT_EQ(refused(Format::yaml, "key: |\n  " + encrypted(value) + "\n"),
+    EXPECT_EQ(refused(ConfigFormat::json, as_key), english_message(errors::EncryptedValueMisplaced{}));
+    EXPECT_EQ(refused(ConfigFormat::yaml, "key: |\n  " + encrypted(value) + "\n"),
               english_message(errors::EncryptedValueMisplaced{}));
-    EXPECT_EQ(refused(Format::text, "a\n" + encrypted(value).substr(0, 60)),
+    EXPECT_EQ(refused(ConfigFormat::text, "a\n" + encrypted(value).substr(0, 60)),
               english_message(errors::EncryptedValueIncomplete{.line = 2}));
-    EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + encrypted(value) + "]]></a>"),
+    EXPECT_THAT(refused(ConfigFormat::xml, "<a><![CDATA[" + encrypted(value) + "]]></a>"),
                 HasReason("encrypted_value_in_cdata"));
   }
   std::string many;
   for (std::size_t i = 0; i <= kMaxEncryptedValuesPerConfig; ++i)
     many += fmt::format("a{}={}\n", i, encrypted("x"));
-  EXPECT_THAT(refused(Format::properties, many), HasReason("too_many_encrypted_values"));
+  EXPECT_THAT(refused(ConfigFormat::properties, many), HasReason("too_many_encrypted_values"));
 }
 
 TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {
   const std::string line = "password: " + encrypted("x") + "\n";
   const std::string at_limit = line + std::string(kMaxDocumentParseCost - line.size(), '#');
-  EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, Format::yaml, at_limit));
-  EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, Format::text, at_limit + "#"));
+  EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, ConfigFormat::yaml, at_limit));
+  EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, ConfigFormat::text, at_limit + "#"));
   std::string aliases = line + "l0: &l0 [1, 1]\n";
   for (int level = 1; level < 14; ++level)
     aliases += fmt::format("l{0}: &l{0} [*l{1}, *l{1}]\n", level, level - 1);
   for (const std::string& content : {at_limit + "#", aliases}) {
-    const Result<> checked = validate_encrypted_values(kKeys, kAddress, Format::yaml, content);
+    const Result<> checked = validate_encrypted_values(kKeys, kAddress, ConfigFormat::yaml, content);
     ASSERT_FALSE(checked);
     EXPECT_THAT(checked.error(), HasReason("too_large_for_encrypted_values", {{"limit", "64 KiB"}}));
   }
@@ -92,8 +92,8 @@ TEST(SealedValues, AreNotSealedAgainAfterTheDeadline) {
   const SystemClock clock;
   const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
   const std::string content = "password: " + encrypted("correct-horse") + "\n";
-  const Document same{.format = Format::yaml, .content = content};
-  EXPECT_EQ(restore_encrypted_values(kKeys, kAddress, same, same, PlaintextPolicy::allow, passed).error().code,
+  const Document same{.format = ConfigFormat::yaml, .content = content};
+  EXPECT_EQ(reencrypt_revealed_values(kKeys, kAddress, same, same, PlaintextPolicy::allow, passed).error().code,
             Code::timeout);
   EXPECT_EQ(check_no_plaintext_downgrade(kAddress, same, same, passed).error().code, Code::timeout);
 }
@@ -102,8 +102,8 @@ TEST(SealedValues, AreBoundToAnApplicationAndEnvironment) {
   const std::string content = "a: 1\npassword: " + encrypted("correct-horse") + "\n";
   for (const ConfigAddress& other : {ConfigAddress{.environment = "prod", .application = "shop"},
                                      ConfigAddress{.environment = "dev", .application = "billing"}}) {
-    EXPECT_EQ(decrypt_values(kKeys, other, Format::yaml, content), content);
-    EXPECT_EQ(validate_encrypted_values(kKeys, other, Format::yaml, content).error().message,
+    EXPECT_EQ(decrypt_values(kKeys, other, ConfigFormat::yaml, content), content);
+    EXPECT_EQ(validate_encrypted_values(kKeys, other, ConfigFormat::yaml, content).error().message,
               english_message(
                   errors::EncryptedValueOutOfScope{.line = 2, .scope = other.environment + "/" + other.application}));
   }
@@ -116,51 +116,51 @@ TEST(SealedValues, HideEqualityAndTheLengthOfShortValues) {
   EXPECT_EQ(encrypted("a").size(), encrypted("correct-horse-battery").size());
 }
 
-std::string again(Format format, const std::string& before, const std::string& content,
+std::string again(ConfigFormat format, const std::string& before, const std::string& content,
                   PlaintextPolicy in_clear = PlaintextPolicy::reject) {
-  const auto restored = restore_encrypted_values(kKeys, kAddress, {format, before}, {format, content}, in_clear);
+  const auto restored = reencrypt_revealed_values(kKeys, kAddress, {format, before}, {format, content}, in_clear);
   return restored ? *restored : restored.error().message;
 }
 
 TEST(SealedValues, AreSealedAgainWhenAUserSendsThemInPlainText) {
   const std::string value = encrypted("correct-horse"), pin = encrypted("0123");
   const std::string before = "pool: 1\npassword: " + value + "\npin: " + pin + "\n";
-  EXPECT_EQ(again(Format::yaml, before, "db:\n    secret:   correct-horse\n    pin: \"0123\"\npool: 2\n"),
+  EXPECT_EQ(again(ConfigFormat::yaml, before, "db:\n    secret:   correct-horse\n    pin: \"0123\"\npool: 2\n"),
             "db:\n    secret:   \"" + value + "\"\n    pin: \"" + pin + "\"\npool: 2\n");
-  EXPECT_EQ(again(Format::yaml, before, "url: db://shop:correct-horse@db\n"), "url: \"db://shop:" + value + "@db\"\n");
-  EXPECT_EQ(again(Format::json, R"({"a": ")" + value + "\"}", "{\n  \"a\": \"correct-horse\",\n  \"b\": 1\n}"),
+  EXPECT_EQ(again(ConfigFormat::yaml, before, "url: db://shop:correct-horse@db\n"), "url: \"db://shop:" + value + "@db\"\n");
+  EXPECT_EQ(again(ConfigFormat::json, R"({"a": ")" + value + "\"}", "{\n  \"a\": \"correct-horse\",\n  \"b\": 1\n}"),
             "{\n  \"a\": \"" + value + "\",\n  \"b\": 1\n}");
-  EXPECT_EQ(again(Format::text, value, "it is correct-horse now"), "it is " + value + " now");
-  EXPECT_EQ(again(Format::yaml, before, "pool: 2\n"), "pool: 2\n") << "it may go";
+  EXPECT_EQ(again(ConfigFormat::text, value, "it is correct-horse now"), "it is " + value + " now");
+  EXPECT_EQ(again(ConfigFormat::yaml, before, "pool: 2\n"), "pool: 2\n") << "it may go";
   const std::string twice =
       "a:\n  b: " + encrypted("correct-horse") + "\nc:\n  b: " + encrypted("correct-horse") + "\n";
-  EXPECT_EQ(again(Format::yaml, twice, decrypt_values(kKeys, kAddress, Format::yaml, twice)), twice);
+  EXPECT_EQ(again(ConfigFormat::yaml, twice, decrypt_values(kKeys, kAddress, ConfigFormat::yaml, twice)), twice);
 }
 
 TEST(SealedValues, WithSeveralLinesDoNotChangeOtherLines) {
   const std::string key = encrypted("-----BEGIN KEY-----\nabc\n-----END KEY-----"), pin = encrypted("0123");
   const std::string before = "user ann;\nkey " + key + ";\npin " + pin + ";\nport 80;\nport 81;\n";
-  std::string displayed = decrypt_values(kKeys, kAddress, Format::text, before);
-  EXPECT_EQ(again(Format::text, before, displayed), before);
-  EXPECT_EQ(again(Format::text, before, displayed + "port 82;\n"), before + "port 82;\n");
+  std::string displayed = decrypt_values(kKeys, kAddress, ConfigFormat::text, before);
+  EXPECT_EQ(again(ConfigFormat::text, before, displayed), before);
+  EXPECT_EQ(again(ConfigFormat::text, before, displayed + "port 82;\n"), before + "port 82;\n");
 
   const std::string wrapped = "password = " + encrypted("correct-horse") + "\\\n  -battery\na = 1\nb = 2\n";
-  displayed = decrypt_values(kKeys, kAddress, Format::properties, wrapped);
+  displayed = decrypt_values(kKeys, kAddress, ConfigFormat::properties, wrapped);
   ASSERT_THAT(displayed, testing::EndsWith("correct-horse-battery\na = 1\nb = 2\n"));
   displayed.replace(displayed.find("a = 1"), 5, "a = 5");
-  EXPECT_THAT(again(Format::properties, wrapped, displayed),
+  EXPECT_THAT(again(ConfigFormat::properties, wrapped, displayed),
               testing::AllOf(testing::StartsWith("password = SEALED("), testing::EndsWith("-battery\na = 5\nb = 2\n")));
 }
 
 TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
   const std::string before =
       "users:\n- " + encrypted("correct-horse") + "\n- ann\npassword: " + encrypted("battery") + "\n";
-  EXPECT_EQ(again(Format::yaml, before, "password: staple\n"),
+  EXPECT_EQ(again(ConfigFormat::yaml, before, "password: staple\n"),
             english_message(errors::EncryptedValueReplacedByPlain{.key = "password", .scope = "dev/shop"}));
-  EXPECT_EQ(again(Format::yaml, before, "password: staple\n", PlaintextPolicy::allow), "password: staple\n");
+  EXPECT_EQ(again(ConfigFormat::yaml, before, "password: staple\n", PlaintextPolicy::allow), "password: staple\n");
   const std::string other = "password: " + encrypted("staple") + "\n";
-  EXPECT_EQ(again(Format::yaml, before, other), other);
-  const std::string moved = again(Format::yaml, before, "users:\n- ben\n- correct-horse\n- ann\npassword: battery\n");
+  EXPECT_EQ(again(ConfigFormat::yaml, before, other), other);
+  const std::string moved = again(ConfigFormat::yaml, before, "users:\n- ben\n- correct-horse\n- ann\npassword: battery\n");
   EXPECT_THAT(moved,
               testing::AllOf(testing::HasSubstr("- ben\n- \"SEALED("), testing::HasSubstr("password: \"SEALED(")));
 }
@@ -168,8 +168,8 @@ TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
 // Also by users who cannot see them: whether the plain text is the sealed value makes no difference.
 TEST(SealedValues, RemainSealedForAllUsers) {
   const std::string value = encrypted("correct-horse"), before = "a: " + value + "\nb: " + value + "\n";
-  const auto accepts = [&](const std::string& content, Format format = Format::yaml) {
-    return check_no_plaintext_downgrade(kAddress, {Format::yaml, before}, {format, content}).has_value();
+  const auto accepts = [&](const std::string& content, ConfigFormat format = ConfigFormat::yaml) {
+    return check_no_plaintext_downgrade(kAddress, {ConfigFormat::yaml, before}, {format, content}).has_value();
   };
   EXPECT_TRUE(accepts(before + "c: 1\n"));
   EXPECT_TRUE(accepts("b: " + value + "\n"));
@@ -177,8 +177,8 @@ TEST(SealedValues, RemainSealedForAllUsers) {
   for (const std::string& plain : {std::string("correct-horse"), std::string("battery")}) {
     EXPECT_FALSE(accepts("a: " + plain + "\nb: " + value + "\n"));
     EXPECT_FALSE(accepts("# a: " + value + "\na: " + plain + "\nb: " + value + "\n"));
-    EXPECT_FALSE(accepts("a: " + plain + "\n", Format::text));
-    EXPECT_FALSE(accepts("a=" + plain + "\n", Format::properties));
+    EXPECT_FALSE(accepts("a: " + plain + "\n", ConfigFormat::text));
+    EXPECT_FALSE(accepts("a=" + plain + "\n", ConfigFormat::properties));
   }
 }
 
@@ -186,10 +186,10 @@ TEST(SealedValues, RemainSealedForAllUsers) {
 TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
   const std::string value = encrypted(kHard);
   const std::string before = "password: " + value + "\npin: " + encrypted("0123") + "\n";
-  const std::string displayed = decrypt_values(kKeys, kAddress, Format::yaml, before);
+  const std::string displayed = decrypt_values(kKeys, kAddress, ConfigFormat::yaml, before);
   const auto restored = [&](const std::string& content) {
-    const Document now{.format = Format::text, .content = content};
-    return restore_encrypted_values(kKeys, kAddress, {Format::yaml, before}, now, PlaintextPolicy::allow).value();
+    const Document now{.format = ConfigFormat::text, .content = content};
+    return reencrypt_revealed_values(kKeys, kAddress, {ConfigFormat::yaml, before}, now, PlaintextPolicy::allow).value();
   };
   EXPECT_EQ(restored(displayed + "list: [\n"), before + "list: [\n");
   EXPECT_THAT(restored("[" + displayed), testing::StartsWith("[password: \"" + value + "\"\n"));
@@ -197,8 +197,8 @@ TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
 
 TEST(SealedValues, AreSealedAgainInAnotherFormat) {
   const std::string value = encrypted("correct-horse"), before = "a: " + value + "\n";
-  const auto restored = restore_encrypted_values(kKeys, kAddress, {Format::yaml, before},
-                                                 {Format::properties, "a=correct-horse\n"}, PlaintextPolicy::reject);
+  const auto restored = reencrypt_revealed_values(kKeys, kAddress, {ConfigFormat::yaml, before},
+                                                 {ConfigFormat::properties, "a=correct-horse\n"}, PlaintextPolicy::reject);
   ASSERT_TRUE(restored) << restored.error().message;
   EXPECT_EQ(*restored, "a=" + value + "\n");
 }

@@ -20,13 +20,13 @@ constexpr std::size_t kKeyBytes = crypto_aead_xchacha20poly1305_ietf_KEYBYTES;
 constexpr std::size_t kNonceBytes = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
 constexpr std::size_t kTagBytes = crypto_aead_xchacha20poly1305_ietf_ABYTES;
 constexpr std::size_t kLengthBytes = sizeof(std::uint32_t);
-constexpr std::size_t kHeaderBytes = kEncryptedMagic.size() + kLengthBytes + kNonceBytes;
+constexpr std::size_t kHeaderBytes = kEncryptedContentMagic.size() + kLengthBytes + kNonceBytes;
 constexpr std::size_t kMd5Bytes = 16, kSha256Bytes = 32, kChecksumBytes = kMd5Bytes + kSha256Bytes;
 constexpr std::size_t kPadding = 256;  // because the size of a short secret helps to guess it
 
 constexpr std::size_t kValuePadding = 32;
 
-static_assert(kKeyIdBytes == kLengthBytes);
+static_assert(kEncryptionKeyIdBytes == kLengthBytes);
 
 const unsigned char* as_uchars(std::string_view bytes) {
   return reinterpret_cast<const unsigned char*>(bytes.data());
@@ -113,7 +113,7 @@ constexpr std::string_view kCompleteWrap = "complete", kObserverWrap = "observer
 
 std::vector<WrappedEntry> parse_wrapped_entries(std::string_view wrapped_keyring, std::string_view kind) {
   std::vector<WrappedEntry> wraps;
-  const std::string_view ids = keyring_key_ids(wrapped_keyring);
+  const std::string_view ids = extract_packed_key_ids(wrapped_keyring);
   if (ids.empty()) return wraps;
   for (const std::string& encoded : decode_list(wrapped_keyring.substr(kKeyringMagic.size() + 1 + ids.size()))) {
     const std::vector<std::string> parts = decode_list(encoded);
@@ -182,7 +182,7 @@ bool is_wrapped_only_by(std::string_view wrapped_keyring, std::string_view encry
          parse_wrapped_entries(wrapped_keyring, kCompleteWrap).size() == 1;
 }
 
-Error secret_not_served_error(std::string_view encryption_context) {
+Error missing_data_key_error(std::string_view encryption_context) {
   return errors::SecretNotServedHere{.name = encryption_context,
                                      .environment = context_environment(encryption_context)};
 }
@@ -192,7 +192,7 @@ Error secret_not_served_error(std::string_view encryption_context) {
 Keyring::Key Keyring::Key::from_secret(std::string secret) {
   init_sodium();
   Key key;
-  key.id = hmac_sha256(secret, "config-center key id").substr(0, kKeyIdBytes);
+  key.id = hmac_sha256(secret, "config-center key id").substr(0, kEncryptionKeyIdBytes);
   key.all_environments_key = hmac_sha256(secret, "config-center environments");
   key.data_keys.emplace(kVotersOnlyKeyScope, hmac_sha256(secret, "config-center voters"));
   key.secret = std::move(secret);
@@ -239,7 +239,7 @@ Keyring Keyring::without_old_keys() const {
   return latest;
 }
 
-Keyring Keyring::with_observer_grants(std::vector<ObserverGrant> grants) const {
+Keyring Keyring::with_observer_grants(std::vector<ObserverKeyGrant> grants) const {
   Keyring changed = *this;
   changed.observer_grants_ = std::move(grants);
   return changed;
@@ -257,7 +257,7 @@ bool Keyring::contains_all_keys(const Keyring& other) const {
 
 // A list of: whether keys were retired, and for each key a list of its id, the key of all environments or "", and
 // pairs of an environment and its data key.
-std::string Keyring::encode_observer_keys(const ObserverGrant& observer) const {
+std::string Keyring::encode_observer_keys(const ObserverKeyGrant& observer) const {
   const bool serves_all = std::ranges::count(observer.environments, kAllEnvironments) != 0;
   std::vector<std::string> part{has_retired_keys_ ? "retired" : ""};
   for (const Key& key : keys_) {
@@ -303,7 +303,7 @@ std::string Keyring::wrap(std::span<const std::string> encryption_keys) const {
     secrets.push_back(key.secret);
   }
   std::vector<std::string> complete{has_retired_keys_ ? "retired" : "", encode_list(secrets)};
-  for (const ObserverGrant& observer : observer_grants_) {
+  for (const ObserverKeyGrant& observer : observer_grants_) {
     complete.push_back(encode_list({observer.node_id, observer.public_key, encode_list(observer.environments)}));
     wraps.push_back(encode_list({std::string(kObserverWrap), observer.public_key,
                                  box_encrypt(observer.public_key, encode_observer_keys(observer))}));
@@ -350,7 +350,7 @@ Result<Keyring> Keyring::unwrap(std::string_view wrapped_keyring, std::span<cons
 
 std::string Keyring::encrypt(std::string_view encryption_context, std::string_view content) const {
   const std::string key = keys_.empty() ? "" : keys_.back().data_key(encryption_context);
-  if (key.empty()) return std::string(kEncryptedMagic);
+  if (key.empty()) return std::string(kEncryptedContentMagic);
   const std::optional<std::string> reencrypted = reencrypt_values(*this, context_scope(encryption_context), content);
   if (reencrypted) content = *reencrypted;
   const std::string nonce_key = hmac_sha256(key, "config-center nonce");
@@ -360,18 +360,18 @@ std::string Keyring::encrypt(std::string_view encryption_context, std::string_vi
   std::string plain = encode_length(content.size()) + md5(content) + sha256(content);
   plain += content;
   plain.resize((plain.size() + kPadding - 1) / kPadding * kPadding);
-  std::string ciphertext(kEncryptedMagic);
+  std::string ciphertext(kEncryptedContentMagic);
   ciphertext += keys_.back().id + nonce + aead_encrypt(key, nonce, encryption_context, plain);
   return ciphertext;
 }
 
 Result<DecryptedContent> Keyring::decrypt(std::string_view encryption_context, std::string_view ciphertext) const {
-  if (!has_data_key(context_environment(encryption_context))) return fail(secret_not_served_error(encryption_context));
+  if (!has_data_key(context_environment(encryption_context))) return fail(missing_data_key_error(encryption_context));
   if (!is_encrypted(ciphertext) || ciphertext.size() < kHeaderBytes)
     return decryption_error(encryption_context, errors::CiphertextCorrupt{});
-  const Key* key = find_key(ciphertext.substr(kEncryptedMagic.size(), kKeyIdBytes));
+  const Key* key = find_key(ciphertext.substr(kEncryptedContentMagic.size(), kEncryptionKeyIdBytes));
   if (key == nullptr) return decryption_error(encryption_context, errors::CiphertextKeyMissing{});
-  const std::string_view nonce = ciphertext.substr(kEncryptedMagic.size() + kKeyIdBytes, kNonceBytes);
+  const std::string_view nonce = ciphertext.substr(kEncryptedContentMagic.size() + kEncryptionKeyIdBytes, kNonceBytes);
   auto plain =
       aead_decrypt(key->data_key(encryption_context), nonce, encryption_context, ciphertext.substr(kHeaderBytes));
   if (!plain || plain->size() < kLengthBytes + kChecksumBytes)
@@ -388,47 +388,47 @@ Result<DecryptedContent> Keyring::decrypt(std::string_view encryption_context, s
   return decrypted;
 }
 
-std::string Keyring::encrypt_value(std::string_view scope, std::string_view value) const {
-  return encrypt_value(scope, value, random_bytes(kNonceBytes));
+std::string Keyring::encrypt_value(std::string_view application_scope, std::string_view value) const {
+  return encrypt_value(application_scope, value, random_bytes(kNonceBytes));
 }
 
-std::string Keyring::encrypt_value(std::string_view scope, std::string_view value, const std::string& nonce) const {
-  if (!has_data_key(context_environment(scope))) return "";
+std::string Keyring::encrypt_value(std::string_view application_scope, std::string_view value, const std::string& nonce) const {
+  if (!has_data_key(context_environment(application_scope))) return "";
   std::string plain = encode_length(value.size()) + std::string(value);
   plain.resize((plain.size() + kValuePadding - 1) / kValuePadding * kValuePadding);
-  return keys_.back().id + nonce + aead_encrypt(keys_.back().data_key(scope), nonce, value_context(scope), plain);
+  return keys_.back().id + nonce + aead_encrypt(keys_.back().data_key(application_scope), nonce, value_context(application_scope), plain);
 }
 
-std::optional<std::string> Keyring::decrypt_value(std::string_view scope, std::string_view ciphertext) const {
-  if (ciphertext.size() < kKeyIdBytes + kNonceBytes) return std::nullopt;
-  const Key* key = find_key(ciphertext.substr(0, kKeyIdBytes));
+std::optional<std::string> Keyring::decrypt_value(std::string_view application_scope, std::string_view ciphertext) const {
+  if (ciphertext.size() < kEncryptionKeyIdBytes + kNonceBytes) return std::nullopt;
+  const Key* key = find_key(ciphertext.substr(0, kEncryptionKeyIdBytes));
   if (key == nullptr) return std::nullopt;
-  auto plain = aead_decrypt(key->data_key(scope), ciphertext.substr(kKeyIdBytes, kNonceBytes), value_context(scope),
-                            ciphertext.substr(kKeyIdBytes + kNonceBytes));
+  auto plain = aead_decrypt(key->data_key(application_scope), ciphertext.substr(kEncryptionKeyIdBytes, kNonceBytes), value_context(application_scope),
+                            ciphertext.substr(kEncryptionKeyIdBytes + kNonceBytes));
   if (!plain || plain->size() < kLengthBytes) return std::nullopt;
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
   if (size > plain->size() - kLengthBytes) return std::nullopt;
   return plain->substr(kLengthBytes, size);
 }
 
-std::optional<std::string> Keyring::reencrypt_value(std::string_view scope, std::string_view ciphertext) const {
+std::optional<std::string> Keyring::reencrypt_value(std::string_view application_scope, std::string_view ciphertext) const {
   if (ciphertext.starts_with(latest_key_id())) return std::nullopt;
-  const auto value = decrypt_value(scope, ciphertext);
+  const auto value = decrypt_value(application_scope, ciphertext);
   if (!value) return std::nullopt;
-  const std::string nonce_key = hmac_sha256(keys_.back().data_key(scope), "config-center nonce of a value");
-  return encrypt_value(scope, *value, hmac_sha256(nonce_key, ciphertext).substr(0, kNonceBytes));
+  const std::string nonce_key = hmac_sha256(keys_.back().data_key(application_scope), "config-center nonce of a value");
+  return encrypt_value(application_scope, *value, hmac_sha256(nonce_key, ciphertext).substr(0, kNonceBytes));
 }
 
 Result<std::optional<std::string>> Keyring::reencrypt(const EncryptedItem& item) const {
   if (!is_encrypted(item.bytes)) return reencrypt_values(*this, context_scope(item.encryption_context), item.bytes);
-  const Key* key = find_key(std::string_view(item.bytes).substr(kEncryptedMagic.size(), kKeyIdBytes));
+  const Key* key = find_key(std::string_view(item.bytes).substr(kEncryptedContentMagic.size(), kEncryptionKeyIdBytes));
   if (key == nullptr || key == &keys_.back()) return std::optional<std::string>();
   TRY(const DecryptedContent decrypted, decrypt(item.encryption_context, item.bytes));
   return std::optional(encrypt(item.encryption_context, decrypted.content));
 }
 
 std::vector<std::string> Keyring::required_key_ids(const EncryptedItem& item) const {
-  if (is_encrypted(item.bytes)) return {item.bytes.substr(kEncryptedMagic.size(), kKeyIdBytes)};
+  if (is_encrypted(item.bytes)) return {item.bytes.substr(kEncryptedContentMagic.size(), kEncryptionKeyIdBytes)};
   return collect_key_ids(*this, context_scope(item.encryption_context), item.bytes);
 }
 
@@ -455,7 +455,7 @@ ReleasePtr withhold_values(const ReleasePtr& release) {
   const std::string& stored = release->content.unchecked_bytes();
   if (is_encrypted(stored) || !has_encrypted_values(stored)) return release;
   auto values = std::make_shared<Release>(
-      *with_content(*release, {.content = std::string(kEncryptedMagic), .md5 = "", .sha256 = ""}));
+      *with_content(*release, {.content = std::string(kEncryptedContentMagic), .md5 = "", .sha256 = ""}));
   values->gray_releases = nullptr;
   values->is_revealed = true;
   values->etag = fmt::format("\"{}{}\"", release->revision, kRevealedEtagSuffix);

@@ -39,15 +39,15 @@ struct DecryptedContent {
   std::string md5, sha256;  // Checksums of `content`, in lowercase hex.
 };
 
-// In ObserverGrant::environments, this stands for all environments, including future ones.
+// In ObserverKeyGrant::environments, this stands for all environments, including future ones.
 inline constexpr std::string_view kAllEnvironments = "*";
 
 // Gives an observer the data keys of some environments.
-struct ObserverGrant {
+struct ObserverKeyGrant {
   std::string node_id;
   std::string public_key;  // The result of derive_public_key() for the observer's own encryption key.
   std::vector<std::string> environments;
-  bool operator==(const ObserverGrant&) const = default;
+  bool operator==(const ObserverKeyGrant&) const = default;
 };
 
 // Immutable, and safe to share between threads. An observer's keyring has no root keys, and can decrypt only the
@@ -65,7 +65,7 @@ class Keyring {
   Keyring with_new_key() const;  // Adds a new latest key. REQUIRES: key_count() < kMaxKeys
   Keyring merged_with(const Keyring& other) const;  // Adds the missing keys from `other` as older keys.
   Keyring without_old_keys() const;  // Retires all keys but the latest.
-  Keyring with_observer_grants(std::vector<ObserverGrant> grants) const;
+  Keyring with_observer_grants(std::vector<ObserverKeyGrant> grants) const;
 
   std::size_t key_count() const { return keys_.size(); }
   const std::string& key_id(std::size_t index) const { return keys_[index].id; }  // 0 is the oldest key.
@@ -73,7 +73,7 @@ class Keyring {
   bool has_root_keys() const { return !keys_.empty() && !keys_.front().secret.empty(); }
   // Returns true if without_old_keys() has ever removed a key from this keyring.
   bool has_retired_keys() const { return has_retired_keys_; }
-  const std::vector<ObserverGrant>& observer_grants() const { return observer_grants_; }  // Empty on observers.
+  const std::vector<ObserverKeyGrant>& observer_grants() const { return observer_grants_; }  // Empty on observers.
   bool has_data_key(std::string_view environment) const;
   // Returns true if this keyring has every key of `other`, and so decrypts everything that `other` does.
   bool contains_all_keys(const Keyring& other) const;
@@ -92,17 +92,17 @@ class Keyring {
   // `encryption_context` is missing, this does not fail, but returns a stub that cannot be decrypted.
   std::string encrypt(std::string_view encryption_context, std::string_view content) const;
   // Fails with corruption if the ciphertext was modified, belongs to another context, or needs an unknown key. Fails
-  // with secret_not_served_error() on an observer that lacks the data key.
+  // with missing_data_key_error() on an observer that lacks the data key.
   Result<DecryptedContent> decrypt(std::string_view encryption_context, std::string_view ciphertext) const;
 
-  // Encrypts an inline value (inline_values.h) with a random nonce. `scope` is "environment/application". Returns raw
+  // Encrypts an inline value (inline_values.h) with a random nonce. `application_scope` is "environment/application". Returns raw
   // bytes, or "" if the data key is missing.
-  std::string encrypt_value(std::string_view scope, std::string_view value) const;
+  std::string encrypt_value(std::string_view application_scope, std::string_view value) const;
   // Inverts encrypt_value(). Returns nullopt on any failure.
-  std::optional<std::string> decrypt_value(std::string_view scope, std::string_view ciphertext) const;
+  std::optional<std::string> decrypt_value(std::string_view application_scope, std::string_view ciphertext) const;
   // Re-encrypts a value with the latest key. This is deterministic, so identical documents stay identical. Returns
   // nullopt if the value already uses that key or cannot be decrypted.
-  std::optional<std::string> reencrypt_value(std::string_view scope, std::string_view ciphertext) const;
+  std::optional<std::string> reencrypt_value(std::string_view application_scope, std::string_view ciphertext) const;
 
   // Returns the item's bytes re-encrypted with the latest key, which preserves their length. Returns nullopt if they
   // use none of this keyring's older keys.
@@ -123,11 +123,11 @@ class Keyring {
     std::string data_key(std::string_view encryption_context) const;  // Returns "" if it is unavailable.
   };
   const Key* find_key(std::string_view id) const;  // Returns null if `id` is unknown.
-  std::string encrypt_value(std::string_view scope, std::string_view value, const std::string& nonce) const;
-  std::string encode_observer_keys(const ObserverGrant& observer) const;
+  std::string encrypt_value(std::string_view application_scope, std::string_view value, const std::string& nonce) const;
+  std::string encode_observer_keys(const ObserverKeyGrant& observer) const;
 
   std::vector<Key> keys_;  // Oldest first.
-  std::vector<ObserverGrant> observer_grants_;
+  std::vector<ObserverKeyGrant> observer_grants_;
   bool has_retired_keys_ = false;
 };
 using KeyringPtr = std::shared_ptr<const Keyring>;
@@ -141,14 +141,14 @@ bool is_wrapped_only_by(std::string_view wrapped_keyring, std::string_view encry
 bool can_unwrap_keyring(std::string_view wrapped_keyring, std::string_view encryption_key);
 
 // Returns the permission_denied error for a secret in an environment that this node does not serve.
-Error secret_not_served_error(std::string_view encryption_context);
+Error missing_data_key_error(std::string_view encryption_context);
 
 // Returns `release` with its content and gray releases decrypted, and with `revealed_copy` set if it has inline values.
 // A null or unencrypted release is returned unchanged. `keyring` may be null, in which case encrypted content fails
 // with corruption.
 //
 // A missing data key for the release's environment is not an error here. Secret content and the content of
-// `revealed_copy` then still satisfy is_encrypted(), and whoever reads them gets secret_not_served_error().
+// `revealed_copy` then still satisfy is_encrypted(), and whoever reads them gets missing_data_key_error().
 Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release);
 // Decrypts a secret draft, but not its inline values. Fails like Keyring::decrypt(), or if it needs a null `keyring`.
 Result<Draft> decrypt_draft(const Keyring* keyring, Draft draft);

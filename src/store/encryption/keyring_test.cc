@@ -122,8 +122,8 @@ TEST(Keyring, RenewsContentsAndTheirValuesSoThatTheOldKeyCanGo) {
         .value();
   };
   const std::string plain = renewed(document).value(), secret = renewed(before.encrypt(kConfig, document)).value();
-  EXPECT_EQ(decrypt_values(after, address, Format::text, plain), "password=horse");
-  EXPECT_EQ(decrypt_values(after, address, Format::text, document), document);
+  EXPECT_EQ(decrypt_values(after, address, ConfigFormat::text, plain), "password=horse");
+  EXPECT_EQ(decrypt_values(after, address, ConfigFormat::text, document), document);
   EXPECT_EQ(plain.size(), document.size());
   EXPECT_EQ(after.decrypt(kConfig, secret)->content, plain) << "equal documents stay equal";
   EXPECT_FALSE(renewed(plain) || renewed(secret) || renewed("password=horse"));

@@ -4,7 +4,7 @@
 // the log (server/node/leader/history_retention.h), so a wrong wall clock has no effect. The clock can only run slow:
 // it misses time without a leader and each leader's last minutes, and data is kept that much longer.
 //
-// The table `elapsed` stores samples of the clock, densely for recent times and sparsely for old ones.
+// The table `cluster_uptime` stores samples of the clock, densely for recent times and sparsely for old ones.
 #pragma once
 
 #include <chrono>
@@ -20,8 +20,8 @@ namespace cc::state {
 class Database;
 
 // The latest revision and audit record at one reading of the clock.
-struct ClockSample {
-  std::chrono::milliseconds elapsed{0};
+struct ClusterClockSample {
+  std::chrono::milliseconds cluster_uptime{0};
   Revision revision = 0;
   std::uint64_t last_audit_id = 0;
 };
@@ -30,9 +30,9 @@ struct ClockSample {
 class ClusterClock {
  public:
   ClusterClock() = default;
-  explicit ClusterClock(std::vector<ClockSample> samples) : samples_(std::move(samples)) {}  // oldest first
+  explicit ClusterClock(std::vector<ClusterClockSample> samples) : samples_(std::move(samples)) {}  // oldest first
 
-  std::chrono::milliseconds elapsed() const;
+  std::chrono::milliseconds uptime() const;
   // Returns a lower bound on the time since a newer revision was committed.
   std::chrono::milliseconds revision_age(Revision revision) const;
   // These return an ID or revision up to which everything is older than `age`, or 0 if there is none.
@@ -44,9 +44,9 @@ class ClusterClock {
   }
 
  private:
-  ClockSample sample_older_than(std::chrono::milliseconds age) const;
+  ClusterClockSample sample_older_than(std::chrono::milliseconds age) const;
 
-  std::vector<ClockSample> samples_;
+  std::vector<ClusterClockSample> samples_;
 };
 
 ClusterClock read_cluster_clock(Database& database);
@@ -54,6 +54,6 @@ ClusterClock read_cluster_clock(Database& database);
 Result<ClusterClock> read_cluster_clock(const Path& state_file);
 
 // Advances the clock to `sample.elapsed`. Does nothing if it has already reached that time.
-void advance_cluster_clock(Database& database, const ClockSample& sample);
+void advance_cluster_clock(Database& database, const ClusterClockSample& sample);
 
 }  // namespace cc::state

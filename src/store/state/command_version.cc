@@ -6,7 +6,7 @@ namespace cc::state {
 
 std::uint32_t max_supported_command_version() {
   static const std::uint32_t version =
-      std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? kTestCommandVersion : kLatestCommandVersion;
+      std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? kUpgradeTestCommandVersion : kLatestCommandVersion;
   return version;
 }
 

@@ -1,4 +1,4 @@
-// Tests of rolling upgrades. kTestCommandVersion stands for the next release.
+// Tests of rolling upgrades. kUpgradeTestCommandVersion stands for the next release.
 #include "store/state/command_version.h"
 
 #include "base/error_matchers.h"
@@ -11,7 +11,7 @@ namespace {
 // `state` belongs to a node of the next release, in a cluster that this release has created.
 class RollingUpgrade : public StateTest {
  protected:
-  RollingUpgrade() : StateTest({.supported_command_version = kTestCommandVersion}) {}
+  RollingUpgrade() : StateTest({.supported_command_version = kUpgradeTestCommandVersion}) {}
 
   std::unique_ptr<State> empty_state(std::uint32_t known_version) {
     return State::open(directory.path() / "other.db", {.supported_command_version = known_version}).value();
@@ -24,13 +24,13 @@ class RollingUpgrade : public StateTest {
 };
 
 TEST_F(RollingUpgrade, RaisesTheVersionButNeverLowersIt) {
-  EXPECT_EQ(state->position().command_version, kLatestCommandVersion);
-  for (const std::uint32_t version : {kTestCommandVersion, kLatestCommandVersion}) {
-    apply(commands.raise_version(version));
-    EXPECT_EQ(commit().command_version, kTestCommandVersion);
+  EXPECT_EQ(state->applied_position().command_version, kLatestCommandVersion);
+  for (const std::uint32_t version : {kUpgradeTestCommandVersion, kLatestCommandVersion}) {
+    apply(commands.raise_command_version(version));
+    EXPECT_EQ(commit().command_version, kUpgradeTestCommandVersion);
   }
   reopen();
-  EXPECT_EQ(state->position().command_version, kTestCommandVersion);
+  EXPECT_EQ(state->applied_position().command_version, kUpgradeTestCommandVersion);
 }
 
 TEST_F(RollingUpgrade, OpensGatesByTheVersionOfTheGroupNotOfTheNode) {
@@ -41,16 +41,16 @@ TEST_F(RollingUpgrade, OpensGatesByTheVersionOfTheGroupNotOfTheNode) {
     return ApplyContext(database, cursor, options_, command).supports_command_version(version);
   };
   EXPECT_TRUE(has_version(kLatestCommandVersion));
-  EXPECT_FALSE(has_version(kTestCommandVersion));
-  run_ok(commands.raise_version(kTestCommandVersion));
-  EXPECT_TRUE(has_version(kTestCommandVersion));
+  EXPECT_FALSE(has_version(kUpgradeTestCommandVersion));
+  run_ok(commands.raise_command_version(kUpgradeTestCommandVersion));
+  EXPECT_TRUE(has_version(kUpgradeTestCommandVersion));
 }
 
 TEST_F(RollingUpgrade, CanBeUndoneOnlyUntilTheVersionIsRaised) {
   state.reset();
   EXPECT_TRUE(State::open(file));
   reopen();
-  run_ok(commands.raise_version(kTestCommandVersion));
+  run_ok(commands.raise_command_version(kUpgradeTestCommandVersion));
   state.reset();
   const auto opened = State::open(file);
   ASSERT_FALSE(opened);
@@ -65,21 +65,21 @@ TEST_F(RollingUpgrade, SendsSnapshotsToOldNodesUntilTheVersionIsRaised) {
 }
 
 TEST_F(RollingUpgrade, SendsSnapshotsOnlyToNewNodesAfterwards) {
-  run_ok(commands.raise_version(kTestCommandVersion));
+  run_ok(commands.raise_command_version(kUpgradeTestCommandVersion));
   const Path copy = snapshot();
   const auto refused = empty_state(kLatestCommandVersion)->restore(copy);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error(), HasReason("state_commands_too_new"));
-  const auto upgraded = empty_state(kTestCommandVersion);
+  const auto upgraded = empty_state(kUpgradeTestCommandVersion);
   ASSERT_TRUE(upgraded->restore(copy));
-  EXPECT_EQ(upgraded->position().command_version, kTestCommandVersion);
+  EXPECT_EQ(upgraded->applied_position().command_version, kUpgradeTestCommandVersion);
 }
 
 // The old release can find such a command in its own log, if the next one had stored it but not yet applied it.
 TEST_F(RollingUpgrade, StopsAnOldNodeAtTheCommandThatSetsTheVersion) {
   log::Command first = commands.initialize_cluster();
-  first.mutable_initialize_cluster()->set_version(kTestCommandVersion);
-  for (const log::Command& command : {first, commands.raise_version(kTestCommandVersion)}) {
+  first.mutable_initialize_cluster()->set_version(kUpgradeTestCommandVersion);
+  for (const log::Command& command : {first, commands.raise_command_version(kUpgradeTestCommandVersion)}) {
     const auto applied = empty_state(kLatestCommandVersion)->apply(1, command.SerializeAsString());
     ASSERT_FALSE(applied);
     EXPECT_THAT(applied.error(), HasReason("command_unknown"));

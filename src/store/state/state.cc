@@ -117,12 +117,12 @@ Result<> State::Impl::open() {
   return catch_sqlite_errors(file, [&]() -> Result<> {
     std::unique_ptr<Database> opened;
     try {
-      if (!std::exchange(opened_before, true) && has_corrupt_checkpointed_frames(file))
+      if (!std::exchange(opened_before, true) && has_corrupt_checkpointed_wal_frames(file))
         throw SQLite::Exception("the write-ahead log has a wrong checksum", SQLITE_CORRUPT);
       opened = std::make_unique<Database>(file, Database::OpenMode::write);
       TRYV(migrate_schema(*opened, file, options.supported_command_version));
       check_structure(*opened, file);
-      track_identity_changes(*opened);
+      install_identity_change_triggers(*opened);
     } catch (const SQLite::Exception& failure) {
       if (sqlite_exception_to_error(failure, file).code == Code::corruption)
         CorruptionListener::report(file, fmt::format("{}: {}", file.string(), failure.what()));
@@ -159,7 +159,7 @@ Result<std::unique_ptr<State>> State::open(const Path& file, StateOptions option
   return std::unique_ptr<State>(new State(std::move(impl)));
 }
 
-AppliedPosition State::position() const {
+AppliedPosition State::applied_position() const {
   const MutexLock lock(impl_->mutex);
   return impl_->committed;
 }
@@ -190,7 +190,7 @@ Result<std::string> State::apply(LogIndex index, std::string_view encoded_comman
 }
 
 std::uint64_t State::running_hash() const {
-  return impl_->apply_state ? impl_->apply_state->position.running_hash : position().running_hash;
+  return impl_->apply_state ? impl_->apply_state->position.running_hash : applied_position().running_hash;
 }
 
 std::optional<std::string> State::timeline_id() const {
@@ -201,7 +201,7 @@ std::optional<std::string> State::timeline_id() const {
 ChangeSet State::take_changes() {
   const ExclusiveUseGuard guard(impl_->in_use);
   if (!impl_->apply_state) {
-    const AppliedPosition current = position();
+    const AppliedPosition current = applied_position();
     return {.revision = current.revision, .command_version = current.command_version};
   }
   ChangeSet changes = std::exchange(impl_->apply_state->pending_changes, {});
@@ -216,12 +216,12 @@ Result<> State::commit() {
     if (impl_->failed) return rollback_required_error();
     if (!impl_->database || !impl_->database->in_transaction()) return {};
     // Only a restore goes back. Clients and projections continue from these numbers.
-    const AppliedPosition before = position();
+    const AppliedPosition before = applied_position();
     const AppliedPosition& after = impl_->apply_state->position;
     CHECK(after.applied_index > before.applied_index, after.applied_index, before.applied_index);
     CHECK(after.revision >= before.revision, after.revision, before.revision);
     impl_->apply_state->position.last_command_crc = crc32(std::exchange(impl_->last_command, {}));
-    write_position(*impl_->database, impl_->apply_state->position);
+    write_applied_position(*impl_->database, impl_->apply_state->position);
     impl_->database->execute_script("COMMIT");
     impl_->checkpointer->on_commit();
     impl_->set_committed(impl_->apply_state->position);
@@ -238,7 +238,7 @@ void State::roll_back() {
   if (!impl_->database) return;
   try {
     impl_->database->roll_back();
-    impl_->set_committed(read_position(*impl_->database));  // the failed commit may have succeeded
+    impl_->set_committed(read_applied_position(*impl_->database));  // the failed commit may have succeeded
   } catch (const SQLite::Exception&) {
     impl_->close();  // which rolls back, too
   }
@@ -261,17 +261,17 @@ Result<std::unique_ptr<ReleaseReader>> State::open_release_reader(std::size_t co
   return ReleaseReader::open(impl_->file, connection_count);
 }
 
-Result<IdentityData> State::read_identity() {
+Result<IdentityData> State::read_identity_data() {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityData> {
     if (!impl_->database) TRYV(impl_->open());
     return load_identity_data(*impl_->database);
   });
 }
 
-Result<IdentityUpdate> State::take_identity_update(bool force_full) {
+Result<IdentityUpdate> State::take_identity_update(bool force_full_reload) {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityUpdate> {
     if (!impl_->database) TRYV(impl_->open());
-    return take_identity_changes(*impl_->database, force_full);
+    return take_identity_changes(*impl_->database, force_full_reload);
   });
 }
 
@@ -290,14 +290,14 @@ Result<SchemaSet> State::read_schemas(const SchemaSet& previous) {
   });
 }
 
-Result<NameMappings> State::read_mappings() {
+Result<NameMappings> State::read_name_mappings() {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<NameMappings> {
     if (!impl_->database) TRYV(impl_->open());
-    return load_mappings(*impl_->database);
+    return load_name_mappings(*impl_->database);
   });
 }
 
-Result<PurgeWatermark> State::purge_watermark() {
+Result<PurgeWatermark> State::get_purge_watermark() {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<PurgeWatermark> {
     if (!impl_->database) TRYV(impl_->open());
     return read_purge_watermark(*impl_->database);

@@ -47,12 +47,12 @@ struct RevokedToken {
 
 // What a batch of commands changed. The node uses it to update its in-memory data.
 struct ChangeSet {
-  std::vector<ConfigEvent> events;  // in order of revision
+  std::vector<ConfigChangeEvent> events;  // in order of revision
   std::vector<PurgedConfig> purged_configs;
   ChangedResourceSet changed_resources;
   bool keyring_changed = false;  // reload with State::read_wrapped_keyring()
   bool schemas_changed = false;  // reload with State::read_schemas()
-  bool mappings_changed = false;  // reload with State::read_mappings()
+  bool mappings_changed = false;  // reload with State::read_name_mappings()
   bool identity_changed = false;  // reload with State::take_identity_update()
   std::vector<RevokedToken> revoked_tokens;  // newly revoked; IdentityData includes them too
   std::vector<LoginRecord> logins;           // successful logins that the nodes have recorded
@@ -81,18 +81,18 @@ struct IdentityData {
   std::vector<RevokedToken> revoked_tokens;
   std::vector<Application> applications;  // needed for their teams and parsers
   std::vector<Environment> environments;  // needed for their refuse_warnings policy
-  std::vector<std::string> token_keys{};  // public keys, sorted
+  std::vector<std::string> token_public_keys{};  // public keys, sorted
   std::vector<Team> teams{};  // sorted by name
 };
 
 // An incremental or full update of IdentityData.
 struct IdentityUpdate {
-  bool is_full = false;  // if set, `data` is complete and the other members are ignored
+  bool is_full_reload = false;  // if set, `data` is complete and the other members are ignored
   // Holds the users and access keys listed below; one that is listed but missing here was deleted. Also holds all
-  // revoked tokens if `has_revoked_tokens` is set.
+  // revoked tokens if `revoked_tokens_changed` is set.
   IdentityData data{};
   std::vector<std::string> changed_user_names{}, changed_access_key_ids{};
-  bool has_revoked_tokens = false;
+  bool revoked_tokens_changed = false;
   std::vector<std::string> new_applications{};  // those with no team or other property that affects permissions
 };
 
@@ -110,7 +110,7 @@ struct StateOptions {
   std::uint64_t max_releases_per_config = 100'000;  // older releases are deleted
   // Limits on the audit records of ordinary changes, and of requests that changed nothing. See apply/audit_quotas.h.
   std::uint64_t max_change_audit_records = 1'000'000;
-  std::uint64_t max_attempt_audit_records = 100'000;
+  std::uint64_t max_non_change_audit_records = 100'000;
   // If a user has more unexpired revoked tokens than this, all of the user's tokens are revoked instead.
   std::uint64_t max_revoked_tokens_per_user = 1000;
 };
@@ -127,7 +127,7 @@ class State {
   ~State();
 
   // Returns the position as of the last commit.
-  AppliedPosition position() const;
+  AppliedPosition applied_position() const;
   std::uint32_t supported_command_version() const;
 
   // --- apply: log thread only ---
@@ -148,17 +148,17 @@ class State {
   ChangeSet take_changes();
 
   // The functions in this block also see uncommitted changes.
-  Result<IdentityData> read_identity();
-  // Returns what changed in read_identity() since the last call. The update is always full if `force_full` is set or
+  Result<IdentityData> read_identity_data();
+  // Returns what changed in read_identity_data() since the last call. The update is always full if `force_full_reload` is set or
   // the file was just opened.
-  Result<IdentityUpdate> take_identity_update(bool force_full);
+  Result<IdentityUpdate> take_identity_update(bool force_full_reload);
   // Returns the encrypted keyring (see log::PutKeyring), or "" if there is none.
   Result<std::string> read_wrapped_keyring();
   // Returns all schemas, sharing the unchanged ones with `previous`, which must come from the same history.
   Result<SchemaSet> read_schemas(
       const SchemaSet& previous = {});
-  Result<NameMappings> read_mappings();
-  Result<PurgeWatermark> purge_watermark();
+  Result<NameMappings> read_name_mappings();
+  Result<PurgeWatermark> get_purge_watermark();
 
   // Commits the open transaction, if any. After an error the caller must call roll_back().
   Result<> commit();

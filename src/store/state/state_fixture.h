@@ -22,9 +22,9 @@ inline std::string error_message(const log::Outcome& outcome) {
   return outcome.code() == 0 ? std::string() : outcome_to_error(outcome).message;
 }
 
-constexpr auto kAddress = "prod/shop/default/application.yaml";
-constexpr auto kOtherAddress = "prod/shop/default/other.yaml";
-constexpr std::int64_t kStartTimeMs = 1'767'225'600'000;  // 2026-01-01T00:00:00Z
+constexpr auto kTestConfigAddress = "prod/shop/default/application.yaml";
+constexpr auto kOtherTestConfigAddress = "prod/shop/default/other.yaml";
+constexpr std::int64_t kTestClockStartMs = 1'767'225'600'000;  // 2026-01-01T00:00:00Z
 
 inline void set_address(log::ConfigAddress& out, const std::string& text) {
   const ConfigAddress address = ConfigAddress::parse(text).value();
@@ -35,12 +35,12 @@ inline void set_address(log::ConfigAddress& out, const std::string& text) {
 }
 
 // Creates commands, each a second after the previous one, with a new request id.
-class CommandFactory {
+class TestCommandFactory {
  public:
   log::Command make_command() {
     log::Command command;
     command.set_request_id("request-" + std::to_string(++count_));
-    command.set_time_ms(kStartTimeMs + 1000 * count_);
+    command.set_time_ms(kTestClockStartMs + 1000 * count_);
     command.set_actor("wang");
     command.set_client_ip("10.0.0.7");
     return command;
@@ -56,7 +56,7 @@ class CommandFactory {
     op.set_admin_password_hash("$argon2id$of-admin");
     return command;
   }
-  log::Command raise_version(std::uint32_t version) {
+  log::Command raise_command_version(std::uint32_t version) {
     log::Command command = make_command();
     command.mutable_raise_version()->set_version(version);
     return command;
@@ -134,7 +134,7 @@ class CommandFactory {
     command.mutable_put_team()->set_name(name);
     return command;
   }
-  log::Command grant(const std::string& user, const std::string& role, const std::string& environment = "",
+  log::Command change_grant(const std::string& user, const std::string& role, const std::string& environment = "",
                      bool revoke = false) {
     log::Command command = make_command();
     auto& op = *command.mutable_change_grant();
@@ -162,7 +162,7 @@ class StateTest : public testing::Test {
     auto opened = State::open(file, options_);
     ASSERT_TRUE(opened) << opened.error().message;
     state = *std::move(opened);
-    index_ = state->position().applied_index;
+    index_ = state->applied_position().applied_index;
   }
   log::Outcome apply(const log::Command& command) {
     auto encoded = state->apply(++index_, command.SerializeAsString());
@@ -208,14 +208,14 @@ class StateTest : public testing::Test {
   std::vector<AuditRecord> audit_records(const AuditFilter& filter = {}) const {
     return queries.list_audit_records(filter, {.limit = 1000}).value().items;
   }
-  Revision revision() const { return state->position().revision; }
+  Revision revision() const { return state->applied_position().revision; }
   std::string checksum() const { return state->compute_checksum().value(); }
 
   TempDirectory directory;
   Path file = directory.path() / "state.db";
   std::unique_ptr<State> state;
   Queries queries{file};
-  CommandFactory commands;
+  TestCommandFactory commands;
 
   StateOptions options_;
   LogIndex index_ = 0;

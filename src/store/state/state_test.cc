@@ -14,18 +14,18 @@ class StateApplyTest : public StateTest {};
 TEST_F(StateApplyTest, StartsAtTheBeginning) {
   const TempDirectory other;
   const auto fresh = State::open(other.path() / "state.db").value();
-  const AppliedPosition position = fresh->position();
+  const AppliedPosition position = fresh->applied_position();
   EXPECT_EQ(position.applied_index, 0);
   EXPECT_EQ(position.revision, 0);
   EXPECT_EQ(position.cluster_id, "");
 }
 
 TEST_F(StateApplyTest, HasThePositionOfTheLastCommit) {
-  const auto command = commands.publish(kAddress, "a: 1\n");
+  const auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   apply(command);
-  EXPECT_EQ(state->position().applied_index, 1);
+  EXPECT_EQ(state->applied_position().applied_index, 1);
   commit();
-  const AppliedPosition position = state->position();
+  const AppliedPosition position = state->applied_position();
   EXPECT_EQ(position.applied_index, 2);
   EXPECT_EQ(position.last_command_crc, crc32(command.SerializeAsString()));
   EXPECT_EQ(position.revision, 2);
@@ -33,26 +33,26 @@ TEST_F(StateApplyTest, HasThePositionOfTheLastCommit) {
 }
 
 TEST_F(StateApplyTest, KeepsCommittedChangesAfterReopening) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
-  const AppliedPosition was = state->position();
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  const AppliedPosition was = state->applied_position();
   const std::string sum = checksum();
   reopen();
-  EXPECT_EQ(state->position().applied_index, was.applied_index);
-  EXPECT_EQ(state->position().last_command_crc, was.last_command_crc);
-  EXPECT_EQ(state->position().revision, was.revision);
+  EXPECT_EQ(state->applied_position().applied_index, was.applied_index);
+  EXPECT_EQ(state->applied_position().last_command_crc, was.last_command_crc);
+  EXPECT_EQ(state->applied_position().revision, was.revision);
   EXPECT_EQ(checksum(), sum);
 }
 
 TEST_F(StateApplyTest, LosesUncommittedChangesAfterReopening) {
   const std::string sum = checksum();
-  apply(commands.publish(kAddress, "a: 1\n"));
+  apply(commands.publish(kTestConfigAddress, "a: 1\n"));
   reopen();
   EXPECT_EQ(checksum(), sum);
-  EXPECT_EQ(state->position().applied_index, 1);
+  EXPECT_EQ(state->applied_position().applied_index, 1);
 }
 
 TEST_F(StateApplyTest, HidesUncommittedChanges) {
-  apply(commands.publish(kAddress, "a: 1\n"));
+  apply(commands.publish(kTestConfigAddress, "a: 1\n"));
   EXPECT_THAT(releases(), IsEmpty());
   EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 0u);
   commit();
@@ -61,16 +61,16 @@ TEST_F(StateApplyTest, HidesUncommittedChanges) {
 }
 
 TEST_F(StateApplyTest, RevertsTheOpenTransactionInARollback) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::string sum = checksum();
-  apply(commands.publish(kAddress, "a: 2\n"));
+  apply(commands.publish(kTestConfigAddress, "a: 2\n"));
   apply(commands.put_user("li"));
   state->roll_back();
   EXPECT_THAT(commit().events, IsEmpty());
   EXPECT_EQ(checksum(), sum);
 
-  index_ = state->position().applied_index;  // the log applies the same entries again
-  const auto outcome = apply(commands.publish(kAddress, "a: 2\n"));
+  index_ = state->applied_position().applied_index;  // the log applies the same entries again
+  const auto outcome = apply(commands.publish(kTestConfigAddress, "a: 2\n"));
   EXPECT_EQ(outcome.published(0).release_number(), 2);
   EXPECT_EQ(outcome.revision(), 3);
   const ChangeSet changes = commit();
@@ -79,44 +79,44 @@ TEST_F(StateApplyTest, RevertsTheOpenTransactionInARollback) {
 }
 
 TEST_F(StateApplyTest, RollsBackAllBatchesOfATransaction) {
-  const auto first = commands.publish(kAddress, "a: 1\n");
-  const auto second = commands.publish(kAddress, "a: 2\n");
+  const auto first = commands.publish(kTestConfigAddress, "a: 1\n");
+  const auto second = commands.publish(kTestConfigAddress, "a: 2\n");
   apply(first);
   EXPECT_THAT(state->take_changes().events, SizeIs(1));
   apply(second);
   EXPECT_THAT(state->take_changes().events, SizeIs(1));
-  EXPECT_EQ(state->position().applied_index, 1) << "what is not committed does not count";
+  EXPECT_EQ(state->applied_position().applied_index, 1) << "what is not committed does not count";
   state->roll_back();
 
-  index_ = state->position().applied_index;  // the log applies the same commands again: they are not repeated requests
+  index_ = state->applied_position().applied_index;  // the log applies the same commands again: they are not repeated requests
   EXPECT_FALSE(apply(first).is_duplicate());
   EXPECT_FALSE(apply(second).is_duplicate());
   EXPECT_THAT(commit().events, SizeIs(2));
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(StateApplyTest, ReportsPermissionsBeforeTheCommit) {
   apply(commands.put_user("li"));
   EXPECT_TRUE(state->take_changes().identity_changed);
-  EXPECT_THAT(state->read_identity().value().users, SizeIs(2));
+  EXPECT_THAT(state->read_identity_data().value().users, SizeIs(2));
   state->roll_back();
-  EXPECT_THAT(state->read_identity().value().users, SizeIs(1));
+  EXPECT_THAT(state->read_identity_data().value().users, SizeIs(1));
 }
 
 TEST_F(StateApplyTest, AllowsOnlyARollbackAfterAFailure) {
   const std::string sum = checksum();
-  apply(commands.publish(kAddress, "a: 1\n"));
+  apply(commands.publish(kTestConfigAddress, "a: 1\n"));
   ASSERT_FALSE(state->apply(3, "\xff\xff"));
-  EXPECT_FALSE(state->apply(3, commands.publish(kAddress, "a: 2\n").SerializeAsString()));
+  EXPECT_FALSE(state->apply(3, commands.publish(kTestConfigAddress, "a: 2\n").SerializeAsString()));
   EXPECT_FALSE(state->commit());
   state->roll_back();
   EXPECT_EQ(checksum(), sum);
   index_ = 1;
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
 }
 
 TEST_F(StateApplyTest, AppliesAnIndexOnce) {
-  const auto command = commands.publish(kAddress, "a: 1\n").SerializeAsString();
+  const auto command = commands.publish(kTestConfigAddress, "a: 1\n").SerializeAsString();
   EXPECT_EQ(state->apply(1, command).error().code, Code::internal);
   state->roll_back();
   ASSERT_TRUE(state->apply(5, command));  // entries that are not commands also use indexes
@@ -131,7 +131,7 @@ TEST_F(StateApplyTest, StopsAtACommandOfANewerVersion) {
   state->roll_back();
   EXPECT_EQ(state->apply(2, "\xff\xff").error().code, Code::corruption);
   state->roll_back();
-  EXPECT_EQ(state->position().applied_index, 1);
+  EXPECT_EQ(state->applied_position().applied_index, 1);
 }
 
 TEST_F(StateApplyTest, ChangesNothingInAnEmptyCommit) {
@@ -162,7 +162,7 @@ std::vector<std::string> random_log(unsigned seed) {
            std::to_string(pick(4)) + ".txt";
   };
   const auto any_user = [&] { return "user" + std::to_string(pick(3)); };
-  CommandFactory commands;
+  TestCommandFactory commands;
   std::vector<std::string> log{commands.initialize_cluster().SerializeAsString()};
   for (const char* team : {"0", "1"})
     log.push_back(commands.put_team(team).SerializeAsString());
@@ -194,7 +194,7 @@ std::vector<std::string> random_log(unsigned seed) {
         command = commands.put_user(any_user(), "hash" + std::to_string(pick(4)));
         break;
       case 9:
-        command = commands.grant(any_user(), "viewer", pick(2) == 0 ? "dev" : "", pick(2) == 0);
+        command = commands.change_grant(any_user(), "viewer", pick(2) == 0 ? "dev" : "", pick(2) == 0);
         break;
       case 10:
         command = commands.make_command();
@@ -249,7 +249,7 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
                              .max_idempotency_keys = 50,
                              .max_releases_per_config = 5,
                              .max_change_audit_records = 100,
-                             .max_attempt_audit_records = 30,
+                             .max_non_change_audit_records = 30,
                              .max_revoked_tokens_per_user = 2};
   const Path one_file = directory.path() / "one.db";
   const Path other_file = directory.path() / "other.db";
@@ -265,7 +265,7 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
     ASSERT_EQ(*first, *second) << "at " << index;
     ASSERT_TRUE(one->commit());
     const ChangeSet changes = one->take_changes();
-    for (const ConfigEvent& event : changes.events) {
+    for (const ConfigChangeEvent& event : changes.events) {
       EXPECT_GT(event.revision, last);
       last = event.revision;
     }
@@ -273,13 +273,13 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
     if (dice() % 60 == 0) {  // simulates a restart, or a failure after which the log applies uncommitted commands again
       dice() % 2 == 0 ? other->roll_back() : other.reset();
       if (!other) other = State::open(other_file, options).value();
-      for (LogIndex again = other->position().applied_index + 1; again <= index; ++again)
+      for (LogIndex again = other->applied_position().applied_index + 1; again <= index; ++again)
         ASSERT_TRUE(other->apply(again, log[again - 1]));
     }
   }
   ASSERT_TRUE(other->commit());
   EXPECT_EQ(one->compute_checksum().value(), other->compute_checksum().value());
-  EXPECT_EQ(one->position().revision, other->position().revision);
+  EXPECT_EQ(one->applied_position().revision, other->applied_position().revision);
 
   auto third = State::open(directory.path() / "third.db", options).value();
   for (LogIndex index = 1; index < log.size(); ++index)

@@ -140,11 +140,11 @@ struct ConfigView::Impl {
   // Releases that have gray releases, by last_change_revision(), which is an upper bound of effective_revision().
   RevisionIndex gray_by_change;
   LruCache<ReleasePtr> unpacked_cache{
-      per_thread_cache_bytes(kUnpackedCacheSize)};  // By address. A null entry has been invalidated.
+      clamp_per_thread_cache_bytes(kUnpackedCacheSize)};  // By address. A null entry has been invalidated.
   std::size_t unpack_count = 0;
   ChangeCounters change_counters;
   // The previous releases of configs that had gray releases, by address.
-  LruCache<ReleasePtr> replaced_cache{per_thread_cache_bytes(kReplacedCacheSize)};
+  LruCache<ReleasePtr> replaced_cache{clamp_per_thread_cache_bytes(kReplacedCacheSize)};
   WaitLists addresses, prefixes;
   std::map<std::size_t, std::size_t> prefix_lengths;  // The number of entries in `prefixes` with each length.
   std::set<std::pair<Revision, Waiter*>> awaiting;    // waiters for a revision
@@ -186,7 +186,7 @@ void ConfigView::Impl::unlink(Registration& registration) {
 }
 
 void ConfigView::Impl::update_stats(const PackedRelease& release, bool add) {
-  if (release.deleted()) return;
+  if (release.is_deleted()) return;
   CHECK(add || (config_count > 0 && content_bytes >= release.content_size()), release.address(), config_count,
         content_bytes);
   config_count += add ? 1 : std::size_t(-1);
@@ -202,7 +202,7 @@ Result<> ConfigView::Impl::merge_shard(std::size_t shard) {
     next = std::next(by_address.insert(next, release));
     RevisionIndex& order = revision_index(*release);
     order.emplace_hint(order.end(), release->last_change_revision(), release.get());
-    if (!release->deleted()) content_bytes += release->content_size();
+    if (!release->is_deleted()) content_bytes += release->content_size();
   }
   loading->is_merged[shard] = true;
   return {};
@@ -332,13 +332,13 @@ void ConfigView::assert_owner_thread() const {
 
 void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revision) {
   assert_owner_thread();
-  ++load_count_;
+  ++load_generation_;
   impl_->loading.reset();
   impl_->by_address.clear();
   impl_->by_revision.clear();
   impl_->gray_by_change.clear();
-  impl_->unpacked_cache = LruCache<ReleasePtr>(per_thread_cache_bytes(kUnpackedCacheSize));
-  impl_->replaced_cache = LruCache<ReleasePtr>(per_thread_cache_bytes(kReplacedCacheSize));
+  impl_->unpacked_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kUnpackedCacheSize));
+  impl_->replaced_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kReplacedCacheSize));
   impl_->config_count = 0;
   impl_->content_bytes = 0;
   std::vector<RevisionIndex::value_type> by_revision;
@@ -418,7 +418,7 @@ void ConfigView::update(std::span<const PackedReleasePtr> releases, Revision rev
         Impl::add_due(it->second, *release, due_waiters);
     }
     for (Waiter* waiter : due_waiters)
-      waiter->last_unchanged_revision_ = std::min(before, effective_revision(*release, *waiter->instance_) - 1);
+      waiter->synced_revision_ = std::min(before, effective_revision(*release, *waiter->instance_) - 1);
     take_waiters(due_waiters, callbacks);
     due_waiters.clear();
   }
@@ -431,7 +431,7 @@ void ConfigView::remove_tombstone(std::string_view address, Revision revision) {
   assert_owner_thread();
   if (!impl_->merge_containing_shard(address)) return;
   const auto existing = impl_->by_address.find(address);
-  if (existing == impl_->by_address.end() || !(*existing)->deleted() || (*existing)->revision() != revision) return;
+  if (existing == impl_->by_address.end() || !(*existing)->is_deleted() || (*existing)->revision() != revision) return;
   impl_->revision_index(**existing).erase({(*existing)->last_change_revision(), existing->get()});
   impl_->by_address.erase(existing);
   if (ReleasePtr* const unpacked = impl_->unpacked_cache.find(address)) *unpacked = nullptr;
@@ -485,7 +485,7 @@ std::uint64_t ConfigView::content_bytes() const {
 
 std::uint64_t ConfigView::prefix_generation(std::string_view prefix) const {
   assert_owner_thread();
-  return load_count_ + impl_->change_counters.get(prefix);
+  return load_generation_ + impl_->change_counters.get(prefix);
 }
 
 // Scans the address index and the revision index in lockstep, and uses whichever scan finishes first. The cost is thus
@@ -567,7 +567,7 @@ bool ConfigView::is_cheap_to_scan(std::span<const WatchKey> watch_keys) const {
   const Revision oldest = std::ranges::min_element(watch_keys, {}, &WatchKey::after_revision)->after_revision;
   if (oldest >= revision_) return true;
   auto newer = impl_->by_revision.lower_bound({oldest + 1, nullptr});
-  WatchKeyScanner matching(impl_->by_address, watch_keys, kNonGrayInstance);
+  WatchKeyScanner matching(impl_->by_address, watch_keys, kBaselineInstance);
   ReleaseMatches ignored;
   for (std::size_t steps = 0; steps < kMaxCheapSteps; ++steps, ++newer) {
     if (newer == impl_->by_revision.end() || !matching.scan_next({}, ignored)) return true;
@@ -575,13 +575,13 @@ bool ConfigView::is_cheap_to_scan(std::span<const WatchKey> watch_keys) const {
   return false;
 }
 
-void ConfigView::wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
+void ConfigView::add_change_waiter(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
                                  const InstanceIdentity& instance) {
   assert_owner_thread();
   CHECK(!waiter.is_waiting());
   waiter.view_ = this;
   waiter.instance_ = &instance;
-  waiter.last_unchanged_revision_ = 0;
+  waiter.synced_revision_ = 0;
   waiter.on_wake_ = std::move(on_wake);
   waiter.registration_count_ = watch_keys.size();
   waiter.registrations_ = std::make_unique<Waiter::Registration[]>(watch_keys.size());
@@ -594,7 +594,7 @@ void ConfigView::wait_for_change(Waiter& waiter, std::span<const WatchKey> watch
   ++impl_->waiter_count;
 }
 
-void ConfigView::wait_for_revision(Waiter& waiter, Revision revision, std::function<void()> on_wake) {
+void ConfigView::add_revision_waiter(Waiter& waiter, Revision revision, std::function<void()> on_wake) {
   assert_owner_thread();
   CHECK(!waiter.is_waiting());
   CHECK(revision_ < revision, revision_, revision);  // otherwise nothing may ever wake it
@@ -631,7 +631,7 @@ std::vector<PackedReleasePtr> ConfigView::list_by_prefix(std::string_view prefix
   auto it =
       after_address.empty() || after_address < prefix ? impl_->seek(prefix, false) : impl_->seek(after_address, true);
   while (it != entries.end() && (*it)->address().starts_with(prefix) && out.size() < limit) {
-    if (tombstones == TombstonePolicy::include || !(*it)->deleted()) out.push_back(*it);
+    if (tombstones == TombstonePolicy::include || !(*it)->is_deleted()) out.push_back(*it);
     it = impl_->loading ? impl_->seek((*it)->address(), true) : std::next(it);
   }
   return out;

@@ -33,9 +33,9 @@ class ConfigView;
 enum class TombstonePolicy : unsigned char { omit, include };
 
 // An identity that always gets the published release, never a gray release.
-inline const InstanceIdentity kNonGrayInstance{};
+inline const InstanceIdentity kBaselineInstance{};
 
-// A caller-owned handle for one wait_for_change() or wait_for_revision(). Destroying it cancels the wait.
+// A caller-owned handle for one add_change_waiter() or add_revision_waiter(). Destroying it cancels the wait.
 //
 // The view calls `on_wake` at most once, from inside update() or load(). The callback must not destroy a Waiter or
 // modify the view, and should post a task instead.
@@ -48,7 +48,7 @@ class Waiter {
   bool is_waiting() const { return view_ != nullptr; }
   // After update() woke this waiter for a change, returns a revision up to which none of its watch keys had changed.
   // Otherwise returns 0.
-  Revision last_unchanged_revision() const { return last_unchanged_revision_; }
+  Revision synced_revision() const { return synced_revision_; }
 
  private:
   friend class ConfigView;
@@ -66,8 +66,8 @@ class Waiter {
   std::unique_ptr<Registration[]> registrations_;
   std::size_t registration_count_ = 0;
   const InstanceIdentity* instance_ = nullptr;
-  Revision awaited_revision_ = 0;  // Nonzero only during wait_for_revision().
-  Revision last_unchanged_revision_ = 0;
+  Revision awaited_revision_ = 0;  // Nonzero only during add_revision_waiter().
+  Revision synced_revision_ = 0;
 };
 
 // Returns true if both are null, or are copies of the same variant (such as revealed or not) of the same release.
@@ -117,7 +117,7 @@ class ConfigView {
   // collisions.
   std::uint64_t prefix_generation(std::string_view prefix) const;
   // Returns how often load() was called. An address and a revision identify a release only while this stays the same.
-  std::uint64_t load_count() const { return load_count_; }
+  std::uint64_t load_generation() const { return load_generation_; }
 
   struct ChangeBatch {
     std::vector<ReleasePtr> releases;  // Oldest first, without duplicates. A revision is never split across batches.
@@ -131,7 +131,7 @@ class ConfigView {
   // too much for an I/O thread. Continue from ChangeBatch::revision. The cost is proportional to the number of newer
   // releases scanned or to the number of watched configs, whichever is smaller.
   ChangeBatch find_changes(std::span<const WatchKey> watch_keys, std::size_t limit = 0,
-                           const ReleaseFilter& filter = {}, const InstanceIdentity& instance = kNonGrayInstance) const;
+                           const ReleaseFilter& filter = {}, const InstanceIdentity& instance = kBaselineInstance) const;
   struct OldestChangeResult {
     bool found = false;
     Revision revision = 0;  // The change's revision or, if none was found, how far the search got.
@@ -146,11 +146,11 @@ class ConfigView {
   // Registers `waiter` to be woken when a watched release, as served to `instance`, changes. Does not block. `instance`
   // must outlive the wait, but `watch_keys` need not.
   // REQUIRES: find_changes(watch_keys) currently finds nothing, and `waiter` is not already waiting.
-  void wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
-                       const InstanceIdentity& instance = kNonGrayInstance);
+  void add_change_waiter(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
+                       const InstanceIdentity& instance = kBaselineInstance);
   // Registers `waiter` to be woken once revision() reaches `revision`. Does not block.
   // REQUIRES: revision() < `revision`, and `waiter` is not already waiting.
-  void wait_for_revision(Waiter& waiter, Revision revision, std::function<void()> on_wake);
+  void add_revision_waiter(Waiter& waiter, Revision revision, std::function<void()> on_wake);
   // Cancels a wait without calling `on_wake`. Does nothing if `waiter` is not waiting on this view.
   void remove_waiter(Waiter& waiter);
 
@@ -170,7 +170,7 @@ class ConfigView {
   struct Impl;
   std::unique_ptr<Impl> impl_;
   Revision revision_ = 0;
-  std::uint64_t load_count_ = 0;
+  std::uint64_t load_generation_ = 0;
   std::thread::id owner_thread_;
 };
 

@@ -23,11 +23,11 @@ inline ReleasePtr make_release(std::string address, Revision revision, std::stri
   return created;
 }
 
-inline ConfigEvent make_event(std::string address, Revision revision, std::string content = "x") {
+inline ConfigChangeEvent make_event(std::string address, Revision revision, std::string content = "x") {
   return {.revision = revision, .release = make_release(std::move(address), revision, std::move(content))};
 }
 
-inline ConfigEvent make_deletion(std::string address, Revision revision) {
+inline ConfigChangeEvent make_delete_event(std::string address, Revision revision) {
   return {.revision = revision, .release = make_release(std::move(address), revision, "", true)};
 }
 
@@ -38,15 +38,15 @@ inline void load_view(ConfigView& view, const std::vector<ReleasePtr>& releases,
   view.load(packed, revision);
 }
 
-inline void apply_events(ConfigView& view, std::initializer_list<ConfigEvent> events) {
-  const std::vector<ConfigEvent> all(events);
+inline void apply_events(ConfigView& view, std::initializer_list<ConfigChangeEvent> events) {
+  const std::vector<ConfigChangeEvent> all(events);
   view.update(pack(all), all.back().revision);
 }
 
-inline WatchKey watch_address(std::string address, Revision after_revision = 0) {
+inline WatchKey make_address_watch_key(std::string address, Revision after_revision = 0) {
   return {.address = std::move(address), .is_prefix = false, .after_revision = after_revision};
 }
-inline WatchKey watch_prefix(std::string prefix, Revision after_revision = 0) {
+inline WatchKey make_prefix_watch_key(std::string prefix, Revision after_revision = 0) {
   return {.address = std::move(prefix), .is_prefix = true, .after_revision = after_revision};
 }
 
@@ -73,8 +73,8 @@ inline std::vector<std::string> format_changes(const ConfigView& view, std::vect
 struct CountingWaiter {
   Waiter waiter;
   int wake_count = 0;
-  void wait(ConfigView& view, std::vector<WatchKey> watch_keys) {
-    view.wait_for_change(waiter, watch_keys, [this] { ++wake_count; });
+  void start_watching(ConfigView& view, std::vector<WatchKey> watch_keys) {
+    view.add_change_waiter(waiter, watch_keys, [this] { ++wake_count; });
   }
 };
 

@@ -30,7 +30,7 @@ TEST(View, CountsTheChangesBelowAPrefix) {
   const auto all_increase = [&] { return std::ranges::equal(std::exchange(before, counts()), before, std::less()); };
   apply_events(view, {make_event("prod/shop/default/a", 1)});
   EXPECT_TRUE(all_increase());
-  apply_events(view, {make_deletion("prod/shop/default/a", 2)});
+  apply_events(view, {make_delete_event("prod/shop/default/a", 2)});
   EXPECT_TRUE(all_increase());
   load_view(view, {}, 2);
   EXPECT_TRUE(all_increase());
@@ -46,22 +46,22 @@ TEST(View, FindsTheOldestChangeWithoutLookingAtAllOfItsRevision) {
   load_view(view, releases, 9);
   int scanned = 0;
   const ConfigView::ReleaseFilter counts = [&](const PackedRelease&) { return ++scanned > 0; };
-  const auto oldest = view.find_oldest_change(std::vector{watch_prefix("prod/a/", 4)}, counts, kNonGrayInstance);
+  const auto oldest = view.find_oldest_change(std::vector{make_prefix_watch_key("prod/a/", 4)}, counts, kBaselineInstance);
   EXPECT_TRUE(oldest.found);
   EXPECT_EQ(oldest.revision, 5U);
   EXPECT_LT(scanned, 5);
-  EXPECT_FALSE(view.find_oldest_change(std::vector{watch_prefix("prod/a/", 9)}, {}, kNonGrayInstance).found);
+  EXPECT_FALSE(view.find_oldest_change(std::vector{make_prefix_watch_key("prod/a/", 9)}, {}, kBaselineInstance).found);
 }
 
 TEST(View, TellsAWokenWaiterUpToWhereNothingHadChanged) {
   ConfigView view;
   CountingWaiter watcher;
-  watcher.wait(view, {watch_prefix("prod/a/")});
+  watcher.start_watching(view, {make_prefix_watch_key("prod/a/")});
   apply_events(view, {make_event("prod/b/default/x", 7)});
-  EXPECT_EQ(watcher.waiter.last_unchanged_revision(), 0U);
+  EXPECT_EQ(watcher.waiter.synced_revision(), 0U);
   apply_events(
       view, {make_event("prod/b/default/x", 8), make_event("prod/a/default/x", 9), make_event("prod/a/default/y", 10)});
-  EXPECT_EQ(watcher.waiter.last_unchanged_revision(), 7U);
+  EXPECT_EQ(watcher.waiter.synced_revision(), 7U);
 }
 
 TEST(View, ServesLoadedAndChangedReleases) {
@@ -74,7 +74,7 @@ TEST(View, ServesLoadedAndChangedReleases) {
   EXPECT_EQ(view.config_count(), 2u);
   EXPECT_EQ(view.content_bytes(), 3u);
 
-  apply_events(view, {make_event("a", 4, "new"), make_deletion("b", 4), make_event("c", 5, "c")});
+  apply_events(view, {make_event("a", 4, "new"), make_delete_event("b", 4), make_event("c", 5, "c")});
   EXPECT_EQ(view.revision(), 5u);
   EXPECT_EQ(view.find("a")->content.unchecked_bytes(), "new");
   EXPECT_TRUE(view.find("b")->deleted);
@@ -139,33 +139,33 @@ TEST(View, ReturnsChangesSinceTheRevisionOfEachInterestOldestFirstAndOnce) {
             {make_release("prod/a/1", 9), make_release("prod/a/2", 4), make_release("prod/b/1", 6),
              make_release("dev/a/1", 5)},
             9);
-  EXPECT_THAT(format_changes(view, {watch_address("prod/a/1", 8)}), ElementsAre("prod/a/1@9"));
-  EXPECT_THAT(format_changes(view, {watch_address("prod/a/1", 9)}), IsEmpty());
-  EXPECT_THAT(format_changes(view, {watch_address("unknown", 0)}), IsEmpty());
-  EXPECT_THAT(format_changes(view, {watch_prefix("prod/a/", 0)}), ElementsAre("prod/a/2@4", "prod/a/1@9"));
-  EXPECT_THAT(format_changes(view, {watch_prefix("prod/a/", 4)}), ElementsAre("prod/a/1@9"));
-  EXPECT_THAT(format_changes(view, {watch_prefix("", 4)}), ElementsAre("dev/a/1@5", "prod/b/1@6", "prod/a/1@9"));
-  EXPECT_THAT(format_changes(view, {watch_prefix("zz", 0)}), IsEmpty());
-  EXPECT_THAT(format_changes(view, {watch_prefix("prod/", 5), watch_address("prod/a/1", 0),
-                                    watch_address("prod/a/1", 8), watch_prefix("prod/a", 8)}),
+  EXPECT_THAT(format_changes(view, {make_address_watch_key("prod/a/1", 8)}), ElementsAre("prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {make_address_watch_key("prod/a/1", 9)}), IsEmpty());
+  EXPECT_THAT(format_changes(view, {make_address_watch_key("unknown", 0)}), IsEmpty());
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("prod/a/", 0)}), ElementsAre("prod/a/2@4", "prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("prod/a/", 4)}), ElementsAre("prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("", 4)}), ElementsAre("dev/a/1@5", "prod/b/1@6", "prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("zz", 0)}), IsEmpty());
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("prod/", 5), make_address_watch_key("prod/a/1", 0),
+                                    make_address_watch_key("prod/a/1", 8), make_prefix_watch_key("prod/a", 8)}),
               ElementsAre("prod/b/1@6", "prod/a/1@9"));
 }
 
 TEST(View, ReturnsTombstonesAsChanges) {
   ConfigView view;
   load_view(view, {make_release("a", 1)}, 1);
-  apply_events(view, {make_deletion("a", 2)});
-  EXPECT_THAT(format_changes(view, {watch_address("a", 1)}), ElementsAre("a@2"));
-  EXPECT_THAT(format_changes(view, {watch_prefix("", 1)}), ElementsAre("a@2"));
+  apply_events(view, {make_delete_event("a", 2)});
+  EXPECT_THAT(format_changes(view, {make_address_watch_key("a", 1)}), ElementsAre("a@2"));
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("", 1)}), ElementsAre("a@2"));
 }
 
 TEST(View, EndsLimitedChangesWithACompleteRevision) {
   ConfigView view;
   load_view(view, {make_release("a", 1), make_release("b", 2), make_release("c", 2), make_release("d", 3)}, 3);
-  EXPECT_THAT(format_changes(view, {watch_prefix("")}, 1), ElementsAre("a@1"));
-  EXPECT_THAT(format_changes(view, {watch_prefix("")}, 2), ElementsAre("a@1", "b@2", "c@2"));
-  EXPECT_THAT(format_changes(view, {watch_prefix("", 2)}, 2), ElementsAre("d@3"));
-  EXPECT_THAT(format_changes(view, {watch_address("d"), watch_address("c"), watch_address("b"), watch_address("a")}, 2),
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("")}, 1), ElementsAre("a@1"));
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("")}, 2), ElementsAre("a@1", "b@2", "c@2"));
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("", 2)}, 2), ElementsAre("d@3"));
+  EXPECT_THAT(format_changes(view, {make_address_watch_key("d"), make_address_watch_key("c"), make_address_watch_key("b"), make_address_watch_key("a")}, 2),
               ElementsAre("a@1", "b@2", "c@2"));
 }
 
@@ -175,19 +175,19 @@ TEST(View, ReturnsTheRevisionUpToWhichChangesAreComplete) {
   const auto up_to = [&](std::vector<WatchKey> watch_keys, std::size_t limit) {
     return view.find_changes(watch_keys, limit).revision;
   };
-  EXPECT_EQ(up_to({watch_prefix("")}, 1), 1u);
-  EXPECT_EQ(up_to({watch_prefix("")}, 2), 2u);
-  EXPECT_EQ(up_to({watch_prefix("")}, 0), 5u);
-  EXPECT_EQ(up_to({watch_prefix("", 3)}, 1), 5u);
-  EXPECT_EQ(up_to({watch_address("a"), watch_address("d")}, 1), 1u);
-  EXPECT_EQ(up_to({watch_address("none")}, 1), 5u);
+  EXPECT_EQ(up_to({make_prefix_watch_key("")}, 1), 1u);
+  EXPECT_EQ(up_to({make_prefix_watch_key("")}, 2), 2u);
+  EXPECT_EQ(up_to({make_prefix_watch_key("")}, 0), 5u);
+  EXPECT_EQ(up_to({make_prefix_watch_key("", 3)}, 1), 5u);
+  EXPECT_EQ(up_to({make_address_watch_key("a"), make_address_watch_key("d")}, 1), 1u);
+  EXPECT_EQ(up_to({make_address_watch_key("none")}, 1), 5u);
 }
 
 TEST(View, OmitsFilteredChangesFromTheLimit) {
   ConfigView view;
   load_view(view, {make_release("a", 1), make_release("hidden", 2), make_release("c", 3), make_release("d", 4)}, 4);
   const auto is_visible = [](const PackedRelease& entry) { return entry.address() != "hidden"; };
-  const std::vector<WatchKey> all{watch_prefix("")}, entry{watch_address("hidden")};
+  const std::vector<WatchKey> all{make_prefix_watch_key("")}, entry{make_address_watch_key("hidden")};
   EXPECT_THAT(format_releases(view.find_changes(all, 2, is_visible).releases), ElementsAre("a@1", "c@3"));
   EXPECT_THAT(view.find_changes(entry, 1, is_visible).releases, IsEmpty());
   EXPECT_EQ(view.find_changes(entry, 1, is_visible).revision, 4u);
@@ -229,9 +229,9 @@ class Costs : public testing::Test {
 };
 
 TEST_F(Costs, AreProportionalToTheResultForAnOldRevision) {
-  const std::vector<WatchKey> all{watch_prefix("")};
+  const std::vector<WatchKey> all{make_prefix_watch_key("")};
   EXPECT_LE(view.find_changes(all, 1).scanned_count, 2u);
-  const Cost cost = follow(watch_prefix(""), 100);
+  const Cost cost = follow(make_prefix_watch_key(""), 100);
   EXPECT_EQ(cost.received, kConfigs);
   EXPECT_EQ(cost.chunks, kConfigs / 100);
   EXPECT_LE(cost.scanned, kConfigs + 2 * cost.chunks);
@@ -239,19 +239,19 @@ TEST_F(Costs, AreProportionalToTheResultForAnOldRevision) {
 }
 
 TEST_F(Costs, AreProportionalToTheChangesForARecentRevision) {
-  EXPECT_LE(follow(watch_prefix("", kConfigs - 5), 100).scanned, 7u);
-  EXPECT_LE(follow(watch_prefix("prod/7/", kConfigs - 5), 100).scanned, 7u);
+  EXPECT_LE(follow(make_prefix_watch_key("", kConfigs - 5), 100).scanned, 7u);
+  EXPECT_LE(follow(make_prefix_watch_key("prod/7/", kConfigs - 5), 100).scanned, 7u);
 }
 
 TEST_F(Costs, AreProportionalToTheConfigsBelowAPrefix) {
-  const Cost cost = follow(watch_prefix("prod/7/"), 100);
+  const Cost cost = follow(make_prefix_watch_key("prod/7/"), 100);
   EXPECT_EQ(cost.received, kConfigsPerApplication);
   EXPECT_LE(cost.scanned, kConfigsPerApplication + 2);
 }
 
 TEST_F(Costs, OfHiddenConfigsAreDividedIntoManyParts) {
   const Cost cost =
-      follow(watch_prefix(""), 100, [](const PackedRelease& entry) { return entry.address().starts_with("prod/7/"); });
+      follow(make_prefix_watch_key(""), 100, [](const PackedRelease& entry) { return entry.address().starts_with("prod/7/"); });
   EXPECT_EQ(cost.received, kConfigsPerApplication);
   EXPECT_LE(cost.scanned, kConfigs + 2 * cost.chunks);
   EXPECT_LE(cost.max_scanned, 5'000u);
@@ -261,7 +261,7 @@ TEST_F(Costs, DoNotMultiplyWithNestedPrefixes) {
   std::vector<WatchKey> nested;
   const std::string longest = "prod/7/default/7";
   for (std::size_t length = 0; length <= longest.size(); ++length)
-    nested.push_back(watch_prefix(longest.substr(0, length), longest.size() - length));
+    nested.push_back(make_prefix_watch_key(longest.substr(0, length), longest.size() - length));
   const auto found = view.find_changes(nested, 100);
   EXPECT_EQ(found.releases.size(), 100u);
   EXPECT_LE(found.scanned_count, 200u);
@@ -282,9 +282,9 @@ TEST(View, ReturnsEachChangeOnceInParts) {
     std::map<std::string, ReleasePtr> model;
     const Revision latest = any(30);
     for (Revision revision = 1; revision <= latest; ++revision) {
-      std::vector<ConfigEvent> events;
+      std::vector<ConfigChangeEvent> events;
       for (std::size_t i = any(4); i > 0; --i) {
-        ConfigEvent next = any(4) == 0 ? make_deletion(name(), revision) : make_event(name(), revision);
+        ConfigChangeEvent next = any(4) == 0 ? make_delete_event(name(), revision) : make_event(name(), revision);
         auto& existing = model[next.release->address_text];
         if (existing && existing->revision == revision) continue;
         existing = next.release;

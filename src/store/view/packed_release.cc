@@ -45,7 +45,7 @@ struct PackedDetails {
 
 bool has_details(const ReleaseInfo& info) {
   return info.change_request_id != 0 || !info.draft_author.empty() || !info.warnings_json.empty() ||
-         !info.emergency_reason.empty() || !info.source_json.empty() || !info.declared_type.empty() ||
+         !info.emergency_reason.empty() || !info.provenance_json.empty() || !info.declared_type.empty() ||
          !info.encrypted_data_key.empty();
 }
 
@@ -55,11 +55,11 @@ std::string pack_details(const ReleaseInfo& info) {
                            info.draft_author.size(),
                            info.warnings_json.size(),
                            info.emergency_reason.size(),
-                           info.source_json.size(),
+                           info.provenance_json.size(),
                            static_cast<std::uint32_t>(info.declared_type.size()),
                            static_cast<std::uint32_t>(info.encrypted_data_key.size())};
   return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings_json +
-         info.emergency_reason + info.source_json + info.declared_type + info.encrypted_data_key;
+         info.emergency_reason + info.provenance_json + info.declared_type + info.encrypted_data_key;
 }
 
 // A release that is not shown as it was published, such as a masked one, has no checksums or its own entity tag.
@@ -72,7 +72,7 @@ bool can_be_packed(const Release& release) {
 
 // Whether the content is stored in the block. A secret is neither compressed nor compared with other contents.
 bool is_small(const Release& release) {
-  return release.secret ? release.content.size() <= kMaxPackedSecretBytes
+  return release.is_secret ? release.content.size() <= kMaxPackedSecretBytes
                         : release.content.size() < SharedContent::kMinBytesToShare;
 }
 
@@ -81,8 +81,8 @@ bool is_small(const Release& release) {
 PackedRelease::PackedRelease(const Release& release, Storage storage)
     : address_size_(static_cast<std::uint16_t>(release.address_text.size())),
       deleted_(release.deleted),
-      secret_(release.secret),
-      is_from_apollo_(release.declared_type == kApolloDeclaredType),
+      secret_(release.is_secret),
+      is_from_apollo_(release.declared_type == kApolloNamespaceConfigType),
       has_gray_releases_(release.gray_releases != nullptr),
       has_optional_fields_(has_details(release)),
       revision_(release.revision),
@@ -120,7 +120,7 @@ PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optiona
       release.address_text, content, release.author, release.comment, from, md5, sha256, details};
   const InlineHeader header{.number = release.number,
                             .time = release.published_at,
-                            .created_revision = release.create_revision,
+                            .create_revision = release.create_revision,
                             .flags = release.consul_flags,
                             .content_size = static_cast<std::uint16_t>(content.size()),
                             .author_size = static_cast<std::uint16_t>(release.author.size()),
@@ -134,9 +134,9 @@ PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optiona
 PackedReleasePtr PackedRelease::pack(const ReleasePtr& release, std::string_view zstd_frame) {
   if (!can_be_packed(*release)) return wrap_unpacked(release);
   if (is_small(*release)) return pack_inline(*release);
-  if (release->secret) return wrap_unpacked(release);
+  if (release->is_secret) return wrap_unpacked(release);
   SharedContent content = SharedContent::intern(release, zstd_frame);
-  return content.refers_to(*release) ? wrap_unpacked(release) : pack_inline(*release, std::move(content));
+  return content.shares_buffer_with(*release) ? wrap_unpacked(release) : pack_inline(*release, std::move(content));
 }
 
 PackedReleasePtr PackedRelease::pack(Release&& release, std::string_view zstd_frame) {
@@ -157,13 +157,13 @@ ReleaseNumber PackedRelease::number() const {
   return inline_header() != nullptr ? inline_header()->number : std::get<ReleasePtr>(storage_)->number;
 }
 
-Format PackedRelease::format() const {
-  return inline_header() != nullptr ? static_cast<Format>(inline_header()->format)
+ConfigFormat PackedRelease::format() const {
+  return inline_header() != nullptr ? static_cast<ConfigFormat>(inline_header()->format)
                                     : std::get<ReleasePtr>(storage_)->format;
 }
 
-Revision PackedRelease::created_revision() const {
-  return inline_header() != nullptr ? inline_header()->created_revision
+Revision PackedRelease::create_revision() const {
+  return inline_header() != nullptr ? inline_header()->create_revision
                                     : std::get<ReleasePtr>(storage_)->create_revision;
 }
 
@@ -218,8 +218,8 @@ void PackedRelease::unpack_into(Release& release) const {
   release.revision = revision_;
   release.number = header.number;
   release.deleted = deleted_;
-  release.format = static_cast<Format>(header.format);
-  release.secret = secret_;
+  release.format = static_cast<ConfigFormat>(header.format);
+  release.is_secret = secret_;
   release.content = next(header.content_size);
   if (external_content() != nullptr) release.content = external_content()->content.to_string();
   release.size_bytes = release.content.size();
@@ -239,13 +239,13 @@ void PackedRelease::unpack_into(Release& release) const {
     release.draft_author = next(head.draft_author_size);
     release.warnings_json = next(head.warnings_size);
     release.emergency_reason = next(head.emergency_size);
-    release.source_json = next(head.source_size);
+    release.provenance_json = next(head.source_size);
     release.declared_type = next(head.declared_type_size);
     release.encrypted_data_key = next(head.data_key_size);
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), revision_);
   release.published_at = header.time;
-  release.create_revision = header.created_revision;
+  release.create_revision = header.create_revision;
   release.consul_flags = header.flags;
 }
 
@@ -254,10 +254,10 @@ std::size_t PackedRelease::unpacked_size() const {
   return inline_header() == nullptr ? kOverheadBytes : sizeof(Release) + kOverheadBytes + content_size();
 }
 
-std::vector<PackedReleasePtr> pack(std::span<const ConfigEvent> events) {
+std::vector<PackedReleasePtr> pack(std::span<const ConfigChangeEvent> events) {
   std::vector<PackedReleasePtr> packed;
   packed.reserve(events.size());
-  for (const ConfigEvent& event : events)
+  for (const ConfigChangeEvent& event : events)
     packed.push_back(PackedRelease::pack(event.release));
   return packed;
 }

@@ -36,12 +36,12 @@ class PackedRelease {
 
   std::string_view address() const { return {trailing_data(), address_size_}; }
   Revision revision() const { return revision_; }
-  bool deleted() const { return deleted_; }
-  bool secret() const { return secret_; }
-  bool is_from_apollo() const { return is_from_apollo_; }  // see kApolloDeclaredType
+  bool is_deleted() const { return deleted_; }
+  bool is_secret() const { return secret_; }
+  bool is_from_apollo() const { return is_from_apollo_; }  // see kApolloNamespaceConfigType
   ReleaseNumber number() const;
-  Format format() const;
-  Revision created_revision() const;
+  ConfigFormat format() const;
+  Revision create_revision() const;
   std::uint64_t content_size() const;
   bool has_encrypted_values() const;  // Returns true if the release has a `revealed_copy`.
   bool is_revealed() const;
@@ -63,7 +63,7 @@ class PackedRelease {
   struct InlineHeader {
     ReleaseNumber number;
     Timestamp time;
-    Revision created_revision;
+    Revision create_revision;
     std::uint64_t flags;
     std::uint16_t content_size, author_size, comment_size;
     std::uint8_t rolled_back_from_size, format;
@@ -103,7 +103,7 @@ class PackedRelease {
   Storage storage_;
 };
 
-std::vector<PackedReleasePtr> pack(std::span<const ConfigEvent> events);
+std::vector<PackedReleasePtr> pack(std::span<const ConfigChangeEvent> events);
 
 // Returns the revision of the release as `instance` sees it, taking gray releases into account.
 inline Revision effective_revision(const PackedRelease& release, const InstanceIdentity& instance) {

@@ -17,8 +17,8 @@ Release published(std::string content) {
   release.address_text = release.address.to_string();
   release.revision = 77;
   release.number = 12;
-  release.format = Format::yaml;
-  release.secret = true;
+  release.format = ConfigFormat::yaml;
+  release.is_secret = true;
   release.content = std::move(content);
   release.size_bytes = release.content.size();
   release.etag = "\"77\"";
@@ -46,7 +46,7 @@ void expect_equal(const Release& a, const Release& b) {
 
 ReleasePtr not_secret(std::string content, Revision revision = 77) {
   Release release = published(std::move(content));
-  release.secret = false;
+  release.is_secret = false;
   release.revision = revision;
   release.etag = '"' + std::to_string(revision) + '"';
   return std::make_shared<const Release>(std::move(release));
@@ -61,7 +61,7 @@ TEST(PackedRelease, RoundTripsEqualContentsOfAnySize) {
     expect_equal(*packed_first->unpack(), *first);
     packed_first.reset();
     EXPECT_EQ(packed_second->content_size(), size);
-    EXPECT_EQ(packed_second->format(), Format::yaml);
+    EXPECT_EQ(packed_second->format(), ConfigFormat::yaml);
     expect_equal(*packed_second->unpack(), *second);
   }
 }
@@ -104,10 +104,10 @@ TEST(PackedRelease, RoundTripsASecretOfAnySize) {
     const PackedReleasePtr packed = PackedRelease::pack(Release(release));
     EXPECT_EQ(packed->address(), release.address_text);
     EXPECT_EQ(packed->revision(), 77u);
-    EXPECT_FALSE(packed->deleted());
-    EXPECT_TRUE(packed->secret());
-    EXPECT_EQ(packed->format(), Format::yaml);
-    EXPECT_EQ(packed->created_revision(), 5u);
+    EXPECT_FALSE(packed->is_deleted());
+    EXPECT_TRUE(packed->is_secret());
+    EXPECT_EQ(packed->format(), ConfigFormat::yaml);
+    EXPECT_EQ(packed->create_revision(), 5u);
     EXPECT_EQ(packed->content_size(), size);
     expect_equal(*packed->unpack(), release);
     expect_equal(*PackedRelease::pack(std::make_shared<const Release>(release))->unpack(), release);
@@ -128,7 +128,7 @@ TEST(PackedRelease, CanBeATombstone) {
   tombstone.deleted = true;
   tombstone.md5 = tombstone.sha256 = "";
   const PackedReleasePtr packed = PackedRelease::pack(Release(tombstone));
-  EXPECT_TRUE(packed->deleted());
+  EXPECT_TRUE(packed->is_deleted());
   expect_equal(*packed->unpack(), tombstone);
 }
 

@@ -50,14 +50,14 @@ TEST_F(ViewOnDemand, ListsWithoutSkippingAPartThatIsNotLoaded) {
 }
 
 TEST_F(ViewOnDemand, LoadsNothingForAWatcherThatIsCurrent) {
-  EXPECT_THAT(format_changes(view_, {watch_prefix("dev/", 10)}), IsEmpty());
+  EXPECT_THAT(format_changes(view_, {make_prefix_watch_key("dev/", 10)}), IsEmpty());
   EXPECT_THAT(loaded_, IsEmpty());
-  EXPECT_FALSE(view_.is_cheap_to_scan(std::vector{watch_prefix("dev/", 8)}));
-  EXPECT_THAT(format_changes(view_, {watch_prefix("dev/", 8)}), ElementsAre(name(4, 0) + "@9", name(4, 1) + "@10"));
+  EXPECT_FALSE(view_.is_cheap_to_scan(std::vector{make_prefix_watch_key("dev/", 8)}));
+  EXPECT_THAT(format_changes(view_, {make_prefix_watch_key("dev/", 8)}), ElementsAre(name(4, 0) + "@9", name(4, 1) + "@10"));
 }
 
 TEST_F(ViewOnDemand, KeepsLaterChangesWhenItTakesTheRest) {
-  apply_events(view_, {make_event(name(0, 0), 11), make_deletion(name(1, 0), 12), make_event(name(4, 7), 13)});
+  apply_events(view_, {make_event(name(0, 0), 11), make_delete_event(name(1, 0), 12), make_event(name(4, 7), 13)});
   view_.remove_tombstone(name(2, 0), 5);
   EXPECT_TRUE(view_.is_loading());
   ASSERT_TRUE(parts_->load_all());
@@ -76,7 +76,7 @@ TEST_F(ViewOnDemand, NeverTakesADamagedPartForAnEmptyOne) {
   apply_events(view_, {make_event(name(1, 0), 11)});
   EXPECT_THROW(view_.find(name(1, 0)), std::runtime_error);
   EXPECT_THROW(view_.list_by_prefix("dev/", "", 100), std::runtime_error);
-  EXPECT_THROW(format_changes(view_, {watch_prefix("dev/")}), std::runtime_error);
+  EXPECT_THROW(format_changes(view_, {make_prefix_watch_key("dev/")}), std::runtime_error);
   EXPECT_NE(view_.find(name(3, 0)), nullptr);
 }
 

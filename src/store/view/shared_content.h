@@ -24,7 +24,7 @@ class SharedContent {
   static SharedContent intern(const ReleasePtr& release, std::string_view zstd_frame);
 
   std::size_t size() const { return size_; }  // Returns the uncompressed size in bytes.
-  bool refers_to(const Release& release) const { return bytes_.get() == &release.content.unchecked_bytes(); }
+  bool shares_buffer_with(const Release& release) const { return bytes_.get() == &release.content.unchecked_bytes(); }
   std::string to_string() const;  // Returns an uncompressed copy.
 
  private:

@@ -21,11 +21,11 @@ namespace cc::view {
 
 struct AddressLess {
   using is_transparent = void;
-  static std::string_view address(std::string_view text) { return text; }
-  static std::string_view address(const PackedReleasePtr& release) { return release->address(); }
+  static std::string_view get_address(std::string_view text) { return text; }
+  static std::string_view get_address(const PackedReleasePtr& release) { return release->address(); }
   template <class A, class B>
   bool operator()(const A& a, const B& b) const {
-    return address(a) < address(b);
+    return get_address(a) < get_address(b);
   }
 };
 using AddressIndex = absl::btree_set<PackedReleasePtr, AddressLess>;

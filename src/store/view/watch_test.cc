@@ -21,7 +21,7 @@ TEST(Watching, WakesOnceAndOnlyForItsKey) {
   ConfigView view;
   load_view(view, {make_release("a", 1)}, 1);
   CountingWaiter entry;
-  entry.wait(view, {watch_address("a", 1)});
+  entry.start_watching(view, {make_address_watch_key("a", 1)});
   EXPECT_TRUE(entry.waiter.is_waiting());
   EXPECT_EQ(view.waiter_count(), 1u);
   apply_events(view, {make_event("b", 2), make_event("ab", 2)});
@@ -37,7 +37,7 @@ TEST(Watching, WakesOnceAndOnlyForItsKey) {
 TEST(Watching, CanWaitForAConfigThatDoesNotExist) {
   ConfigView view;
   CountingWaiter entry;
-  entry.wait(view, {watch_address("later")});
+  entry.start_watching(view, {make_address_watch_key("later")});
   apply_events(view, {make_event("later", 1)});
   EXPECT_EQ(entry.wake_count, 1);
 }
@@ -45,12 +45,12 @@ TEST(Watching, CanWaitForAConfigThatDoesNotExist) {
 TEST(Watching, WakesForEachPrefixOfTheKey) {
   ConfigView view;
   std::deque<CountingWaiter> waiters(6);
-  waiters[0].wait(view, {watch_prefix("")});
-  waiters[1].wait(view, {watch_prefix("prod/")});
-  waiters[2].wait(view, {watch_prefix("prod/shop/default/a")});
-  waiters[3].wait(view, {watch_prefix("prod/shop/default/a.yaml")});
-  waiters[4].wait(view, {watch_prefix("prod/shop/default/a.yaml2")});
-  waiters[5].wait(view, {watch_prefix("prod/shap/")});
+  waiters[0].start_watching(view, {make_prefix_watch_key("")});
+  waiters[1].start_watching(view, {make_prefix_watch_key("prod/")});
+  waiters[2].start_watching(view, {make_prefix_watch_key("prod/shop/default/a")});
+  waiters[3].start_watching(view, {make_prefix_watch_key("prod/shop/default/a.yaml")});
+  waiters[4].start_watching(view, {make_prefix_watch_key("prod/shop/default/a.yaml2")});
+  waiters[5].start_watching(view, {make_prefix_watch_key("prod/shap/")});
   apply_events(view, {make_event("prod/shop/default/a.yaml", 1)});
   std::vector<int> woken;
   for (const CountingWaiter& entry : waiters)
@@ -63,12 +63,12 @@ TEST(Watching, UpdatesTheMapBeforeWaking) {
   ConfigView view;
   Waiter waiter;
   std::string seen;
-  const std::vector<WatchKey> watch_keys{watch_address("a")};
-  view.wait_for_change(waiter, watch_keys, [&] {
+  const std::vector<WatchKey> watch_keys{make_address_watch_key("a")};
+  view.add_change_waiter(waiter, watch_keys, [&] {
     seen = view.find("b")->content.unchecked_bytes() + std::to_string(view.revision()) +
            std::to_string(view.waiter_count());
   });
-  const std::vector<ConfigEvent> events{make_event("a", 1), make_event("b", 2, "content of b ")};
+  const std::vector<ConfigChangeEvent> events{make_event("a", 1), make_event("b", 2, "content of b ")};
   view.update(pack(events), 2);
   EXPECT_EQ(seen, "content of b 20");
 }
@@ -76,12 +76,12 @@ TEST(Watching, UpdatesTheMapBeforeWaking) {
 TEST(Watching, WakesAWaiterOfSeveralInterestsOnce) {
   ConfigView view;
   CountingWaiter entry;
-  entry.wait(view, {watch_address("a"), watch_address("b"), watch_address("a"), watch_prefix("a"), watch_prefix("")});
-  const std::vector<ConfigEvent> events{make_event("a", 1), make_event("b", 1), make_event("a", 2)};
+  entry.start_watching(view, {make_address_watch_key("a"), make_address_watch_key("b"), make_address_watch_key("a"), make_prefix_watch_key("a"), make_prefix_watch_key("")});
+  const std::vector<ConfigChangeEvent> events{make_event("a", 1), make_event("b", 1), make_event("a", 2)};
   view.update(pack(events), 2);
   EXPECT_EQ(entry.wake_count, 1);
   EXPECT_EQ(view.waiter_count(), 0u);
-  entry.wait(view, {watch_address("a", 2)});
+  entry.start_watching(view, {make_address_watch_key("a", 2)});
   apply_events(view, {make_event("b", 3)});
   EXPECT_EQ(entry.wake_count, 1);
   apply_events(view, {make_event("a", 4)});
@@ -91,7 +91,7 @@ TEST(Watching, WakesAWaiterOfSeveralInterestsOnce) {
 TEST(Watching, KeepsAClientWaitingThatIsAheadOfTheNode) {
   ConfigView view;
   CountingWaiter entry;
-  entry.wait(view, {watch_address("a", 10)});
+  entry.start_watching(view, {make_address_watch_key("a", 10)});
   apply_events(view, {make_event("a", 9)});
   EXPECT_EQ(entry.wake_count, 0);
   EXPECT_TRUE(entry.waiter.is_waiting());
@@ -103,7 +103,7 @@ TEST(Watching, WakesNoWaiterForAnOldEvent) {
   ConfigView view;
   load_view(view, {make_release("a", 5)}, 5);
   CountingWaiter entry;
-  entry.wait(view, {watch_address("a", 5)});
+  entry.start_watching(view, {make_address_watch_key("a", 5)});
   apply_events(view, {make_event("a", 5), make_event("a", 3)});
   EXPECT_EQ(entry.wake_count, 0);
 }
@@ -112,10 +112,10 @@ TEST(Watching, WakesWaitersOfNewerReleasesWhenLoadedAgain) {
   ConfigView view;
   load_view(view, {make_release("a", 1), make_release("b", 2)}, 2);
   CountingWaiter a, b, below, other;
-  a.wait(view, {watch_address("a", 1)});
-  b.wait(view, {watch_address("b", 2)});
-  below.wait(view, {watch_prefix("", 2), watch_address("a", 1)});
-  other.wait(view, {watch_prefix("z", 0)});
+  a.start_watching(view, {make_address_watch_key("a", 1)});
+  b.start_watching(view, {make_address_watch_key("b", 2)});
+  below.start_watching(view, {make_prefix_watch_key("", 2), make_address_watch_key("a", 1)});
+  other.start_watching(view, {make_prefix_watch_key("z", 0)});
   load_view(view, {make_release("a", 7), make_release("b", 2)}, 7);
   EXPECT_EQ(a.wake_count, 1);
   EXPECT_EQ(b.wake_count, 0);
@@ -127,11 +127,11 @@ TEST(Watching, WakesWaitersOfNewerReleasesWhenLoadedAgain) {
 TEST(Watching, ForgetsADestroyedWaiter) {
   ConfigView view;
   CountingWaiter stays;
-  stays.wait(view, {watch_address("a")});
+  stays.start_watching(view, {make_address_watch_key("a")});
   {
     CountingWaiter goes, between;
-    goes.wait(view, {watch_address("a"), watch_prefix("a")});
-    between.wait(view, {watch_address("a")});
+    goes.start_watching(view, {make_address_watch_key("a"), make_prefix_watch_key("a")});
+    between.start_watching(view, {make_address_watch_key("a")});
     EXPECT_EQ(view.waiter_count(), 3u);
   }
   EXPECT_EQ(view.waiter_count(), 1u);
@@ -143,7 +143,7 @@ TEST(Watching, LetsAWaiterOutliveTheView) {
   CountingWaiter entry;
   {
     ConfigView view;
-    entry.wait(view, {watch_address("a"), watch_prefix("b")});
+    entry.start_watching(view, {make_address_watch_key("a"), make_prefix_watch_key("b")});
   }
   EXPECT_FALSE(entry.waiter.is_waiting());
 }
@@ -153,7 +153,7 @@ TEST(Waiting, ForARevisionEndsWhenItIsReached) {
   load_view(view, {}, 3);
   CountingWaiter fourth, sixth, again;
   const auto wait_for = [&](CountingWaiter& entry, Revision revision) {
-    view.wait_for_revision(entry.waiter, revision, [&entry] { ++entry.wake_count; });
+    view.add_revision_waiter(entry.waiter, revision, [&entry] { ++entry.wake_count; });
   };
   wait_for(fourth, 4);
   wait_for(sixth, 6);
@@ -177,9 +177,9 @@ TEST(WaitingDeathTest, StopsTheProgramIfAWaiterWaitsTwiceOrForThePast) {
   ConfigView view;
   load_view(view, {}, 3);
   CountingWaiter entry;
-  EXPECT_DEATH(view.wait_for_revision(entry.waiter, 3, [] {}), "revision_ < revision");
-  entry.wait(view, {watch_address("a")});
-  EXPECT_DEATH(entry.wait(view, {watch_address("b")}), "waiter.waiting");
+  EXPECT_DEATH(view.add_revision_waiter(entry.waiter, 3, [] {}), "revision_ < revision");
+  entry.start_watching(view, {make_address_watch_key("a")});
+  EXPECT_DEATH(entry.start_watching(view, {make_address_watch_key("b")}), "waiter.waiting");
 }
 
 TEST(ViewDeathTest, StopsTheProgramIfAnotherThreadUsesIt) {
@@ -198,9 +198,9 @@ TEST(Waiting, ForARevisionEndsWithItsWaiter) {
     ConfigView view;
     {
       CountingWaiter goes;
-      view.wait_for_revision(goes.waiter, 2, [&goes] { ++goes.wake_count; });
+      view.add_revision_waiter(goes.waiter, 2, [&goes] { ++goes.wake_count; });
     }
-    view.wait_for_revision(outlives.waiter, 3, [&outlives] { ++outlives.wake_count; });
+    view.add_revision_waiter(outlives.waiter, 3, [&outlives] { ++outlives.wake_count; });
     view.update({}, 2);
   }
   EXPECT_EQ(outlives.wake_count, 0);
@@ -211,14 +211,14 @@ TEST(Watching, HandlesThousandsOfWaitersOnOneKeyAndOfInterestsOfOneWaiter) {
   ConfigView view;
   std::deque<CountingWaiter> crowd(15'000);
   for (CountingWaiter& entry : crowd)
-    entry.wait(view, {watch_address("hot")});
+    entry.start_watching(view, {make_address_watch_key("hot")});
   CountingWaiter broad;
   std::vector<WatchKey> watch_keys;
   for (int i = 0; i < 5'000; ++i) {
-    watch_keys.push_back(watch_address("key/" + std::to_string(i)));
-    watch_keys.push_back(watch_prefix("prefix/" + std::to_string(i) + "/"));
+    watch_keys.push_back(make_address_watch_key("key/" + std::to_string(i)));
+    watch_keys.push_back(make_prefix_watch_key("prefix/" + std::to_string(i) + "/"));
   }
-  broad.wait(view, watch_keys);
+  broad.start_watching(view, watch_keys);
   EXPECT_EQ(view.waiter_count(), 15'001u);
   // Half of the waiters are removed, in the worst order for a list that is searched.
   for (std::size_t i = 0; i < crowd.size(); i += 2)
@@ -266,12 +266,12 @@ TEST(Watching, AgreesWithASimpleModel) {
                                << watch_key.after_revision;
     if (expected.empty()) {
       waiting.emplace_back().watch_keys = single;
-      waiting.back().counting.wait(view, single);
+      waiting.back().counting.start_watching(view, single);
     }
 
-    std::vector<ConfigEvent> events;
+    std::vector<ConfigChangeEvent> events;
     for (int i = any(3); i > 0; --i) {
-      ConfigEvent next = any(4) == 0 ? make_deletion(name(), revision + 1) : make_event(name(), revision + 1);
+      ConfigChangeEvent next = any(4) == 0 ? make_delete_event(name(), revision + 1) : make_event(name(), revision + 1);
       if (model.contains(next.release->address_text) && model[next.release->address_text]->revision > revision)
         continue;
       model[next.release->address_text] = next.release;
@@ -281,7 +281,7 @@ TEST(Watching, AgreesWithASimpleModel) {
     view.update(pack(events), revision);
     for (Waiting& entry : waiting) {
       const WatchKey& on = entry.watch_keys.front();
-      const bool due = std::ranges::any_of(events, [&](const ConfigEvent& happened) {
+      const bool due = std::ranges::any_of(events, [&](const ConfigChangeEvent& happened) {
         const std::string& text = happened.release->address_text;
         return happened.revision > on.after_revision &&
                (on.is_prefix ? text.starts_with(on.address) : text == on.address);
@@ -296,7 +296,7 @@ TEST(Watching, AgreesWithASimpleModel) {
 // --- gray releases ---
 
 // `published` at `revision`, with a gray release for `percent` of the instances since `since`.
-ConfigEvent with_gray(std::string address, Revision revision, Revision since, std::uint32_t percent) {
+ConfigChangeEvent with_gray(std::string address, Revision revision, Revision since, std::uint32_t percent) {
   auto gray = std::make_shared<Release>(*make_release(address, since, "gray"));
   gray->gray_name = "canary";
   GrayRule rule;
@@ -315,9 +315,9 @@ TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
   for (int i = 0; i < 1000; ++i)
     instances.push_back(make_instance_identity("shop-" + std::to_string(i), "", ""));
   std::deque<CountingWaiter> waiting(instances.size());
-  const std::vector<WatchKey> watch_keys{watch_address("dev/a", 1)};
+  const std::vector<WatchKey> watch_keys{make_address_watch_key("dev/a", 1)};
   for (std::size_t i = 0; i < waiting.size(); ++i)
-    view.wait_for_change(waiting[i].waiter, watch_keys, [&entry = waiting[i]] { ++entry.wake_count; }, instances[i]);
+    view.add_change_waiter(waiting[i].waiter, watch_keys, [&entry = waiting[i]] { ++entry.wake_count; }, instances[i]);
   apply_events(view, {with_gray("dev/a", 1, 2, 10)});
   int woken = 0;
   for (std::size_t i = 0; i < waiting.size(); ++i) {
@@ -342,11 +342,11 @@ TEST(GrayReleasesInView, ReturnTheSameChangesInParts) {
   for (int i = 0; i < 20; ++i) {
     const InstanceIdentity instance = make_instance_identity("shop-" + std::to_string(i), "", "");
     const auto at_once =
-        format_releases(view.find_changes(std::vector{watch_prefix("dev/", 5)}, 0, {}, instance).releases);
+        format_releases(view.find_changes(std::vector{make_prefix_watch_key("dev/", 5)}, 0, {}, instance).releases);
     for (const std::size_t limit : {1, 2, 7}) {
       std::vector<std::string> in_chunks;
       for (Revision after = 5; after < view.revision();) {
-        const auto changes = view.find_changes(std::vector{watch_prefix("dev/", after)}, limit, {}, instance);
+        const auto changes = view.find_changes(std::vector{make_prefix_watch_key("dev/", after)}, limit, {}, instance);
         for (const std::string& entry : format_releases(changes.releases))
           in_chunks.push_back(entry);
         ASSERT_GT(changes.revision, after);

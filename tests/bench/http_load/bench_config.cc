@@ -55,12 +55,12 @@ BenchConfigs::~BenchConfigs() {
 }
 
 void BenchConfigs::find_missing_parents() {
-  const auto application = session_.call_if_found(contract::kReadApplication, {config_options_.application});
+  const auto application = session_.call_ignoring_not_found(contract::kReadApplication, {config_options_.application});
   const auto clusters =
-      session_.list_all(contract::kListClusters, {config_options_.environment, config_options_.application});
-  if (clusters && std::ranges::find(*clusters, kCluster, &Cluster::name) == clusters->end()) {
+      session_.list_all(contract::kListConfigClusters, {config_options_.environment, config_options_.application});
+  if (clusters && std::ranges::find(*clusters, kCluster, &ConfigCluster::name) == clusters->end()) {
     removals_.push_back(api_client::make_request(
-        contract::kDeleteCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
+        contract::kDeleteConfigCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
   }
   if (application && !*application)
     removals_.push_back(api_client::make_request(contract::kDeleteApplication, {config_options_.application}));

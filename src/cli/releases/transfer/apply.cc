@@ -70,7 +70,7 @@ Result<ConfigTree> read_tree(const ImportOptions& options, const ImportTarget& t
     TRY(tree, read_directory_tree(options.source_path, options.read_options, target));
   }
   std::erase_if(tree.entries, [&](const ZipEntry& entry) {
-    return matches_any_pattern(entry.name, options.source.exclude_patterns);
+    return matches_any_pattern(entry.name, options.source_flags.exclude_patterns);
   });
   TRYV(apply_format_overrides(options, tree));
   return tree;
@@ -120,7 +120,7 @@ Result<std::string> compute_import_diff(Session& session, const contract::Import
 
 // The name of the config in the other product; null if it has none.
 const std::string* find_source_name(const contract::ImportedConfig& config, const std::string& scope,
-                                    const SourceNameMap& sources) {
+                                    const OriginalNamesByPath& sources) {
   const auto source = sources.find(config.address.substr(scope.size() + 1));
   return source != sources.end() ? &source->second : nullptr;
 }
@@ -158,8 +158,8 @@ void report_import_caveats(const contract::ImportResponse& outcome) {
                   "their application",
                   outcome.skipped_history_count));
   }
-  if (!outcome.retained) return;
-  for (const std::string& address : *outcome.retained)
+  if (!outcome.retained_configs) return;
+  for (const std::string& address : *outcome.retained_configs)
     fmt::print(
         stderr, "{}",
         tr("not imported because it was changed here since the last import: {}\n", escape_for_terminal(address)));
@@ -176,7 +176,7 @@ void report_import_warnings(Session& session, const contract::ImportResponse& ou
 }
 
 Result<> print_import_result(Session& session, ImportResult outcome, const ImportOptions& options,
-                             const SourceNameMap& sources, const std::string& diff,
+                             const OriginalNamesByPath& sources, const std::string& diff,
                              const std::string& verification = {}) {
   for (std::size_t index = 0; index < outcome.published.size(); ++index) {
     if (const std::string* const source = find_source_name(outcome.published[index], options.target_scope, sources))
@@ -186,9 +186,9 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
   report_import_warnings(session, outcome);
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
-    const bool foreign = !options.source.product.empty();
-    TextTable table(foreign ? translate_headers({"SOURCE", "CONFIG", "FORMAT", "CHANGE"})
-                            : translate_headers({"CHANGE", "RELEASE", "CONFIG"}));
+    const bool foreign = !options.source_flags.product.empty();
+    TextTable table(foreign ? translate_table_headers({"SOURCE", "CONFIG", "FORMAT", "CHANGE"})
+                            : translate_table_headers({"CHANGE", "RELEASE", "CONFIG"}));
     for (const contract::ImportedConfig& config : outcome.published) {
       ++counts.at(config.unchanged ? 1 : 0);
       if (foreign) {
@@ -228,8 +228,8 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
 
 // The import stays, whatever the verification finds.
 Result<> verify_and_print_import(Session& session, ImportResult outcome, const ImportOptions& options,
-                                 const SourceNameMap& sources, const ThirdPartySource& source) {
-  Result<VerificationReport> verification = verify_import(session, options.source, source);
+                                 const OriginalNamesByPath& sources, const ThirdPartySource& source) {
+  Result<VerificationReport> verification = verify_import(session, options.source_flags, source);
   if (verification) outcome.json.as_object()["verification"] = verification->json;
   TRYV(print_import_result(session, std::move(outcome), options, sources, "", verification ? verification->text : ""));
   if (!verification) return fail(std::move(verification).error().with_context(tr("imported, but not verified")));
@@ -242,7 +242,7 @@ std::map<std::string, std::string> contents_by_address(const ImportOptions& opti
   std::map<std::string, std::string> out;
   for (const ZipEntry& entry : tree.entries) {
     const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
-    if (!options.source.product.empty() && manifest_entry != nullptr && manifest_entry->secret) continue;
+    if (!options.source_flags.product.empty() && manifest_entry != nullptr && manifest_entry->secret) continue;
     out.emplace(fmt::format("{}/{}", options.target_scope, entry.name), entry.content);
   }
   return out;
@@ -268,7 +268,7 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
   std::size_t count = 0;
   for (const contract::ConfigInfo& config : existing) {
     const std::string name = config.address.substr(options.target_scope.size() + 1);
-    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude_patterns))
+    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source_flags.exclude_patterns))
       continue;
     // Skips hidden files, except for exported ones.
     if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr) continue;
@@ -284,7 +284,7 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
 }
 
 Result<> validate_import_options(Session& session, const ImportOptions& options, const AddressFilter& scope) {
-  const bool foreign = !options.source.product.empty();
+  const bool foreign = !options.source_flags.product.empty();
   if (!foreign && is_server_url(options.source_path))
     return usage_error(tr("specify which product this server runs: --from apollo, consul, nacos or spring"));
   if (foreign && options.prune) return usage_error(tr("--prune cannot be used with --from"));
@@ -294,7 +294,7 @@ Result<> validate_import_options(Session& session, const ImportOptions& options,
   if (options.prune &&
       (options.as_drafts || options.split_by_application || !options.read_options.include_glob.empty()))
     return usage_error(tr("--prune cannot be used with --draft, --include or --by-application"));
-  if (options.verify) TRYV(validate_verify_options(options.source, options.source_path));
+  if (options.verify) TRYV(validate_verification_flags(options.source_flags, options.source_path));
   if (session.dry_run) TRYV(session.call(contract::kReadEnvironment, {scope.environment}));
   return {};
 }
@@ -339,7 +339,7 @@ Result<> propose_import(Session& session, const ImportOptions& options, const Ch
   TRYV(submit_change_request(
       session, request,
       tr("{} already matches {}; no change request is needed\n", options.target_scope, options.source_path)));
-  if (options.source.product.empty())
+  if (options.source_flags.product.empty())
     warn_if_not_recorded(session, record_proposed_changes(options.source_path, options.target_scope, outcome));
   return {};
 }
@@ -352,22 +352,22 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (!scope.application.empty())
     TRYV(confirm_new_application(session, {scope.environment, scope.application, scope.cluster, ""}));
   ConfigTree tree;
-  SourceNameMap sources;
+  OriginalNamesByPath sources;
   ThirdPartySource source;
-  if (options.source.product.empty()) {
+  if (options.source_flags.product.empty()) {
     session.pipeline_header =
-        format_pipeline_header({.source = detect_release_source(options.source_path), .force = options.force});
+        format_ci_pipeline_header({.provenance = detect_release_source(options.source_path), .force = options.force});
     TRYV(refresh_base_revisions(session, options.source_path));
     TRY(tree, read_tree(options, make_import_target(session, scope)));
     report_tree_summary(tree);
   } else {
-    TRY(source, read_third_party_source(options.source, options.source_path, options.read_options.include_glob,
+    TRY(source, read_third_party_source(options.source_flags, options.source_path, options.read_options.include_glob,
                                         make_import_target(session, scope), !options.as_drafts && !proposes));
-    TRY(ThirdPartyConfigs foreign, build_import_tree(source));
+    TRY(ImportTree foreign, build_import_tree(source));
     tree = std::move(foreign.tree);
     sources = std::move(foreign.source_names);
     options.migration_source =
-        options.source.product +
+        options.source_flags.product +
         (source.imported.source_environment.empty() ? "" : ":" + source.imported.source_environment);
     TRYV(apply_format_overrides(options, tree));
     scope = {.environment = scope.environment, .application = {}, .cluster = {}, .name_prefix = {}};
@@ -379,7 +379,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
   };
   if ((options.as_drafts || proposes) && std::ranges::any_of(source.imported.configs, has_grays))
     session.add_notice(tr("gray releases are not imported with --draft or --change-request"));
-  if (options.as_drafts || proposes) TRYV(check_no_new_nacos_data_keys(session, options, tree));
+  if (options.as_drafts || proposes) TRYV(check_no_new_nacos_encryption_keys(session, options, tree));
   if (options.as_drafts) return import_as_drafts(session, options, tree, sources);
 
   const auto contents =
@@ -401,14 +401,14 @@ Result<> import_configs(Session& session, ImportOptions options) {
     TRY(request, plan_change_request(session, std::move(proposal)));
     if (!is_dry_run) return propose_import(session, options, request, outcome);
   }
-  if (!session.dry_run && options.source.product.empty())
+  if (!session.dry_run && options.source_flags.product.empty())
     warn_if_not_recorded(session, record_imported_revisions(options.source_path, options.target_scope, outcome));
   std::string diff;
   if (options.show_diff) {
     TRY(diff, compute_import_diff(session, outcome, contents, secrets));
   }
   const Result<> gray_result = proposes ? Result<>()
-                                        : import_gray_releases(session, options.source.product, scope.environment,
+                                        : import_gray_releases(session, options.source_flags.product, scope.environment,
                                                                source.imported.configs, outcome, options.force);
   const Result<> validation = proposes                          ? dry_run_change_request(session, request)
                               : is_dry_run && outcome.rejection ? fail(*outcome.rejection)
@@ -422,11 +422,11 @@ Result<> import_configs(Session& session, ImportOptions options) {
 Result<int> verify_earlier_import(Session& session, const ImportOptions& options) {
   TRY(const AddressFilter scope, parse_import_scope(options.target_scope));
   const ImportTarget target = make_import_target(session, scope);
-  TRYV(validate_verify_options(options.source, options.source_path));
+  TRYV(validate_verification_flags(options.source_flags, options.source_path));
   TRYV(session.call(contract::kReadEnvironment, {target.environment}));
   TRY(const ThirdPartySource source,
-      read_third_party_source(options.source, options.source_path, options.read_options.include_glob, target));
-  TRY(const VerificationReport verification, verify_import(session, options.source, source));
+      read_third_party_source(options.source_flags, options.source_path, options.read_options.include_glob, target));
+  TRY(const VerificationReport verification, verify_import(session, options.source_flags, source));
   TRYV(session.print(verification.json, [&] { return verification.text; }));
   return verification.passed ? 0 : 1;
 }
@@ -434,7 +434,7 @@ Result<int> verify_earlier_import(Session& session, const ImportOptions& options
 // The target without --to: the scope that a directory was exported from, or else its name.
 Result<std::string> default_target(const ImportOptions& options) {
   std::error_code error;
-  if (!options.source.product.empty() || !std::filesystem::is_directory(options.source_path, error))
+  if (!options.source_flags.product.empty() || !std::filesystem::is_directory(options.source_path, error))
     return usage_error(tr("--to is required, unless {} is a directory of configs", options.source_path));
   TRY(const ExportManifest manifest, read_directory_manifest(options.source_path));
   if (!manifest.origin.scope.empty()) return manifest.origin.scope;
@@ -444,7 +444,7 @@ Result<std::string> default_target(const ImportOptions& options) {
 Result<int> run_apply(Session& session, ImportOptions options) {
   if (!options.plan_file.empty()) return plan_migration(session, options);
   std::error_code error;
-  if (options.source.product.empty() && options.target_scope.empty() && !is_zip(options.source_path) &&
+  if (options.source_flags.product.empty() && options.target_scope.empty() && !is_zip(options.source_path) &&
       std::filesystem::is_regular_file(options.source_path, error))
     return execute_migration(session, std::move(options));
   if (options.target_scope.empty()) {
@@ -454,7 +454,7 @@ Result<int> run_apply(Session& session, ImportOptions options) {
     options.target_scope.pop_back();
   if (options.verify_only) return verify_earlier_import(session, options);
   // The differences of a whole other product would hide the table of the new names.
-  if (session.dry_run && options.source.product.empty() && !options.as_drafts) options.show_diff = true;
+  if (session.dry_run && options.source_flags.product.empty() && !options.as_drafts) options.show_diff = true;
   TRYV(import_configs(session, std::move(options)));
   return 0;
 }
@@ -498,7 +498,7 @@ void add_apply_command(CLI::App& root, Session& session) {
                     "Split an import that is too large into one revision per application");
   command->add_flag("--in-parts", options->allow_split,
                     "Split an import that is too large into several requests, each with its own revision");
-  add_import_source_options(*command, options->source);
+  add_import_source_flags(*command, options->source_flags);
   add_no_wait_flag(*command, session);
   add_emergency_option(*command, session);
   command->get_option("--emergency")->excludes("--draft");

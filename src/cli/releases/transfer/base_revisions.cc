@@ -44,10 +44,10 @@ Result<> update_manifest_entry(ManifestEntry& manifest_entry, const contract::Im
 Result<Revision> find_published_proposal(Session& session, const std::string& address,
                                          const ManifestEntry& manifest_entry) {
   TRY(const ConfigAddress config, parse_config_address(address));
-  TRY(const auto history, session.call(contract::kReadHistory, {.address = config, .page = {.limit = 100}}));
+  TRY(const auto history, session.call(contract::kReadReleaseHistory, {.address = config, .page = {.limit = 100}}));
   for (const ReleaseInfo& release : history.items) {
     if (release.revision <= manifest_entry.revision) break;
-    if (manifest_entry.proposed_md5 == (release.deleted ? std::string(kProposedDeletionMarker) : release.md5))
+    if (manifest_entry.proposed_md5 == (release.deleted ? std::string(kDeletionMd5Sentinel) : release.md5))
       return release.revision;
   }
   return 0;
@@ -68,7 +68,7 @@ Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session
 Result<> record_imported_revisions(const Path& directory, std::string_view scope,
                                    const contract::ImportResponse& import_result) {
   TRY(ExportManifest manifest, load_export_manifest(directory, scope));
-  if (manifest.origin.cluster_id.empty() || !import_result.revisions_compared) return {};
+  if (manifest.origin.cluster_id.empty() || !import_result.was_conflict_checked) return {};
   for (const contract::ImportedConfig& config : import_result.published)
     TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config,
                                config.release_number != 0 || config.unchanged));
@@ -80,13 +80,13 @@ Result<> record_imported_revisions(const Path& directory, std::string_view scope
 Result<> record_proposed_changes(const Path& directory, std::string_view scope,
                                  const contract::ImportResponse& import_result) {
   TRY(ExportManifest manifest, load_export_manifest(directory, scope));
-  if (manifest.origin.cluster_id.empty() || !import_result.revisions_compared) return {};
+  if (manifest.origin.cluster_id.empty() || !import_result.was_conflict_checked) return {};
   for (const contract::ImportedConfig& config : import_result.published)
     TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config,
                                config.unchanged));
   for (const std::string& address : import_result.deleted) {
     const auto manifest_entry = manifest.configs.find(path_relative_to_scope(scope, address));
-    if (manifest_entry != manifest.configs.end()) manifest_entry->second.proposed_md5 = kProposedDeletionMarker;
+    if (manifest_entry != manifest.configs.end()) manifest_entry->second.proposed_md5 = kDeletionMd5Sentinel;
   }
   return write_directory_manifest(directory, manifest);
 }
@@ -108,7 +108,7 @@ Result<> refresh_base_revisions(Session& session, const Path& directory) {
   TRY(ExportManifest manifest, read_directory_manifest(directory));
   if (std::ranges::none_of(manifest.configs, [](const auto& entry) { return !entry.second.proposed_md5.empty(); }))
     return {};
-  TRY(const auto node, session.call(contract::kReadCluster));
+  TRY(const auto node, session.call(contract::kReadNodeStatus));
   if (node.cluster_id != manifest.origin.cluster_id) return {};
   TRY(const auto current, fetch_current_revisions(session, manifest.origin.scope));
   bool changed = false;
@@ -122,7 +122,7 @@ Result<> refresh_base_revisions(Session& session, const Path& directory) {
     TRY(const Revision published, find_published_proposal(session, address, manifest_entry));
     if (published == 0) continue;
     changed = true;
-    if (manifest_entry.proposed_md5 == kProposedDeletionMarker) {
+    if (manifest_entry.proposed_md5 == kDeletionMd5Sentinel) {
       manifest.configs.erase(it);
     } else {
       manifest_entry.revision = published;

@@ -25,7 +25,7 @@ Result<> record_proposed_changes(const Path& directory, std::string_view scope,
 
 struct DraftDigest {
   std::string address;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   std::string md5;
 };
 // Like record_proposed_changes(), but for contents saved as drafts.

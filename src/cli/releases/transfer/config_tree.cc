@@ -69,11 +69,11 @@ class ConfigFileScanner {
       const std::string name = to_nfc(it->path().lexically_relative(directory_).generic_string());
       std::error_code ignored;
       const bool is_dir = it->is_directory(ignored) && !it->is_symlink(ignored);
-      if (is_system_file(name) && !is_listed(name, is_dir)) {
+      if (is_os_metadata_file(name) && !is_listed(name, is_dir)) {
         skipped_.system.push_back(is_dir ? name + "/" : name);
         if (is_dir) it.disable_recursion_pending();
       } else if (is_hidden_path(name) && !should_include_hidden(name, is_dir)) {
-        if (name != kManifestFile) skipped_.hidden.push_back(is_dir ? name + "/" : name);
+        if (name != kExportManifestFileName) skipped_.hidden.push_back(is_dir ? name + "/" : name);
         if (is_dir) it.disable_recursion_pending();
       } else if (is_dir || (!matches_include_glob(options_, it->path().filename()) && !is_third_party_metadata(name))) {
         continue;
@@ -98,7 +98,7 @@ class ConfigFileScanner {
  private:
   // Whether a hidden file is selected or in the manifest. For a directory: whether it contains such a file.
   bool should_include_hidden(const std::string& name, bool is_dir) const {
-    if (name == kManifestFile) return false;
+    if (name == kExportManifestFileName) return false;
     return options_.include_hidden || is_third_party_metadata(name) || is_listed(name, is_dir);
   }
   bool is_listed(const std::string& name, bool is_dir) const {
@@ -144,12 +144,12 @@ void skip_third_party_metadata(ConfigTree& tree, const TreeReadOptions& options,
 
 Result<> finalize_tree(ConfigTree& tree, const TreeReadOptions& options, const ImportTarget& target,
                        SkippedFiles& skipped) {
-  if (options.convert_third_party) {
+  if (options.convert_third_party_layout) {
     TRY(tree.source_product, convert_third_party_export(tree.entries, tree.manifest, target));
     skip_third_party_metadata(tree, options, skipped);
   }
   tree.unread_paths = skipped.unread_paths();
-  tree.skip_messages = skipped.format_lines(options.convert_third_party);  // shortens the lists
+  tree.skip_messages = skipped.format_lines(options.convert_third_party_layout);  // shortens the lists
   return {};
 }
 
@@ -177,7 +177,7 @@ Result<ConfigTree> read_zip_tree(std::string_view zip, const TreeReadOptions& op
   TRY(tree.entries, read_zip(zip, kMaxUnzippedBytes));
   TRY(tree.manifest, extract_manifest(tree.entries));
   SkippedFiles skipped;
-  skipped.system = remove_system_files(tree.entries, tree.manifest);
+  skipped.system = remove_os_metadata_files(tree.entries, tree.manifest);
   std::erase_if(tree.entries, [&](ZipEntry& entry) {
     if (is_third_party_metadata(entry.name)) return false;
     const bool included =
@@ -252,7 +252,7 @@ namespace {
 
 Result<std::string> build_zip(const ConfigTree& tree) {
   std::vector<ZipEntry> entries = tree.entries;
-  if (!tree.manifest.empty()) entries.push_back({std::string(kManifestFile), serialize_manifest(tree.manifest)});
+  if (!tree.manifest.empty()) entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
   auto zip = write_zip(entries);
   if (!zip && zip.error().code == Code::invalid_argument)
     zip = fail(std::move(zip).error().with_advice(tr("; export to a directory")));

@@ -20,7 +20,7 @@ TEST(Folder, RoundTrips) {
   ConfigTree tree;
   tree.entries = {
       {"default/.env", "A=1"}, {"default/a.yaml", "a: 1\r\n"}, {"default/conf.d/中.txt", std::string("\0x", 2)}};
-  tree.manifest.configs = {{"default/.env", {Format::text}}, {"default/a.yaml", {Format::text}}};
+  tree.manifest.configs = {{"default/.env", {ConfigFormat::text}}, {"default/a.yaml", {ConfigFormat::text}}};
   ASSERT_TRUE(write_directory_tree(directory.path() / "out", tree));
   const auto read = read_directory_tree(directory.path() / "out", {}, {}).value();
   ASSERT_EQ(entry_names(read.entries), entry_names(tree.entries));
@@ -45,7 +45,7 @@ TEST(Folder, SkipsHiddenFilesWithAWarningUnlessRequestedOrListed) {
               ElementsAre("hidden: .git/, default/.a.swp, default/.d/ (to include them: --hidden)"));
   EXPECT_THAT(entry_names(read_directory_tree(directory.path(), {.include_hidden = true}, {}).value().entries),
               ElementsAre(".git/config", "default/.a.swp", "default/.d/b", "default/.d/c", "default/a.yaml"));
-  tree.manifest.configs = {{"default/.d/b", {Format::text}}};
+  tree.manifest.configs = {{"default/.d/b", {ConfigFormat::text}}};
   ASSERT_TRUE(write_directory_tree(directory.path(), tree));
   const auto manifest_entry = read_directory_tree(directory.path(), {}, {}).value();
   EXPECT_THAT(entry_names(manifest_entry.entries), ElementsAre("default/.d/b", "default/a.yaml"));
@@ -82,10 +82,10 @@ TEST(Folder, IsNotWrittenIfNamesConflict) {
 TEST(Folder, IgnoresTheListingOfAnEarlierExport) {
   const TempDirectory directory;
   ASSERT_TRUE(write_directory_tree(directory.path(),
-                                   {.entries = {{"a", "{}"}}, .manifest = {.configs = {{"a", {Format::json}}}}}));
+                                   {.entries = {{"a", "{}"}}, .manifest = {.configs = {{"a", {ConfigFormat::json}}}}}));
   ASSERT_TRUE(write_directory_tree(directory.path(), {.entries = {{"a", "{}"}}}));
   EXPECT_TRUE(read_directory_tree(directory.path(), {}, {}).value().manifest.empty());
-  ASSERT_TRUE(write_file(directory.path() / kManifestFile, "nonsense"));
+  ASSERT_TRUE(write_file(directory.path() / kExportManifestFileName, "nonsense"));
   EXPECT_FALSE(read_directory_tree(directory.path(), {}, {}));
 }
 

@@ -71,7 +71,7 @@ std::optional<ExportManifest> find_exported_revisions(const Path& directory) {
     if (const auto text = read_revisions(ancestor)) {
       auto manifest = parse_manifest(*text);
       if (!manifest) return std::nullopt;
-      return part.empty() ? *std::move(manifest) : slice_manifest(part.generic_string(), *manifest);
+      return part.empty() ? *std::move(manifest) : make_subdirectory_manifest(part.generic_string(), *manifest);
     }
     part = part.empty() ? ancestor.filename() : ancestor.filename() / part;
   }
@@ -96,7 +96,7 @@ ExportManifest portable_manifest(const ExportManifest& manifest) {
 
 Result<ExportManifest> read_directory_manifest(const Path& directory) {
   ExportManifest manifest;
-  if (const auto text = read_file(directory / kManifestFile)) {
+  if (const auto text = read_file(directory / kExportManifestFileName)) {
     TRY(manifest, parse_manifest(*text));
   } else if (text.error().code != Code::not_found && std::filesystem::is_directory(directory)) {
     return fail(text.error());
@@ -116,7 +116,7 @@ Result<ExportManifest> read_directory_manifest(const Path& directory) {
 }
 
 Result<> write_directory_manifest(const Path& directory, const ExportManifest& manifest) {
-  const Path file = directory / kManifestFile;
+  const Path file = directory / kExportManifestFileName;
   const ExportManifest portable = portable_manifest(manifest);
   std::error_code error;
   // Replaces the manifest of an earlier export, even with an empty one.

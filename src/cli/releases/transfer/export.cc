@@ -68,14 +68,14 @@ Result<ConfigTree> filter_to_cluster(ConfigTree tree, const std::string& scope, 
   for (ZipEntry& entry : tree.entries) {
     if (!entry.name.starts_with(directory)) continue;
     entry.name.erase(0, directory.size());
-    if (entry.name == kManifestFile) {
+    if (entry.name == kExportManifestFileName) {
       return fail(Code::invalid_argument, tr("{0} contains a config named {1}, which is also the name of the "
                                              "manifest in the directory: export {2} instead",
-                                             scope, kManifestFile, scope.substr(0, scope.rfind('/'))));
+                                             scope, kExportManifestFileName, scope.substr(0, scope.rfind('/'))));
     }
     out.entries.push_back(std::move(entry));
   }
-  out.manifest = slice_manifest(cluster, tree.manifest);
+  out.manifest = make_subdirectory_manifest(cluster, tree.manifest);
   return out;
 }
 

@@ -28,7 +28,7 @@ void report_gray_change(const std::string& line) {
 
 }  // namespace
 
-Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, ImportMarkStore& marks,
+Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, ImportStateStore& marks,
                                                         const std::string& environment, bool force) {
   TRY(const auto response, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
   GrayReleaseImporter grays(session, marks, force);
@@ -117,7 +117,7 @@ Result<> import_gray_releases(Session& session, const std::string& product, cons
   if (std::ranges::none_of(configs,
                            [](const importers::SourceConfig& config) { return config.gray_releases.has_value(); }))
     return {};
-  ImportMarkStore marks(session, product);
+  ImportStateStore marks(session, product);
   if (Result<> loaded = marks.load(); !loaded && loaded.error().code != Code::permission_denied) return loaded;
   TRY(GrayReleaseImporter grays, GrayReleaseImporter::create(session, marks, environment, force));
   std::set<std::string> imported;

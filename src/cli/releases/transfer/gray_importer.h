@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cli/releases/transfer/import_mark_store.h"
+#include "cli/releases/transfer/import_state_store.h"
 #include "cli/session.h"
 #include "contract/configs/import_export.h"
 #include "importers/source.h"
@@ -18,7 +18,7 @@ namespace cc::cli {
 // Prints each change to standard error. For a dry run, it only prints.
 class GrayReleaseImporter {
  public:
-  static Result<GrayReleaseImporter> create(Session& session, ImportMarkStore& marks, const std::string& environment,
+  static Result<GrayReleaseImporter> create(Session& session, ImportStateStore& marks, const std::string& environment,
                                             bool force);
 
   // Starts, changes and abandons the gray releases of one config. Returns conflict if one of the same name was started
@@ -27,14 +27,14 @@ class GrayReleaseImporter {
   std::size_t change_count() const { return change_count_; }
 
  private:
-  GrayReleaseImporter(Session& session, ImportMarkStore& marks, bool force)
+  GrayReleaseImporter(Session& session, ImportStateStore& marks, bool force)
       : session_(session), marks_(marks), force_(force) {}
   bool is_locally_modified(const std::string& mark, Revision current_revision) const;
   Result<> upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray, bool is_secret);
   Result<> abandon(const ConfigAddress& address, const GrayRelease& gray);
 
   Session& session_;
-  ImportMarkStore& marks_;
+  ImportStateStore& marks_;
   bool force_;
   std::map<std::string, std::map<std::string, GrayRelease>> running_;  // by config and name
   std::size_t change_count_ = 0;

@@ -37,7 +37,7 @@ Result<std::optional<ReleaseNumber>> find_exported_release(Session& session, con
                                                            const ManifestEntry* manifest_entry) {
   if (manifest_entry == nullptr || manifest_entry->revision == 0 || manifest_entry->revision == before.revision)
     return std::nullopt;
-  TRY(const auto history, session.list_all(contract::kReadHistory, {.address = address}));
+  TRY(const auto history, session.list_all(contract::kReadReleaseHistory, {.address = address}));
   for (const ReleaseInfo& release : history)
     if (release.revision == manifest_entry->revision) return release.number;
   return std::nullopt;
@@ -87,7 +87,7 @@ void report_stale_import_drafts(Session& session, const ImportOptions& options, 
 
 }  // namespace
 
-Result<> check_no_new_nacos_data_keys(Session& session, const ImportOptions& options, const ConfigTree& tree) {
+Result<> check_no_new_nacos_encryption_keys(Session& session, const ImportOptions& options, const ConfigTree& tree) {
   for (const ZipEntry& entry : tree.entries) {
     const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
     if (manifest_entry == nullptr || manifest_entry->encrypted_data_key.empty()) continue;
@@ -101,17 +101,17 @@ Result<> check_no_new_nacos_data_keys(Session& session, const ImportOptions& opt
 }
 
 Result<> import_as_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree,
-                          const SourceNameMap& source_names) {
+                          const OriginalNamesByPath& source_names) {
   TRY(const std::vector<PendingDraft> drafts, collect_pending_drafts(session, options, tree));
   boost::json::array saved;
   std::vector<DraftDigest> digests;
-  TextTable table(source_names.empty() ? translate_headers({"DRAFT", "CONFIG"})
-                                       : translate_headers({"SOURCE", "CONFIG", "FORMAT", "DRAFT"}));
+  TextTable table(source_names.empty() ? translate_table_headers({"DRAFT", "CONFIG"})
+                                       : translate_table_headers({"SOURCE", "CONFIG", "FORMAT", "DRAFT"}));
   ProgressBar progress(tr("saving drafts"), drafts.size());
   for (const PendingDraft& draft : drafts) {
     const std::string name = draft.address.to_string();
     const ManifestEntry* const manifest_entry = tree.manifest.find(draft.file->name);
-    const Format format =
+    const ConfigFormat format =
         manifest_entry != nullptr ? manifest_entry->format : detect_format(draft.file->name, draft.file->content);
     if (!session.dry_run) {
       auto outcome =

@@ -10,9 +10,9 @@ namespace cc::cli {
 // Saves and prints only configs whose content differs from the published one. Returns conflict, before anything is
 // saved, if another user has a draft of one of them, unless ImportOptions::force is set.
 Result<> import_as_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree,
-                          const SourceNameMap& source_names);
+                          const OriginalNamesByPath& source_names);
 
 // Drafts and change requests cannot carry the data key of a content that a Nacos client has encrypted.
-Result<> check_no_new_nacos_data_keys(Session& session, const ImportOptions& options, const ConfigTree& tree);
+Result<> check_no_new_nacos_encryption_keys(Session& session, const ImportOptions& options, const ConfigTree& tree);
 
 }  // namespace cc::cli

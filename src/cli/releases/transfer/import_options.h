@@ -16,7 +16,7 @@ struct ImportOptions {
   ChangeRequestOptions change_request;
   TreeReadOptions read_options;
   std::vector<std::string> format_overrides;  // "PATTERN=FORMAT"
-  ImportSourceOptions source;
+  ImportSourceFlags source_flags;
   bool split_by_application = false, allow_split = false, force = false, show_diff = false, as_drafts = false,
        prune = false;
   bool verify = false, verify_only = false;
@@ -28,6 +28,6 @@ struct ImportOptions {
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.
-using SourceNameMap = std::map<std::string, std::string>;
+using OriginalNamesByPath = std::map<std::string, std::string>;
 
 }  // namespace cc::cli

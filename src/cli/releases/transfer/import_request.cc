@@ -32,7 +32,7 @@ Result<std::map<std::string, ConfigTree>> split_tree_by_application(ConfigTree t
     out[entry.name.substr(0, slash)].entries.push_back({entry.name.substr(slash + 1), std::move(entry.content)});
   }
   for (auto& [application, part] : out)
-    part.manifest = slice_manifest(application, tree.manifest);
+    part.manifest = make_subdirectory_manifest(application, tree.manifest);
   return out;
 }
 
@@ -56,18 +56,18 @@ Error append_file_errors(Error error) {
 Result<ImportResult> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
                               const std::string& application, ConfigTree& tree) {
   const std::size_t count = tree.entries.size();
-  if (!tree.manifest.empty()) tree.entries.push_back({std::string(kManifestFile), serialize_manifest(tree.manifest)});
+  if (!tree.manifest.empty()) tree.entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
   auto encoded = write_zip(tree.entries);
   tree.entries.resize(count);
   TRY(std::string zip, std::move(encoded));
   const WaitIndicator waiting(
-      tr_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_size(zip.size())));
+      tr_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_byte_size(zip.size())));
   contract::ImportParams body{.environment = environment,
                               .application = application,
                               .zip = std::move(zip),
                               .comment = options.message,
                               .force = options.force,
-                              .migration = !options.source.product.empty(),
+                              .migration = !options.source_flags.product.empty(),
                               .source = options.migration_source,
                               .skip_conflicts = options.is_migration};
   http::ClientRequest request =
@@ -92,7 +92,7 @@ Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& op
     return outcome;
   }
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
-  if (options.source.product.empty())
+  if (options.source_flags.product.empty())
     static_cast<void>(record_imported_revisions(options.source_path, options.target_scope, outcome));
   for (const std::string& address : outcome.deleted)
     report_skipped_rollout(address, "no_instances");  // the rule allows no other deletion
@@ -109,7 +109,7 @@ void merge_import_result(Session& session, ImportResult& to, const contract::Imp
   append(to.deleted, from.deleted);
   append(to.skipped_files, from.skipped_files);
   append(to.imported_as_text, from.imported_as_text);
-  if (to.retained && from.retained) append(*to.retained, *from.retained);
+  if (to.retained_configs && from.retained_configs) append(*to.retained_configs, *from.retained_configs);
   to.imported_history_count += from.imported_history_count;
   to.skipped_history_count += from.skipped_history_count;
   to.revision = from.revision;

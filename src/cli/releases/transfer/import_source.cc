@@ -30,24 +30,24 @@ SourceKind parse_importer_kind(const std::string& name) {
   return name == "nacos" ? SourceKind::nacos : SourceKind::spring;
 }
 
-Result<std::string> read_source_token(const ImportSourceOptions& source_options) {
-  if (!source_options.token_file.empty()) {
-    TRY(const std::string text, read_file(source_options.token_file));
+Result<std::string> read_source_token(const ImportSourceFlags& source_flags) {
+  if (!source_flags.token_file.empty()) {
+    TRY(const std::string text, read_file(source_flags.token_file));
     return std::string(trim(text));
   }
-  const char* const consul_token = source_options.product == "consul" ? std::getenv("CONSUL_HTTP_TOKEN") : nullptr;
+  const char* const consul_token = source_flags.product == "consul" ? std::getenv("CONSUL_HTTP_TOKEN") : nullptr;
   return std::string(consul_token != nullptr ? consul_token : "");
 }
 
-Result<std::vector<ZipEntry>> read_export(const ImportSourceOptions& source_options, const std::string& location,
+Result<std::vector<ZipEntry>> read_export(const ImportSourceFlags& source_flags, const std::string& location,
                                           std::vector<std::string>& notes) {
-  if (source_options.product == "consul") {
+  if (source_flags.product == "consul") {
     TRY(std::string content, read_file_or_stdin(location));
     return std::vector<ZipEntry>{{.name = location, .content = std::move(content)}};
   }
   // A dataId can begin with a dot.
   const TreeReadOptions read_options{
-      .include_glob = {}, .include_hidden = source_options.product == "nacos", .convert_third_party = false};
+      .include_glob = {}, .include_hidden = source_flags.product == "nacos", .convert_third_party_layout = false};
   ConfigTree tree;
   if (location == "-" || location.ends_with(".zip")) {
     TRY(const std::string zip, read_file_or_stdin(location));
@@ -67,10 +67,10 @@ void drop_long_history(ConfigTree& tree) {
   std::size_t count = 0, bytes = 0;
   for (const auto& [name, config] : tree.manifest.configs) {
     count += config.earlier_releases.size();
-    for (const SourceRelease& release : config.earlier_releases)
+    for (const ThirdPartyRelease& release : config.earlier_releases)
       bytes += release.content.size();
   }
-  if (count <= kMaxImportedReleases && bytes <= kMaxBytes) return;
+  if (count <= kMaxReleasesPerImport && bytes <= kMaxBytes) return;
   for (auto& [name, config] : tree.manifest.configs)
     config.earlier_releases.clear();
   fmt::print(stderr, "{}\n",
@@ -121,10 +121,10 @@ void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree) {
   tree.entries.push_back({.name = config.path(), .content = config.content});
 }
 
-Result<ThirdPartyConfigs> build_import_tree(const ThirdPartySource& source) {
+Result<ImportTree> build_import_tree(const ThirdPartySource& source) {
   const importers::ImportedConfigs& found = source.imported;
   const std::string& environment = source.options.target.environment;
-  ThirdPartyConfigs out;
+  ImportTree out;
   std::string problems;
   std::size_t count = 0;
   for (const importers::SourceConfig& config : found.configs) {
@@ -146,15 +146,15 @@ Result<ThirdPartyConfigs> build_import_tree(const ThirdPartySource& source) {
                   problems);
 }
 
-void add_import_source_options(CLI::App& command, ImportSourceOptions& source_options) {
+void add_import_source_flags(CLI::App& command, ImportSourceFlags& source_flags) {
   CLI::Option* const from_option =
       command
-          .add_option("--from", source_options.product,
+          .add_option("--from", source_flags.product,
                       "Product to import from: apollo, consul, nacos or spring. The source can "
                       "then be the URL of a running server")
           ->check(one_of({"apollo", "consul", "nacos", "spring"}))
           ->type_name("PRODUCT");
-  command.add_option("--exclude", source_options.exclude_patterns, "Exclude this name in the source; may be repeated")
+  command.add_option("--exclude", source_flags.exclude_patterns, "Exclude this name in the source; may be repeated")
       ->type_name("'*.tmp'");
   const auto add = [&](const char* name, auto& value, const char* type, const char* description) {
     return command.add_option(name, value, description)->type_name(type)->group(kSourceOptionGroup)->needs(from_option);
@@ -163,81 +163,81 @@ void add_import_source_options(CLI::App& command, ImportSourceOptions& source_op
   const auto add_credential = [&](const char* name, auto& value, const char* type, const char* description) {
     add(name, value, type, description)->remove_needs(from_option);
   };
-  add("--application", source_options.applications, "NAME", "Only this source application; may be repeated");
-  add("--source-environment", source_options.environment, "NAME",
+  add("--application", source_flags.applications, "NAME", "Only this source application; may be repeated");
+  add("--source-environment", source_flags.environment, "NAME",
       "Apollo environment or Nacos namespace; default: the name of the target environment");
-  add("--profile", source_options.profiles, "NAME", "Include this profile from a Spring server; may be repeated");
-  add("--label", source_options.label, "NAME", "Branch or tag of a Spring server");
-  add("--strip", source_options.strip_prefix, "PATH", "Only Consul keys with this prefix, which is stripped");
-  add("--layout", source_options.layout, "HOW",
+  add("--profile", source_flags.profiles, "NAME", "Include this profile from a Spring server; may be repeated");
+  add("--label", source_flags.label, "NAME", "Branch or tag of a Spring server");
+  add("--strip", source_flags.strip_prefix, "PATH", "Only Consul keys with this prefix, which is stripped");
+  add("--layout", source_flags.layout, "HOW",
       "Consul key layout: values (each is a config) or spring (NAME,PROFILE/data, or one key per property)")
       ->check(one_of({"values", "spring"}));
-  add("--shared-application", source_options.shared_application, "NAME",
+  add("--shared-application", source_flags.shared_application, "NAME",
       "Application that receives public namespaces and files shared by all applications")
       ->capture_default_str();
-  add_credential("--user", source_options.user, "NAME", "User on the running server");
+  add_credential("--user", source_flags.user, "NAME", "User on the running server");
   command
-      .add_flag("--password-stdin", source_options.password_source.from_stdin,
+      .add_flag("--password-stdin", source_flags.password_source.from_stdin,
                 "Read the password of --user from standard input")
       ->group(kSourceOptionGroup);
-  add_credential("--password-file", source_options.password_source.file, "FILE",
+  add_credential("--password-file", source_flags.password_source.file, "FILE",
                  "Read the password of --user from a file");
-  add_credential("--token-file", source_options.token_file, "FILE", "Read a token for the running server from a file");
-  add_credential("--source-ca-file", source_options.ca_file, "FILE",
+  add_credential("--token-file", source_flags.token_file, "FILE", "Read a token for the running server from a file");
+  add_credential("--source-ca-file", source_flags.ca_file, "FILE",
                  "PEM file with CA certificates for the running server");
-  add("--source-server", source_options.verify_server_url, "URL",
+  add("--source-server", source_flags.verify_server_url, "URL",
       "For verification: the Spring server or Apollo config service, if applications do not read from the source");
-  add_credential("--source-secrets-file", source_options.secrets_file, "FILE",
+  add_credential("--source-secrets-file", source_flags.secrets_file, "FILE",
                  "For verification: client credentials, one USER=PASSWORD or APPLICATION=ACCESS_KEY per line");
   command
-      .add_flag("--source-read-all", source_options.verify_all_reads,
+      .add_flag("--source-read-all", source_flags.verify_all_reads,
                 "For verification: include reads that register an instance in Apollo's instance lists")
       ->group(kSourceOptionGroup);
 }
 
-Result<> load_source_credentials(const ImportSourceOptions& source_options, importers::SourceOptions& out) {
-  out.user = source_options.user;
-  out.ca_file = source_options.ca_file;
-  TRY(out.token, read_source_token(source_options));
-  if (!source_options.user.empty()) {
-    TRY(out.password, read_password(source_options.password_source,
-                                    tr("Password for {}: ", escape_for_terminal(source_options.user)), false));
+Result<> load_source_credentials(const ImportSourceFlags& source_flags, importers::SourceOptions& out) {
+  out.user = source_flags.user;
+  out.ca_file = source_flags.ca_file;
+  TRY(out.token, read_source_token(source_flags));
+  if (!source_flags.user.empty()) {
+    TRY(out.password, read_password(source_flags.password_source,
+                                    tr("Password for {}: ", escape_for_terminal(source_flags.user)), false));
   }
   return {};
 }
 
-Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options,
+Result<importers::SourceOptions> make_importer_options(const ImportSourceFlags& source_flags,
                                                        const std::string& location, const ImportTarget& target) {
   importers::SourceOptions options{.url = is_server_url(location) ? location : "",
                                    .target = target,
-                                   .environment = source_options.environment,
-                                   .applications = source_options.applications,
-                                   .profiles = source_options.profiles,
-                                   .label = source_options.label,
-                                   .strip_prefix = source_options.strip_prefix,
-                                   .layout = source_options.layout == "values" ? importers::ConsulLayout::values
-                                             : source_options.layout == "spring"
+                                   .environment = source_flags.environment,
+                                   .applications = source_flags.applications,
+                                   .profiles = source_flags.profiles,
+                                   .git_label = source_flags.label,
+                                   .strip_prefix = source_flags.strip_prefix,
+                                   .layout = source_flags.layout == "values" ? importers::ConsulLayout::values
+                                             : source_flags.layout == "spring"
                                                  ? importers::ConsulLayout::spring
                                                  : importers::ConsulLayout::auto_detect};
-  options.target.shared_application = source_options.shared_application;
-  if (!options.url.empty() || !source_options.verify_server_url.empty())
-    TRYV(load_source_credentials(source_options, options));
+  options.target.shared_application = source_flags.shared_application;
+  if (!options.url.empty() || !source_flags.verify_server_url.empty())
+    TRYV(load_source_credentials(source_flags, options));
   return options;
 }
 
-Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& source_options, const std::string& location,
+Result<ThirdPartySource> read_third_party_source(const ImportSourceFlags& source_flags, const std::string& location,
                                                  const std::string& include_glob, const ImportTarget& target,
                                                  bool with_history) {
-  TRY(importers::SourceOptions options, make_importer_options(source_options, location, target));
+  TRY(importers::SourceOptions options, make_importer_options(source_flags, location, target));
   options.include_history = with_history;
   std::vector<std::string> notes;
   std::vector<ZipEntry> files;
   if (options.url.empty()) {
-    TRY(files, read_export(source_options, location, notes));
+    TRY(files, read_export(source_flags, location, notes));
   }
-  ThirdPartySource source{.kind = parse_importer_kind(source_options.product),
+  ThirdPartySource source{.kind = parse_importer_kind(source_flags.product),
                           .options = std::move(options),
-                          .exclude_patterns = source_options.exclude_patterns};
+                          .exclude_patterns = source_flags.exclude_patterns};
   if (source.kind == SourceKind::nacos || source.kind == SourceKind::consul) source.export_files = files;
   if (!include_glob.empty()) source.include_patterns.push_back(include_glob);
   importers::ImportedConfigs& found = source.imported;
@@ -248,8 +248,8 @@ Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& sour
   source.excluded_count = std::erase_if(found.configs, [&](const importers::SourceConfig& config) {
     return !source.is_selected(config.source_name, config.name);
   });
-  for (const ErrorValue& note : found.notes)
-    notes.push_back(localize_phrase(note));
+  for (const MessageArg& note : found.notes)
+    notes.push_back(localize_message(note));
   for (const importers::SourceConfig& config : found.configs) {
     for (const Error& error : config.unsupported_features)
       notes.push_back(tr("{}: {}", config.source_name, localize_error(error)));

@@ -17,7 +17,7 @@ class App;
 
 namespace cc::cli {
 
-struct ImportSourceOptions {
+struct ImportSourceFlags {
   std::string product;  // apollo, consul, nacos, spring; empty: a tree in the format of export
   std::string environment, label, strip_prefix, layout, shared_application = "application";
   std::vector<std::string> applications, profiles, exclude_patterns;
@@ -27,7 +27,7 @@ struct ImportSourceOptions {
   bool verify_all_reads = false;                // for the verification
 };
 
-void add_import_source_options(CLI::App& command, ImportSourceOptions& source_options);
+void add_import_source_flags(CLI::App& command, ImportSourceFlags& source_flags);
 
 bool is_server_url(std::string_view text);
 // Whether a pattern of the shell matches the path or its last part.
@@ -47,17 +47,17 @@ struct ThirdPartySource {
 };
 
 // Reads the password and the token.
-Result<> load_source_credentials(const ImportSourceOptions& source_options, importers::SourceOptions& out);
+Result<> load_source_credentials(const ImportSourceFlags& source_flags, importers::SourceOptions& out);
 // Also loads the credentials if there is a server to log in to.
-Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options,
+Result<importers::SourceOptions> make_importer_options(const ImportSourceFlags& source_flags,
                                                        const std::string& location, const ImportTarget& target);
 
 // `location`: a directory, a file, "-", or the URL of a running server. Prints notes to standard error.
-Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& source_options, const std::string& location,
+Result<ThirdPartySource> read_third_party_source(const ImportSourceFlags& source_flags, const std::string& location,
                                                  const std::string& include_glob, const ImportTarget& target,
                                                  bool with_history = false);
 
-struct ThirdPartyConfigs {
+struct ImportTree {
   ConfigTree tree;                                  // names are application/cluster/name
   std::map<std::string, std::string> source_names;  // the name of each config in the source
 };
@@ -69,6 +69,6 @@ std::string describe_import_problem(const importers::SourceConfig& config, const
 void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree);
 
 // Fails if any config has no valid address. The error lists all of them, with advice.
-Result<ThirdPartyConfigs> build_import_tree(const ThirdPartySource& source);
+Result<ImportTree> build_import_tree(const ThirdPartySource& source);
 
 }  // namespace cc::cli

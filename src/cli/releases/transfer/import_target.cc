@@ -11,10 +11,10 @@ namespace {
 Result<NameMappings> fetch_mappings(Session& session) {
   // Another node may have just acknowledged a mapping.
   TRY(const http::ClientResponse response, session.call(api_client::with_consistency(
-                                               api_client::make_request(contract::kListMappings, {}), {"strong", ""})));
-  TRY(const auto list, api_client::parse_response(contract::kListMappings, response));
-  std::vector<Mapping> mappings;
-  for (const contract::MappingInfo& mapping : list.items) {
+                                               api_client::make_request(contract::kListNameMappings, {}), {"strong", ""})));
+  TRY(const auto list, api_client::parse_response(contract::kListNameMappings, response));
+  std::vector<NameMappingEntry> mappings;
+  for (const contract::NameMappingInfo& mapping : list.items) {
     if (const auto kind = parse_mapping_kind(mapping.kind))
       mappings.push_back({.kind = *kind, .name = mapping.name, .target = mapping.target});
   }

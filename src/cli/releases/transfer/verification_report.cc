@@ -16,7 +16,7 @@
 namespace cc::cli {
 namespace {
 
-using verification::Limitation;
+using verification::CoverageGap;
 using FindingKind = verification::Finding::Kind;
 
 constexpr std::size_t kMaxExamplesPerCause = 5;
@@ -154,44 +154,44 @@ std::string format_name_sample(const std::set<std::string>& names) {
 }
 
 // The name in JSON, and the sentence.
-std::pair<std::string_view, std::string> describe_limitation(Limitation limit, const std::set<std::string>& names) {
+std::pair<std::string_view, std::string> describe_limitation(CoverageGap limit, const std::set<std::string>& names) {
   const std::string sample = format_name_sample(names);
   switch (limit) {
-    case Limitation::excluded:
+    case CoverageGap::excluded:
       return {"excluded", tr("what you excluded: {}", sample)};
-    case Limitation::target_only:
+    case CoverageGap::target_only:
       return {"made_here",
               tr("applications that exist only here, and were not imported from this product: {}", sample)};
-    case Limitation::other_namespaces:
+    case CoverageGap::other_namespaces:
       return {"other_namespaces", tr("the other namespaces with configs: {}", sample)};
-    case Limitation::credentials_untested:
+    case CoverageGap::credentials_untested:
       return {"credentials",
               tr("client credentials that are not in --source-secrets-file. Your login was used to read: {}", sample)};
-    case Limitation::clients_unknown:
+    case CoverageGap::clients_unknown:
       return {"clients_unknown", tr("requests from real clients: the old server reported none")};
-    case Limitation::export_only:
+    case CoverageGap::export_only:
       return {"export_only", tr("credentials, gray releases and later changes: an export has none. Use the "
                                 "running server as the source")};
-    case Limitation::apollo_responses_derived:
+    case CoverageGap::apollo_responses_derived:
       return {"apollo_from_releases",
               tr("Apollo's own responses to {} requests, which were compared with its releases. "
                  "--source-read-all sends them, and adds the instance 0.0.0.0 to its lists",
                  names.size())};
-    case Limitation::apollo_old_clients:
+    case CoverageGap::apollo_old_clients:
       return {"apollo_old_clients", tr("clients that have not read in the last 25 hours: Apollo does not list them")};
-    case Limitation::nacos_unlisted:
+    case CoverageGap::nacos_unlisted:
       return {"nacos_unlisted", tr("tags that the history no longer has, and beta releases of unpublished "
                                    "configs, unless a client of this node uses them")};
-    case Limitation::consul_keys_renamed:
+    case CoverageGap::consul_keys_renamed:
       return {"consul_names",
               tr("other data centers, and whether clients use the new names of the keys: -o json lists them")};
-    case Limitation::spring_requests_inferred:
+    case CoverageGap::spring_requests_inferred:
       return {"spring_requests", tr("other labels, hidden files, and combinations of profiles: Spring records "
                                     "no requests. Add them with --label and --profile")};
-    case Limitation::spring_without_repository:
+    case CoverageGap::spring_without_repository:
       return {"spring_without_repository", tr("other applications, profiles and plain files: specify the "
                                               "repository as the source, and the server with --source-server")};
-    case Limitation::reads_only:
+    case CoverageGap::reads_only:
       return {"only_reads",
               tr("watches, writes, history, drafts and user permissions: only reads over HTTP are compared")};
   }

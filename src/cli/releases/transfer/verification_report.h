@@ -14,7 +14,7 @@ namespace cc::cli {
 
 struct VerificationResults {
   std::vector<verification::Finding> findings{};
-  verification::Limitations limitations{};
+  verification::CoverageGaps limitations{};
   boost::json::array requests{};
   std::size_t content_count = 0, key_count = 0;  // totals in the old server's responses
 };

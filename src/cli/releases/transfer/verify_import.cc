@@ -85,8 +85,8 @@ Result<std::vector<verification::TargetConnection>> open_connections(Session& se
         http::Client::create(
             {.url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file}));
     const auto client = std::make_shared<http::Client>(std::move(created));
-    connection.send_as_client = [client](const http::ClientRequest& request) { return client->send(request); };
-    connection.send_as_user = [&session, session_mutex, client, token](http::ClientRequest request) {
+    connection.send_as_application = [client](const http::ClientRequest& request) { return client->send(request); };
+    connection.send_as_logged_in_user = [&session, session_mutex, client, token](http::ClientRequest request) {
       if (token.empty()) {  // only the session finds the login at another node of the cluster
         const MutexLock lock(*session_mutex);
         return session.send(std::move(request));
@@ -121,7 +121,7 @@ Result<verification::ProbePlan> plan_verification(const verification::Verificati
   }
   TRY(verification::ProbePlan plan, verification::plan_spring_probes(scope, source.imported));
   if (source.excluded_count > 0) {
-    verification::StringSet& patterns = plan.limitations[verification::Limitation::excluded];
+    verification::StringSet& patterns = plan.coverage_gaps[verification::CoverageGap::excluded];
     patterns.insert(source.exclude_patterns.begin(), source.exclude_patterns.end());
     for (const std::string& pattern : source.include_patterns)
       patterns.insert("!" + pattern);
@@ -129,11 +129,11 @@ Result<verification::ProbePlan> plan_verification(const verification::Verificati
   return plan;
 }
 
-Result<> verify_environment(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source,
+Result<> verify_environment(Session& session, const ImportSourceFlags& options, const ThirdPartySource& source,
                             const verification::StringSet& skipped_namespaces, VerificationResults& data) {
   verification::VerificationScope scope{
       .source_options = source.options,
-      .server_url = options.verify_server_url,
+      .source_server_url = options.verify_server_url,
       .export_files = source.export_files,
       .name_filter = [&](const std::string& source_name,
                          const std::string& target_name) { return source.is_selected(source_name, target_name); },
@@ -146,7 +146,7 @@ Result<> verify_environment(Session& session, const ImportSourceOptions& options
         tr("{}: this product's credentials cannot be migrated. Specify new access keys", options.secrets_file));
   TRYV(load_target_configs(session, options.product, scope));
   TRY(const std::vector<verification::TargetConnection> connections, open_connections(session));
-  TRY(verification::ProbePlan plan, plan_verification(scope, source, connections.front().send_as_client));
+  TRY(verification::ProbePlan plan, plan_verification(scope, source, connections.front().send_as_application));
   ProgressBar progress(tr("comparing"), plan.probes.size());
   TRY(verification::ProbeResults results,
       verification::run_probes(scope, plan, connections, apollo_signature, [&] { progress.advance(); }));
@@ -156,41 +156,41 @@ Result<> verify_environment(Session& session, const ImportSourceOptions& options
       data.findings.push_back(std::move(finding));
     }
   }
-  for (auto& [limit, names] : plan.limitations)
+  for (auto& [limit, names] : plan.coverage_gaps)
     data.limitations[limit].merge(names);
   for (const verification::Probe& query : plan.probes)
     data.requests.push_back({{"request", query.name}, {"path", query.target_path}});
-  data.content_count += results.content_count;
-  data.key_count += results.key_count;
+  data.content_count += results.compared_content_count;
+  data.key_count += results.compared_key_count;
   return {};
 }
 
 Result<VerificationReport> finish_verification(VerificationResults data) {
   if (data.content_count == 0 && data.findings.empty())
     return fail(Code::not_found, tr("the source has nothing to compare: check its address and the options"));
-  data.limitations.try_emplace(verification::Limitation::reads_only);
+  data.limitations.try_emplace(verification::CoverageGap::reads_only);
   return build_verification_report(std::move(data));
 }
 
 }  // namespace
 
-Result<> validate_verify_options(const ImportSourceOptions& options, const std::string& location) {
-  if (options.product.empty())
+Result<> validate_verification_flags(const ImportSourceFlags& flags, const std::string& location) {
+  if (flags.product.empty())
     return usage_error(tr("specify which product this server runs: --from apollo, consul, nacos or spring"));
-  const bool needs_server = options.product == "apollo" || options.product == "spring";
-  if (!options.verify_server_url.empty() && (!needs_server || !is_server_url(options.verify_server_url)))
+  const bool needs_server = flags.product == "apollo" || flags.product == "spring";
+  if (!flags.verify_server_url.empty() && (!needs_server || !is_server_url(flags.verify_server_url)))
     return usage_error(tr("--source-server takes the URL of a Spring server or an Apollo config service"));
-  if (needs_server && options.verify_server_url.empty() && !is_server_url(location)) {
+  if (needs_server && flags.verify_server_url.empty() && !is_server_url(location)) {
     return usage_error(
         tr("files do not show what applications read: add the URL of their server with --source-server"));
   }
   return {};
 }
 
-Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options,
+Result<VerificationReport> verify_import(Session& session, const ImportSourceFlags& flags,
                                          const ThirdPartySource& source) {
   VerificationResults data;
-  TRYV(verify_environment(session, options, source, {}, data));
+  TRYV(verify_environment(session, flags, source, {}, data));
   return finish_verification(std::move(data));
 }
 
@@ -199,13 +199,13 @@ Result<VerificationReport> verify_migration(Session& session, const std::vector<
   const verification::StringSet skipped(skipped_namespaces.begin(), skipped_namespaces.end());
   VerificationResults data;
   for (const MigrationSource& entry : sources)
-    TRYV(verify_environment(session, entry.options, entry.source, skipped, data));
-  if (auto others = data.limitations.extract(verification::Limitation::other_namespaces)) {
+    TRYV(verify_environment(session, entry.flags, entry.source, skipped, data));
+  if (auto others = data.limitations.extract(verification::CoverageGap::other_namespaces)) {
     for (const MigrationSource& entry : sources)
       others.mapped().erase(resolve_nacos_namespace(entry.source));
     for (const std::string& id : others.mapped()) {
       if (skipped.contains(id)) {
-        data.limitations[verification::Limitation::other_namespaces].insert(id);
+        data.limitations[verification::CoverageGap::other_namespaces].insert(id);
       } else {
         data.findings.push_back({.subject = id, .kind = verification::Finding::Kind::namespace_not_migrated});
       }

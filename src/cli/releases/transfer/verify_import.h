@@ -13,14 +13,14 @@ namespace cc::cli {
 
 // One environment of a migration. For a running Apollo or Nacos, `source.imported` can be empty.
 struct MigrationSource {
-  ImportSourceOptions options;
+  ImportSourceFlags flags;
   ThirdPartySource source;
 };
 
 // Returns a usage error if the options do not name the server that applications use. Reads nothing.
-Result<> validate_verify_options(const ImportSourceOptions& options, const std::string& location);
+Result<> validate_verification_flags(const ImportSourceFlags& flags, const std::string& location);
 // Changes no config on either server. Fails if one cannot be reached, or if there is nothing to compare.
-Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options,
+Result<VerificationReport> verify_import(Session& session, const ImportSourceFlags& flags,
                                          const ThirdPartySource& source);
 // Like verify_import(), but for a whole server. A namespace of Nacos with configs must be one of `sources`, or in
 // `skipped_namespaces`.

@@ -34,7 +34,7 @@ namespace {
 const SystemClock kSystemClock;
 
 struct BackupOptions {
-  std::shared_ptr<NodeOptions> node = std::make_shared<NodeOptions>();
+  std::shared_ptr<NodeSettingsOptions> node = std::make_shared<NodeSettingsOptions>();
   std::string file, scope, destination;
   bool unencrypted = false;
   std::string level = "rows";
@@ -47,7 +47,7 @@ std::string format_created_backup(const backup::CreateBackupResult& created, boo
   const auto& contents = created.manifest.state_summary;
   const auto& history = created.manifest.archive;
   const Revision revision = contents.position.revision;
-  const std::string location = created.file.location(), size = format_size(created.size_bytes);
+  const std::string location = created.file.location(), size = format_byte_size(created.size_bytes);
   const std::string text =
       history && history->has_dump()
           ? tr_plural(contents.config_count,
@@ -62,9 +62,9 @@ std::string format_created_backup(const backup::CreateBackupResult& created, boo
 
 Result<> create_backup(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
-  TRYV(node::flush_running_node(settings.data_dir));
+  TRYV(node::flush_state_file_if_running(settings.data_dir));
   BackupProgressBar progress(tr("backing up")), uploading(tr("storing"));
-  if (settings.backup.priority == "idle") set_idle_priority();  // requests of clients have priority
+  if (settings.backup.priority == "idle") set_thread_idle_priority();  // requests of clients have priority
   auto created =
       options.file.empty()
           ? node::create_backup_in_storage(settings, !options.unencrypted, kSystemClock, progress.make_callback(),
@@ -72,8 +72,8 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
           : node::create_backup(settings, options.file, !options.unencrypted, kSystemClock, progress.make_callback());
   if (!created) return fail(std::move(created).error());
   const auto& history = created->manifest.archive;
-  if (history && !history->error.empty())
-    session.notice_text = tr("warning: cannot get the position of the archive: {}", history->error);
+  if (history && !history->position_read_error.empty())
+    session.notice_text = tr("warning: cannot get the position of the archive: {}", history->position_read_error);
   boost::json::object output = backup_to_json(created->manifest);
   output["file"] = created->file.location();
   output["bytes"] = created->size_bytes;
@@ -89,7 +89,7 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
 
 // A backup from the command line, and its decryption key.
 struct BackupRef {
-  backup::FileRef file;
+  backup::StorageFileRef file;
   std::string key;
 };
 Result<BackupRef> resolve_backup(const node::Settings& settings, const BackupOptions& options) {
@@ -107,7 +107,7 @@ Result<> show_backup(Session& session, const BackupOptions& options) {
 }
 
 // Whether the backup is in the storage, which also records verifications.
-bool is_in_backup_storage(const node::Settings& settings, const backup::FileRef& file) {
+bool is_in_backup_storage(const node::Settings& settings, const backup::StorageFileRef& file) {
   const auto storage = node::open_backup_storage(settings, kSystemClock);
   if (!storage) return false;
   const std::string location = (*storage)->location(file.name);
@@ -167,21 +167,21 @@ Result<> run_backup_download(Session& session, const BackupOptions& options) {
   TRY(const std::uint64_t bytes, backup::download_backup(ref.file, destination, progress.make_callback()));
   return session.print({{"file", destination.string()}, {"bytes", bytes}}, [&] {
     return tr("downloaded {} to {} ({}); to verify it: config-center backup verify {}\n", ref.file.location(),
-              destination.string(), format_size(bytes), destination.string());
+              destination.string(), format_byte_size(bytes), destination.string());
   });
 }
 
 Result<> run_backup_compare(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
-  TRY(const backup::FileRef file, node::find_backup(settings, options.file, kSystemClock));
-  TRYV(node::flush_running_node(settings.data_dir));
+  TRY(const backup::StorageFileRef file, node::find_backup(settings, options.file, kSystemClock));
+  TRYV(node::flush_state_file_if_running(settings.data_dir));
   TRY(const auto since, node::read_changes_since_backup(settings, file, kSystemClock));
   return session.print(backup::to_json(since), [&] { return format_changes_since_backup(since); });
 }
 
 TextTable make_backup_table() {
   return TextTable(
-      translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "ERROR"}));
+      translate_table_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "ERROR"}));
 }
 
 Result<> list_remote_backups(Session& session) {
@@ -204,7 +204,7 @@ Result<> list_remote_backups(Session& session) {
       item["revision"] = *entry.revision;
     }
     items.push_back(std::move(item));
-    table.add_row(make_row(file, entry.created_at, entry.timeline, entry.revision, format_size(entry.size_bytes),
+    table.add_row(make_row(file, entry.created_at, entry.timeline, entry.revision, format_byte_size(entry.size_bytes),
                            entry.verified_at, entry.restore_tested_at, entry.error));
   }
   TRY(const std::string server, session.current_server_url());
@@ -212,7 +212,7 @@ Result<> list_remote_backups(Session& session) {
 }
 
 // Whether the user has said where the settings or the data of a node are.
-bool has_node_location(const NodeOptions& options) {
+bool has_node_location(const NodeSettingsOptions& options) {
   const auto is_set = [](const char* name) {
     const char* const value = std::getenv(name);
     return value != nullptr && *value != '\0';
@@ -234,7 +234,7 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
   }
   TRY(const std::string key, node::load_encryption_key(settings));
   TRY(auto backups, backup::list_backups(storage, key, kSystemClock.wall_time()));
-  node::partition_by_local_timeline(backups, settings);
+  node::sort_current_timeline_first(backups, settings);
   boost::json::array items;
   TextTable table = make_backup_table();
   for (const backup::StoredBackup& entry : backups) {
@@ -243,7 +243,7 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
     table.add_row(make_row(entry.file.location(), manifest ? to_cell(manifest->created_at) : "",
                            manifest ? manifest->state_summary.timeline.id : "",
                            manifest ? to_cell(manifest->state_summary.position.revision) : "",
-                           format_size(entry.size_bytes), entry.verified_at, entry.restore_tested_at,
+                           format_byte_size(entry.size_bytes), entry.verified_at, entry.restore_tested_at,
                            entry.read_error));
   }
   return session.print_table(items, table, tr("no backups; to create one: config-center backup create"));
@@ -254,7 +254,7 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
   TRY(const std::string key, node::load_encryption_key(settings));
   TRY(const Path state, node::find_state_file(settings));
   TRY(const auto storage, node::open_backup_storage(settings, kSystemClock));
-  TRY(const auto backups, node::list_timeline_backups(storage, key, state, kSystemClock.wall_time()));
+  TRY(const auto backups, node::list_current_timeline_backups(storage, key, state, kSystemClock.wall_time()));
   if (!session.dry_run) TRYV(backup::remove_orphaned_files(*storage));
   const auto expired = backup::select_expired_backups(backups, node::make_backup_retention_policy(settings),
                                                       node::make_revision_age_function(state));
@@ -307,7 +307,7 @@ ConfigTree build_config_tree(const std::vector<ReleasePtr>& configs, std::size_t
   for (const ReleasePtr& config : configs) {
     std::string name = config->address_text.substr(prefix_length);
     tree.manifest.configs.emplace(name, ManifestEntry{.format = config->format,
-                                                      .secret = config->secret,
+                                                      .secret = config->is_secret,
                                                       .declared_type = config->declared_type,
                                                       .encrypted_data_key = config->encrypted_data_key});
     tree.entries.push_back({std::move(name), config->content.unchecked_bytes()});
@@ -333,7 +333,7 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
     std::erase_if(configs, [&](const ReleasePtr& config) { return config->address_text != options.scope; });
     if (configs.empty()) return fail(Code::not_found, tr("the backup contains no config {}", options.scope));
     TRYV(write_file_or_stdout(options.destination, configs.front()->content.unchecked_bytes(),
-                              configs.front()->secret ? 0600 : 0666));
+                              configs.front()->is_secret ? 0600 : 0666));
   } else {
     TRYV(write_tree_to_destination(options.destination, build_config_tree(configs, prefix.size())));
   }

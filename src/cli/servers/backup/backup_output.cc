@@ -37,7 +37,7 @@ std::string format_archive_location(const backup::ArchiveSummary& archive) {
 
 std::string format_backup_manifest(const backup::Manifest& manifest) {
   const auto& contents = manifest.state_summary;
-  TextTable table(translate_headers({"WHAT", "STATE"}));
+  TextTable table(translate_table_headers({"WHAT", "STATE"}));
   const auto row = [&](std::string label, std::string value) { table.add_row({std::move(label), std::move(value)}); };
   row(tr("made"), tr("{} by config-center {}, on node {}", format_display_time(manifest.created_at),
                      manifest.product_version, manifest.node_id));
@@ -51,16 +51,16 @@ std::string format_backup_manifest(const backup::Manifest& manifest) {
   row(tr("drafts"), std::to_string(contents.draft_count));
   row(tr("users"), std::to_string(contents.user_count));
   row(tr("audit records"), std::to_string(contents.audit_record_count));
-  row(tr("state"), tr("{}, schema {}", format_size(manifest.state_bytes), contents.schema_version));
+  row(tr("state"), tr("{}, schema {}", format_byte_size(manifest.state_bytes), contents.schema_version));
   if (const auto& history = manifest.archive) {
     row(tr("archive"), format_archive_location(*history));
-    if (!history->error.empty()) {
-      row(tr("archived"), tr("unknown: {}", history->error));
+    if (!history->position_read_error.empty()) {
+      row(tr("archived"), tr("unknown: {}", history->position_read_error));
     } else {
       row(tr("archived"), tr("up to revision {}, release {}, audit record {}", history->revision,
                              history->last_release_id, history->last_audit_id));
     }
-    row(tr("history"), history->has_dump() ? tr("included, {}", format_size(history->dump_bytes))
+    row(tr("history"), history->has_dump() ? tr("included, {}", format_byte_size(history->dump_bytes))
                                            : tr("referenced: only in the archive"));
   }
   return table.render();
@@ -74,9 +74,9 @@ std::string format_changes_since_backup(const state::ChangesSinceBackup& changes
          tr_plural(changes.changed_config_count(), "{} config", "{} configs", changes.changed_config_count()),
          tr_plural(changes.non_config_changes.size(), "{} other change", "{} other changes",
                    changes.non_config_changes.size()));
-  TextTable table(translate_headers({"WHAT", "CHANGED", "BY", "AT"}));
+  TextTable table(translate_table_headers({"WHAT", "CHANGED", "BY", "AT"}));
   for (const auto& config : changes.config_changes) {
-    if (config.gray_only) continue;  // the changes of its gray releases are among the others
+    if (config.only_gray_releases_changed) continue;  // the changes of its gray releases are among the others
     table.add_row({config.address, config.deleted ? tr("deleted") : tr("now release {}", config.release_number),
                    config.author, format_display_time(config.time)});
   }
@@ -89,10 +89,10 @@ std::string format_changes_since_backup(const state::ChangesSinceBackup& changes
         "backup has them, and publishes all configs again\n",
         format_display_time(changes.purge_watermark.deleted_at));
   }
-  return out + changed_teams_warning(changes);
+  return out + format_changed_teams_warning(changes);
 }
 
-std::string changed_teams_warning(const state::ChangesSinceBackup& changes) {
+std::string format_changed_teams_warning(const state::ChangesSinceBackup& changes) {
   std::set<std::string> changed;
   for (const auto& other : changes.non_config_changes) {
     if (other.action == AuditAction::application_update) changed.insert(other.target);
@@ -104,13 +104,13 @@ std::string changed_teams_warning(const state::ChangesSinceBackup& changes) {
       fmt::to_string(fmt::join(changed, ", ")));
 }
 
-std::string revocations_preserved_notice() {
+std::string format_preserved_access_revocations_notice() {
   return tr(
       "These changes since the backup are kept: revoked access keys, deleted and disabled users, removed roles, new "
       "passwords, and new encryption keys.\n");
 }
 
-std::string revocations_lost_warning() {
+std::string format_lost_access_revocations_warning() {
   return tr(
       "warning: the changes since the backup are unknown. Access keys that were revoked since then become valid again. "
       "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer encryption "

@@ -20,11 +20,11 @@ std::string format_archive_location(const backup::ArchiveSummary& archive);
 boost::json::object backup_to_json(const backup::StoredBackup& stored);
 std::string format_changes_since_backup(const state::ChangesSinceBackup& changes);
 // Explains what a restore does to access that was revoked since the backup, if it can compare with the current state.
-std::string revocations_preserved_notice();
+std::string format_preserved_access_revocations_notice();
 // Names the applications that may lose their team by a restore. Empty if there are none.
-std::string changed_teams_warning(const state::ChangesSinceBackup& changes);
-// The counterpart of revocations_preserved_notice() for a restore without that comparison.
-std::string revocations_lost_warning();
+std::string format_changed_teams_warning(const state::ChangesSinceBackup& changes);
+// The counterpart of format_preserved_access_revocations_notice() for a restore without that comparison.
+std::string format_lost_access_revocations_warning();
 
 // The progress of an operation on a state, in percent once its size is known.
 class BackupProgressBar {

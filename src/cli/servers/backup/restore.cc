@@ -19,10 +19,10 @@ namespace {
 
 const SystemClock kClock;
 
-using ClientState = state::RestoreOptions::LaterChanges;
+using ClientState = state::RestoreOptions::PostBackupChanges;
 
 struct RestoreOptions {
-  std::shared_ptr<NodeOptions> node = std::make_shared<NodeOptions>();
+  std::shared_ptr<NodeSettingsOptions> node = std::make_shared<NodeSettingsOptions>();
   std::string file, since;
   bool nothing_newer = false, replace = false, with_archive = false, only_archive = false;
 };
@@ -58,11 +58,11 @@ std::string format_archive_note(const node::ArchiveInfo& current, const backup::
 
 HistoryOutput describe_restored_history(const node::HistoryRestoreResult& history) {
   HistoryOutput out{
-      .json = {{"location", history.location},
+      .json = {{"location", history.archive_location},
                {"revision", history.revision},
-               {"set_aside", history.previous_history.name}},
-      .text = tr("restored the history to the archive at {}, up to revision {}\n", history.location, history.revision)};
-  if (const auto& aside = history.previous_history; !aside.name.empty())
+               {"set_aside", history.previous_archive.name}},
+      .text = tr("restored the history to the archive at {}, up to revision {}\n", history.archive_location, history.revision)};
+  if (const auto& aside = history.previous_archive; !aside.name.empty())
     out.text += tr("the previous data is in {}; to delete it: {}\n", aside.name, aside.drop_statement);
   return out;
 }
@@ -86,7 +86,7 @@ HistoryOutput describe_history(const node::Settings& settings, const node::Resto
 
 Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options, const node::Settings& settings) {
   if (options.nothing_newer && !options.since.empty()) return usage_error(tr("use either --since or --nothing-newer"));
-  TRY(backup::FileRef file, node::find_backup(settings, options.file, kClock));
+  TRY(backup::StorageFileRef file, node::find_backup(settings, options.file, kClock));
   node::RestoreRequest request{.backup = std::move(file),
                                .later_changes = options.nothing_newer    ? ClientState::none
                                                 : !options.since.empty() ? ClientState::known
@@ -122,8 +122,8 @@ std::string describe_restore(const node::RestoreRequest& request, const backup::
 
 std::string describe_access_impact(const node::Settings& settings, const node::RestoreRequest& request,
                                    const backup::Manifest& manifest) {
-  using Access = node::RestoreCarryOverPlan::Coverage;
-  const node::RestoreCarryOverPlan known = node::plan_restore_carry_over(settings, request, manifest);
+  using Access = node::PostBackupChangeCoverage::Coverage;
+  const node::PostBackupChangeCoverage known = node::compute_post_backup_change_coverage(settings, request, manifest);
   if (known.revocation_coverage != Access::all) {
     std::string text;
     if (known.revocation_coverage == Access::until_corruption) {
@@ -131,14 +131,14 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
           tr("Access revoked before the node set its state aside stays revoked: it is read from damaged-state. The "
              "following applies to later changes.\n");
     }
-    text += revocations_lost_warning();
-    if (!known.includes_used_revisions)
+    text += format_lost_access_revocations_warning();
+    if (!known.knows_issued_revisions)
       text += tr("If this backup was restored before, revision and release numbers from that time may be reused.\n");
     return text + tr("If any node still has its data, run `config-center backup compare -o json` "
                      "there, and restore all nodes with --since.\n");
   }
   if (request.later_changes == ClientState::none) return {};
-  std::string note = changed_teams_warning(request.changes_since_backup) + revocations_preserved_notice();
+  std::string note = format_changed_teams_warning(request.changes_since_backup) + format_preserved_access_revocations_notice();
   if (request.later_changes == ClientState::known) return note;
   return note + tr("They are read from the data directory. If the node was killed, start and stop it "
                    "first: its last changes may be only in its log.\n");
@@ -150,7 +150,7 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
     return usage_error(
         tr("--only-archive does not restore the state, so --with-archive, --since and --nothing-newer cannot "
            "be used with it"));
-  TRY(const backup::FileRef file, node::find_backup(settings, options.file, kClock));
+  TRY(const backup::StorageFileRef file, node::find_backup(settings, options.file, kClock));
   TRY(const std::string key, node::find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
   TRYV(node::check_can_restore_history(settings, manifest, options.replace, kClock));
@@ -181,20 +181,20 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   if (!session.assume_yes) fmt::print(stderr, "{}", restore_instructions());
   TRYV(session.confirm(action));
   BackupProgressBar progress(tr("restoring"));
-  TRY(const node::RestoreResult result, node::restore_data(settings, request, kClock, progress.make_callback()));
-  if (result.passwords_dropped) {
+  TRY(const node::RestoreResult result, node::restore_data_directory(settings, request, kClock, progress.make_callback()));
+  if (result.has_dropped_passwords) {
     fmt::print(stderr, "{}\n",
                tr("warning: the passwords were not restored, because they need the security.encryption_key of "
                   "the backup. Restore again with it, or start the node and run: config-center user "
                   "reset-password admin"));
   }
   boost::json::object output = backup_to_json(result.manifest);
-  output["restored_revision"] = result.position.revision;
+  output["restored_revision"] = result.applied_position.revision;
   output["aside"] = result.old_data_dir.string();
   HistoryOutput history = describe_history(settings, result);
   output["history"] = std::move(history.json);
   return session.print(output, [&] {
-    return tr("restored {}; the node will be at revision {}", result.manifest.backup_name(), result.position.revision) +
+    return tr("restored {}; the node will be at revision {}", result.manifest.backup_name(), result.applied_position.revision) +
            (result.old_data_dir.empty() ? ""
                                         : tr(". The previous data is in {}: delete it when you no longer need it",
                                              result.old_data_dir.string())) +

@@ -15,7 +15,7 @@ namespace {
 namespace json = boost::json;
 
 Result<> show_archive_status(Session& session) {
-  TRY(const auto found, session.call(contract::kReadArchive));
+  TRY(const auto found, session.call(contract::kReadArchiveStatus));
   return session.print(found.json, [&] { return format_projection_status(found); });
 }
 

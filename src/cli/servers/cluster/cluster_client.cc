@@ -21,7 +21,7 @@ namespace {
 constexpr std::chrono::milliseconds kClusterRetryInterval{200};
 constexpr std::chrono::minutes kSignedTokenLifetime{10};  // the clocks may differ
 
-Result<std::string> load_jwt_secret(const NodeOptions& options) {
+Result<std::string> load_jwt_secret(const NodeSettingsOptions& options) {
   TRY(node::Settings settings, load_node_settings(options));
   if (settings.security.jwt_secret.empty() && !settings.raft.secret.empty())
     TRYV(node::generate_missing_secrets(settings));
@@ -42,7 +42,7 @@ bool is_unknown_host(const std::string& url) {
 
 std::string issue_cluster_token(const std::string& secret) {
   const Timestamp now = SystemClock().wall_time();
-  return identity::issue_token({.user = std::string(identity::kSecretHolderSubject),
+  return identity::issue_token({.user = std::string(identity::kClusterSecretTokenSubject),
                                 .token_id = random_id(),
                                 .issued_at = now,
                                 .expires_at = now + kSignedTokenLifetime},
@@ -98,7 +98,7 @@ Result<> check_major_version(const std::string& server_version) {
   return fail(errors::ClusterMajorVersionDiffers{.running = server_version, .version = CC_VERSION});
 }
 
-Result<> print_cluster_missing(Session& session) {
+Result<> print_no_cluster_notice(Session& session) {
   return session.print({{"exists", false}},
                        [] { return tr("the server's hostname does not resolve; nothing to do\n"); });
 }

@@ -13,7 +13,7 @@ namespace cc::cli {
 
 struct ClusterClientOptions {
   std::string wait_timeout;
-  NodeOptions node{};
+  NodeSettingsOptions node{};
   bool use_cluster_secret = false, allow_missing_cluster = false;
 };
 // Adds --wait, --if-exists, --as-cluster and --config. `options` must outlive the command.
@@ -46,7 +46,7 @@ class ClusterClient {
 };
 
 // Prints the result of a command whose cluster is absent.
-Result<> print_cluster_missing(Session& session);
+Result<> print_no_cluster_notice(Session& session);
 
 // Returns conflict if the cluster runs another major version than this program. The chart runs its Jobs from the new
 // image before it replaces a pod, so this stops a rolling upgrade that could not finish.

@@ -42,7 +42,7 @@ const contract::MemberInfo* find_member(const contract::ClusterStatus& cluster, 
 }
 
 Result<> require_member(Session& session, const std::string& node) {
-  TRY(const auto status, session.call(contract::kReadCluster));
+  TRY(const auto status, session.call(contract::kReadNodeStatus));
   if (find_member(status.cluster, node) != nullptr) return {};
   return fail(Code::not_found,
               tr("node {} is not in the cluster; to list the nodes: config-center cluster status", node));
@@ -60,7 +60,7 @@ Result<> wait_until_caught_up(Session& session, const std::string& node, millise
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   const WaitIndicator waiting(tr("waiting for node {} to catch up", node));
   for (;;) {
-    auto status = session.call(contract::kReadCluster);
+    auto status = session.call(contract::kReadNodeStatus);
     if (status) {
       const contract::MemberInfo* member = find_member(status->cluster, node);
       if (member != nullptr && has_caught_up(*member)) return {};
@@ -90,7 +90,7 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
   auto timeout = parse_duration(options.wait);
   if (!timeout) return usage_error(std::move(timeout).error());
   const std::string& node = member.node.text();
-  TRY(const auto before, session.call(contract::kReadCluster));
+  TRY(const auto before, session.call(contract::kReadNodeStatus));
   const bool is_new = find_member(before.cluster, node) == nullptr;
   if (session.dry_run) {
     if (is_new) {
@@ -99,7 +99,7 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
     }
     return fail(Code::already_exists, tr("node {} is already in the cluster; see: config-center cluster status", node));
   }
-  TRY(const auto cluster, session.call(contract::kAddNode, member));
+  TRY(const auto cluster, session.call(contract::kAddMember, member));
   const bool human_readable = session.output_format == OutputFormat::table;
   if (human_readable) {
     const std::string added = options.observer ? tr("added node {} at {} as an observer\n", node, member.address)
@@ -110,7 +110,7 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
   if (*timeout > milliseconds::zero()) {
     TRYV(wait_until_caught_up(session, node, *timeout));
     if (human_readable) return write_stdout(tr("node {} has caught up\n", node));
-    TRY(const auto after, session.call(contract::kReadCluster));
+    TRY(const auto after, session.call(contract::kReadNodeStatus));
     return session.print(after.json, {});
   }
   return human_readable ? Result<>() : session.print(cluster.json, {});
@@ -121,21 +121,21 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
 Result<> remove_member(Session& session, const MembershipOptions& options) {
   const std::string action = tr("permanently remove node {} from the cluster", options.node);
   TRYV(session.confirm(action));
-  TRY(const auto before, session.call(contract::kReadCluster));
+  TRY(const auto before, session.call(contract::kReadNodeStatus));
   const bool was_member = find_member(before.cluster, options.node) != nullptr;
   const auto nothing_to_do = [&] { return tr("node {} is not in the cluster; nothing to do\n", options.node); };
   // A node without a leader may not know the member: the request tells.
   if (!was_member && !before.cluster.stale) return session.print(before.json, nothing_to_do);
   if (session.dry_run) return session.print_dry_run(action);
   TRY(const NodeId node, NodeId::parse(options.node, "the node"));
-  TRY(const auto removed, session.call_if_found(contract::kRemoveNode, {node}));
+  TRY(const auto removed, session.call_ignoring_not_found(contract::kRemoveMember, {node}));
   if (!was_member && !removed) return session.print(before.json, nothing_to_do);
   boost::json::value cluster;
   if (removed) {
     cluster = removed->json;
   } else {
     // The node was a member, so an earlier attempt has removed it, and only its response was lost.
-    TRY(const auto status, session.call(contract::kReadCluster));
+    TRY(const auto status, session.call(contract::kReadNodeStatus));
     cluster = status.json;
   }
   return session.print(cluster, [&] {
@@ -152,7 +152,7 @@ Result<> set_membership(Session& session, const MembershipOptions& options, std:
     return session.print_dry_run(action);
   }
   TRY(const NodeId node, NodeId::parse(options.node, "the node"));
-  TRY(const auto cluster, session.call(contract::kChangeNode, {node, std::string(membership)}));
+  TRY(const auto cluster, session.call(contract::kChangeMembership, {node, std::string(membership)}));
   return session.print(cluster.json, [&] {
     const contract::MemberInfo* member = find_member(cluster, options.node);
     const std::string current = member == nullptr ? std::string(membership) : member->membership;

@@ -33,8 +33,8 @@ json::object last_entry_to_json(const node::Settings& settings, const consensus:
 }
 
 Result<> preview_recovery(Session& session, const node::Settings& settings, const std::string& action) {
-  TRY(const auto last_entry, node::read_last_log_entry(settings));
-  TRY(const std::string code, node::read_recovery_code(settings));
+  TRY(const auto last_entry, node::read_last_log_entry_id(settings));
+  TRY(const std::string code, node::read_quorum_recovery_code(settings));
   json::object out = last_entry_to_json(settings, last_entry);
   out["recovery_code"] = code;
   out["dry_run"] = true;
@@ -46,7 +46,7 @@ Result<> preview_recovery(Session& session, const node::Settings& settings, cons
   });
 }
 
-Result<> run_recover(Session& session, const NodeOptions& options) {
+Result<> run_recover(Session& session, const NodeSettingsOptions& options) {
   TRY(const node::Settings settings, load_node_settings(options));
   const std::string action =
       tr("make node {} a new cluster, with the data in {}", settings.raft.node_id, settings.data_dir.string());
@@ -66,7 +66,7 @@ Result<> run_recover(Session& session, const NodeOptions& options) {
 }  // namespace
 
 void add_cluster_recover_command(CLI::App& parent, Session& session) {
-  auto options = std::make_shared<NodeOptions>();
+  auto options = std::make_shared<NodeSettingsOptions>();
   CLI::App* command =
       add_command(parent, "recover", "Start a new cluster from a stopped node after the majority is permanently lost");
   add_node_options(*command, options);

@@ -24,8 +24,8 @@ struct SetMembersOptions {
 // The current members, with what the leader knows of them.
 Result<contract::ClusterStatus> read_members(ClusterClient& cluster) {
   TRY(const auto response, cluster.send(api_client::with_consistency(
-                               api_client::make_request(contract::kReadCluster, {}), {.consistency = "strong"})));
-  TRY(const auto status, api_client::parse_response(contract::kReadCluster, response));
+                               api_client::make_request(contract::kReadNodeStatus, {}), {.consistency = "strong"})));
+  TRY(const auto status, api_client::parse_response(contract::kReadNodeStatus, response));
   TRYV(check_major_version(status.version));
   if (!status.missing_nodes.empty()) return fail(Code::unavailable, tr("the leader is not responding"));
   return status.cluster;
@@ -55,11 +55,11 @@ std::string describe_member_step(const MembershipStep& step) {
 // requires: the step is a change
 http::ClientRequest build_step_request(const MembershipStep& step) {
   const NodeId& node = step.member.node;
-  if (step.kind == MembershipStep::Kind::add) return api_client::make_request(contract::kAddNode, step.member);
-  if (step.kind == MembershipStep::Kind::remove) return api_client::make_request(contract::kRemoveNode, {node});
+  if (step.kind == MembershipStep::Kind::add) return api_client::make_request(contract::kAddMember, step.member);
+  if (step.kind == MembershipStep::Kind::remove) return api_client::make_request(contract::kRemoveMember, {node});
   if (step.kind == MembershipStep::Kind::transfer_leadership)
     return api_client::make_request(contract::kTransferLeadership, {node});
-  return api_client::make_request(contract::kChangeNode,
+  return api_client::make_request(contract::kChangeMembership,
                                   {node, step.kind == MembershipStep::Kind::promote ? "voter" : "observer"});
 }
 
@@ -100,14 +100,14 @@ Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembe
 }
 
 Result<> set_members(Session& session, const SetMembersOptions& options) {
-  DesiredMembership desired{.removable_pattern = options.only.empty() ? "*" : options.only,
-                            .is_prepare_phase = options.prepare,
-                            .is_finish_phase = options.finish};
+  DesiredMembership desired{.removable_nodes_glob = options.only.empty() ? "*" : options.only,
+                            .is_before_scaling = options.prepare,
+                            .defer_removal_until_stopped = options.finish};
   TRY(desired.members, parse_cluster_members(options.voters, options.observers));
   if (trim(options.voters).empty() && options.only.empty())
     return usage_error(tr("specify the voters with --voters, or limit the command to other nodes with --only"));
   TRY(ClusterClient cluster, ClusterClient::make(session, options.client));
-  if (cluster.is_cluster_missing()) return print_cluster_missing(session);
+  if (cluster.is_cluster_missing()) return print_no_cluster_notice(session);
   if (session.dry_run) return print_plan(session, cluster, desired);
   TRYV(session.confirm(tr("add the listed nodes to the cluster, and remove others")));
   std::vector<std::string> steps;
@@ -119,7 +119,7 @@ Result<> set_members(Session& session, const SetMembersOptions& options) {
       TRYV(write_stdout(tr("done: {}\n", steps.back())));
   }
   return session.print({{"steps", boost::json::value_from(steps)}}, [&] {
-    return desired.is_prepare_phase ? tr("the nodes can be started and stopped now\n")
+    return desired.is_before_scaling ? tr("the nodes can be started and stopped now\n")
                                     : tr("the members are as listed\n");
   });
 }

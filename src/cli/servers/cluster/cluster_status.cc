@@ -58,8 +58,8 @@ std::string format_members_table(const contract::ClusterStatus& cluster) {
     if (has_sites) row.insert(row.begin(), std::move(site));
     return row;
   };
-  TextTable table(with_site(translate_headers({"SITE"}).front(),
-                            translate_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
+  TextTable table(with_site(translate_table_headers({"SITE"}).front(),
+                            translate_table_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
   for (const contract::MemberInfo& member : members) {
     table.add_row(with_site(
         member.site.empty() ? "-" : member.site,
@@ -140,15 +140,15 @@ Result<> check_members(const std::vector<contract::MemberInfo>& members,
 Result<> report_cluster_health(Session& session, const ClusterStatusOptions& options) {
   TRY(const auto listed, parse_cluster_members(options.voters, ""));
   TRY(ClusterClient cluster, ClusterClient::make(session, options.client));
-  if (cluster.is_cluster_missing()) return print_cluster_missing(session);
+  if (cluster.is_cluster_missing()) return print_no_cluster_notice(session);
   const auto read = [&](const http::ClientRequest& request) -> Result<ClusterStatus> {
     // The session tries all servers with one login, even without --wait.
     TRY(const auto response, options.client.use_cluster_secret ? cluster.send(request) : session.call(request));
-    return api_client::parse_response(contract::kReadCluster, response);
+    return api_client::parse_response(contract::kReadNodeStatus, response);
   };
   std::optional<ClusterStatus> status;
   const auto check = [&]() -> Result<> {
-    const http::ClientRequest request = api_client::make_request(contract::kReadCluster, {});
+    const http::ClientRequest request = api_client::make_request(contract::kReadNodeStatus, {});
     // The node's own view comes first: a stalled node cannot serve a strong read, whose error does not name the cause.
     status.reset();
     TRY(status, read(request));
@@ -182,9 +182,9 @@ struct ChecksumResult {
 
 Result<ChecksumResult> fetch_checksum(Session& session, const std::string& server) {
   TRY(const http::ClientResponse response,
-      session.send_to(server, api_client::make_request(contract::kReadCluster, {.include_checksum = true})));
+      session.send_to(server, api_client::make_request(contract::kReadNodeStatus, {.include_checksum = true})));
   if (response.status >= 400) return fail(session.to_error(response).with_context(server));
-  TRY(const auto node, api_client::parse_response(contract::kReadCluster, response));
+  TRY(const auto node, api_client::parse_response(contract::kReadNodeStatus, response));
   if (!node.checksum) return fail(Code::internal, "the response has no checksum");
   return ChecksumResult{
       .server = server, .cluster_id = node.cluster_id, .node = node.cluster.node_id, .checksum = *node.checksum};
@@ -248,7 +248,7 @@ Result<> compare_checksums(Session& session, const std::vector<std::string>& ser
   const auto reached = static_cast<std::size_t>(std::ranges::count_if(results, is_reached));
   const bool identical = !different && reached == results.size();
   json::array nodes;
-  TextTable table(translate_headers({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
+  TextTable table(translate_table_headers({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
   std::string missing;
   for (const ChecksumResult& result : results) {
     if (!result.error) {
@@ -305,7 +305,7 @@ void add_cluster_status_command(CLI::App& parent, Session& session) {
     if (!options->checksum) return report_cluster_health(session, *options);
     TRY(const std::vector<std::string> servers, session.server_urls());
     if (servers.size() > 1) return compare_checksums(session, servers);
-    TRY(const ClusterStatus status, session.call(contract::kReadCluster, {.include_checksum = true}));
+    TRY(const ClusterStatus status, session.call(contract::kReadNodeStatus, {.include_checksum = true}));
     return print_cluster_status(session, status);
   });
 }

@@ -14,7 +14,7 @@ void add_edge_command(CLI::App& parent, Session& session) {
   status->footer(format_examples({"config-center cluster edge status", "config-center cluster edge status -o json",
                                   "config-center cluster edge status --server http://10.0.0.2:8848"}));
   set_handler(*status, session, [&session]() -> Result<> {
-    TRY(const auto edge, session.call(contract::kReadEdge));
+    TRY(const auto edge, session.call(contract::kReadEdgeCopyStatus));
     return session.print(edge.json, [&] { return format_projection_status(edge); });
   });
 }

@@ -56,7 +56,7 @@ void add_encryption_command(CLI::App& parent, Session& session) {
       add_command(*group, "status", "Count what each encryption key encrypts, and show what observers can decrypt");
   status->footer(format_examples({"config-center cluster encryption status"}));
   set_handler(*status, session, [&session]() -> Result<> {
-    TRY(const auto response, session.call(contract::kReadEncryption));
+    TRY(const auto response, session.call(contract::kReadEncryptionStatus));
     return session.print(response.json, [&] { return format_encryption_status(response); });
   });
   CLI::App* rotate = add_command(*group, "rotate",
@@ -69,11 +69,11 @@ void add_encryption_command(CLI::App& parent, Session& session) {
     TRYV(session.confirm(
         tr("encrypt everything with a new key; copies of SEALED(…) values outside config-center, such as in "
            "Git, become invalid")));
-    TRY(auto response, session.call(contract::kRotateEncryption));
+    TRY(auto response, session.call(contract::kRotateEncryptionKey));
     const auto deadline = std::chrono::steady_clock::now() + kKeyRetirementTimeout;
     while (!response.old_keys_retired && std::chrono::steady_clock::now() < deadline) {
       std::this_thread::sleep_for(std::chrono::milliseconds(500));
-      TRY(response, session.call(contract::kReadEncryption));
+      TRY(response, session.call(contract::kReadEncryptionStatus));
     }
     return session.print(response.json, [&] { return format_encryption_status(response); });
   });

@@ -30,9 +30,9 @@ const contract::AddMemberRequest* find_desired_member(const DesiredMembership& d
 // What the member must give up: nothing (done), its vote (demote), or its membership (remove).
 MembershipStep::Kind required_downgrade(const contract::MemberInfo& member, const DesiredMembership& desired) {
   const contract::AddMemberRequest* const listed = find_desired_member(desired, member);
-  if (listed != nullptr ? !listed->observer : !node::matches_node_pattern(desired.removable_pattern, member.node))
+  if (listed != nullptr ? !listed->observer : !node::matches_node_pattern(desired.removable_nodes_glob, member.node))
     return MembershipStep::Kind::done;
-  const bool keeps_serving = desired.is_prepare_phase || (desired.is_finish_phase && member.reachable.value_or(false));
+  const bool keeps_serving = desired.is_before_scaling || (desired.defer_removal_until_stopped && member.reachable.value_or(false));
   if (listed == nullptr && !keeps_serving) return MembershipStep::Kind::remove;
   return member.membership == "observer" ? MembershipStep::Kind::done : MembershipStep::Kind::demote;
 }
@@ -153,9 +153,9 @@ MembershipStep plan_next_membership_step(const contract::ClusterStatus& cluster,
   }
   for (const contract::MemberInfo& member : cluster.members) {
     const bool is_listed = find_desired_member(desired, member) != nullptr;
-    if (is_listed && !desired.is_prepare_phase && !is_in_sync(member))
+    if (is_listed && !desired.is_before_scaling && !is_in_sync(member))
       return make_wait_step(describe_sync_problem(member));
-    if (!is_listed && desired.is_finish_phase && node::matches_node_pattern(desired.removable_pattern, member.node))
+    if (!is_listed && desired.defer_removal_until_stopped && node::matches_node_pattern(desired.removable_nodes_glob, member.node))
       return make_wait_step(tr("node {} will be removed once it stops, but it is still running", member.node.text()));
   }
   return {};

@@ -19,12 +19,12 @@ Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::strin
 
 struct DesiredMembership {
   std::vector<contract::AddMemberRequest> members;
-  std::string removable_pattern = "*";  // unlisted members are only removed if they match these patterns
+  std::string removable_nodes_glob = "*";  // unlisted members are only removed if they match these patterns
   // Set before nodes are started and stopped. New nodes are not waited for, and departing nodes only lose their votes.
-  bool is_prepare_phase = false;
+  bool is_before_scaling = false;
   // Set while departing nodes are being stopped. A removed node could not respond to the changes that it has forwarded,
   // so they remain non-voting members until they go silent.
-  bool is_finish_phase = false;
+  bool defer_removal_until_stopped = false;
 };
 
 struct MembershipStep {

@@ -84,7 +84,7 @@ TEST(MemberPlan, FreesAnAddressBeforeAnotherNodeGetsIt) {
 
 TEST(MemberPlan, OnlyTakesVotesWhenItPrepares) {
   auto desired = desired_voters({1});
-  desired.is_prepare_phase = true;
+  desired.is_before_scaling = true;
   EXPECT_THAT(plan_all_steps(voters_led_by(1, 3), desired), ElementsAre("demote 2", "demote 3"));
 }
 
@@ -92,13 +92,13 @@ TEST(MemberPlan, FinishesByRemovingOnlyNodesThatHaveStopped) {
   auto group = voters_led_by(1, 3);
   group.members[2].reachable = false;
   auto desired = desired_voters({1});
-  desired.is_finish_phase = true;
+  desired.defer_removal_until_stopped = true;
   EXPECT_THAT(plan_all_steps(group, desired), ElementsAre("remove 3", "demote 2", HasSubstr("it is still running")));
 }
 
 TEST(MemberPlan, LeavesNodesAloneThatDoNotMatch) {
   auto desired = desired_voters({1});
-  desired.removable_pattern = "[12], other-*";
+  desired.removable_nodes_glob = "[12], other-*";
   EXPECT_THAT(plan_all_steps(voters_led_by(1, 3), desired), ElementsAre("remove 2"));
 }
 

@@ -102,7 +102,7 @@ Result<std::vector<ProbeTarget>> make_probe_targets(Session& session, const std:
   return servers;
 }
 
-Result<int> run_probes(Session& session, const NodeOptions& options) {
+Result<int> run_probes(Session& session, const NodeSettingsOptions& options) {
   TRY(const node::Settings settings, load_node_settings(options));
   const bool has_only_raft_secret = settings.is_observer() && settings.security.jwt_secret.empty();
   const std::string& secret = has_only_raft_secret ? settings.raft.secret : settings.security.jwt_secret;
@@ -118,7 +118,7 @@ Result<int> run_probes(Session& session, const NodeOptions& options) {
     return 1;
   }
   boost::json::array items;
-  TextTable table(translate_headers({"SERVER", "CLIENT ADDRESS"}));
+  TextTable table(translate_table_headers({"SERVER", "CLIENT ADDRESS"}));
   for (const ProbeTarget& server : servers) {
     items.push_back({{"server", server.url}, {"client_address", server.client_ip}});
     table.add_row({server.url, server.client_ip});
@@ -133,7 +133,7 @@ Result<int> run_probes(Session& session, const NodeOptions& options) {
 void add_probe_command(CLI::App& parent, Session& session) {
   CLI::App* command =
       add_command(parent, "probe", "Test a write, a read and a wake-up through each server; changes no data");
-  auto options = std::make_shared<NodeOptions>();
+  auto options = std::make_shared<NodeSettingsOptions>();
   add_node_options(*command, options);
   command->footer(format_examples(
       {"config-center cluster probe --config /etc/config-center/config.yaml",

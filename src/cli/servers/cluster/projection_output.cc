@@ -15,7 +15,7 @@ std::string format_projection_status(const ProjectionStatus& status) {
   if (!status.error.empty()) out += tr("error     {}\n", status.error);
   out += tr("so far    {} batches, {} errors, {} connections; {} rollbacks detected\n", status.batch_count,
             status.error_count, status.connect_count, status.rewind_count);
-  TextTable endpoints(translate_headers({"SERVER", "ROLE", "REVISION", "ERROR"}));
+  TextTable endpoints(translate_table_headers({"SERVER", "ROLE", "REVISION", "ERROR"}));
   for (const ProjectionStatus::Endpoint& endpoint : status.endpoints) {
     endpoints.add_row({endpoint.address, endpoint.role.empty() ? "-" : translate_term("node", endpoint.role),
                        endpoint.revision == 0 ? "-" : to_cell(endpoint.revision), endpoint.error});

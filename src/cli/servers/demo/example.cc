@@ -137,7 +137,7 @@ Result<DemoData> seed_demo_data(const std::string& url, const std::string& passw
 
   const std::string reviewer = get_string(example, "reviewer");
   DemoData loaded{.demo_user_token = logins.at(kDemoUser).token,
-                  .reviewer = reviewer,
+                  .reviewer_name = reviewer,
                   .reviewer_token = logins.at(reviewer).token,
                   .instances = {}};
   std::map<std::string, std::string> refusal_reason_by_substring;

@@ -19,7 +19,7 @@ struct DemoInstance {
 };
 
 struct DemoData {
-  std::string demo_user_token, reviewer, reviewer_token;
+  std::string demo_user_token, reviewer_name, reviewer_token;
   std::vector<DemoInstance> instances;
 };
 

@@ -81,7 +81,7 @@ Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event
       continue;  // the next watch tells of its deletion
     }
     TRYV(
-        api_client::call(instance.server, contract::kReportInstance,
+        api_client::call(instance.server, contract::kReportInstanceState,
                          {.state = received.refusal.empty() ? ReportedApplyState::applied : ReportedApplyState::refused,
                           .reason = received.refusal,
                           .configs = {{.address = address, .revision = received.revision}}}));
@@ -128,17 +128,17 @@ std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventC
 
 }  // namespace
 
-Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& example,
+Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& demo_data,
                                                           const EventCallback& on_event) {
   using std::chrono::seconds;
   std::vector<std::jthread> threads;
   http::ClientOptions options;
   options.url = url;
-  options.bearer_token = example.reviewer_token;
+  options.bearer_token = demo_data.reviewer_token;
   TRY(http::Client reviewer_client, http::Client::create(options));
-  threads.push_back(start_actor_loop(SimulatedReviewer{example.reviewer, std::move(reviewer_client)},
+  threads.push_back(start_actor_loop(SimulatedReviewer{demo_data.reviewer_name, std::move(reviewer_client)},
                                      approve_demo_requests, seconds(2), on_event));
-  for (const DemoInstance& spec : example.instances) {
+  for (const DemoInstance& spec : demo_data.instances) {
     options.bearer_token = spec.access_key;
     options.headers = {{"X-Config-Instance", spec.name}, {"User-Agent", "demo"}};
     TRY(http::Client instance_client, http::Client::create(options));

@@ -34,7 +34,7 @@ node::SettingSources isolated_settings(const Path& directory, std::uint16_t port
           .get_env = [password](const char* name) -> const char* {
             return std::string_view(name) == node::InitialAdminPassword::kEnvVariable ? password.c_str() : nullptr;
           },
-          .environment_variables = {}};
+          .environment_variable_names = {}};
 }
 
 [[noreturn]] void remove_and_exit(const Path& directory) {

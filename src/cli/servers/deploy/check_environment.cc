@@ -64,11 +64,11 @@ std::vector<Result<deploy::HostFacts>> gather_all_facts(const deploy::Topology& 
   return facts;
 }
 
-std::vector<deploy::CheckResult> check_grafana_source(const deploy::HostPool& hosts) {
+std::vector<deploy::CheckResult> check_grafana_source(const deploy::HostContext& hosts) {
   const deploy::Topology& topology = hosts.topology;
   return deploy::run_probes(hosts, {{.host = topology.grafana->host,
                                      .name = errors::StepGrafanaPackage{},
-                                     .script = deploy::grafana_source_check_script(topology)}});
+                                     .script = deploy::grafana_package_source_check_script(topology)}});
 }
 
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
@@ -99,7 +99,7 @@ Result<> check_host_compatibility(Session& session, const deploy::Topology& topo
   });
   std::vector<deploy::CheckResult> findings;
   for (const deploy::Host& host : topology.hosts)
-    std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(findings));
+    std::ranges::move(deploy::check_os_compatibility(topology, host, found, release), std::back_inserter(findings));
   if (std::ranges::count(findings, deploy::Verdict::fail, &deploy::CheckResult::verdict) == 0) return {};
   return print_check_results(session, findings, false);
 }
@@ -112,7 +112,7 @@ std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& to
   for (std::size_t i = 0; i < facts.size(); ++i)
     if (facts[i]) found.emplace(topology.hosts[i].name, *facts[i]);
   const SystemClock clock;
-  const deploy::HostPool hosts{
+  const deploy::HostContext hosts{
       .topology = topology,
       .connect = [&](const deploy::Host& host) { return deploy::connect_to_host(topology, host); },
       .clock = clock};
@@ -133,8 +133,8 @@ std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& to
                          .message = facts[i].error()});
       continue;
     }
-    std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(results));
-    std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(results));
+    std::ranges::move(deploy::check_os_compatibility(topology, host, found, release), std::back_inserter(results));
+    std::ranges::move(deploy::check_host_requirements(topology, host, *facts[i]), std::back_inserter(results));
     std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(results));
     std::ranges::move(deploy::check_external_servers(hosts, host, local_files, program), std::back_inserter(results));
     if (topology.grafana && topology.grafana->host == host.name && facts[i]->has_root_access)

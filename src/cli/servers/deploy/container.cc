@@ -80,7 +80,7 @@ using RenderFn = std::function<std::string(const deploy::Topology&)>;
 
 }  // namespace
 
-void add_container_command(CLI::App& parent, Session& session) {
+void add_deploy_container_command(CLI::App& parent, Session& session) {
   CLI::App* group = add_command(parent, "container", "Run the installation in containers: image, compose file")
                         ->require_subcommand(1);
   group->footer(format_examples(

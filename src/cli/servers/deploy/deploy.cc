@@ -60,7 +60,7 @@ Result<std::string> build_package() {
 }
 
 Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
-  TRY(const Installation installation, open_reachable_installation(session, options.file, options.skipped_sites));
+  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file, options.skipped_sites));
   TRY(const deploy::ProgramRelease release, resolve_program_release(installation, options.deployment.package_path));
   TRYV(check_host_compatibility(session, installation.topology, release));
   const deploy::Stages stages = build_deployment_stages(
@@ -74,8 +74,8 @@ Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
       if (outcome.host != host.name || outcome.state == State::unchanged) continue;
       if (first) text += fmt::format("{}{} ({})\n", text.empty() ? "" : "\n", host.name, host.address);
       first = false;
-      text += fmt::format("  {}\n", localize_phrase(outcome.step_name));
-      const std::string message = localize_phrase(outcome.message);
+      text += fmt::format("  {}\n", localize_message(outcome.step_name));
+      const std::string message = localize_message(outcome.message);
       for (const std::string_view line : split(message, '\n'))
         text += fmt::format("      {}\n", line);
       changes.push_back(step_result_to_json(outcome));
@@ -84,7 +84,7 @@ Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
   const std::size_t count = changes.size();
   return session.print({{"release", release.name}, {"changes", std::move(changes)}}, [&] {
     if (count == 0) return tr("no changes: all {} steps are up to date\n", outcomes.size());
-    return escape_if_tty(text) + "\n" +
+    return escape_control_chars_if_tty(text) + "\n" +
            tr_plural(count, "{} step to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
                      "{} steps to do; nothing was changed. To deploy: config-center deploy apply -t {}\n", count,
                      options.file);
@@ -110,12 +110,12 @@ Result<> print_client_options(const Session& session, const Installation& instal
 }
 
 Result<> run_deploy_apply(Session& session, DeployOptions options) {
-  const auto open = [&] { return open_reachable_installation(session, options.file, options.skipped_sites); };
+  const auto open = [&] { return open_installation_skipping_unreachable(session, options.file, options.skipped_sites); };
   if (!options.rotation.secret_names.empty()) {
     TRY(const Installation installation, open());
     TRYV(start_secret_rotation(installation, options.rotation));
   }
-  options.deployment.undo_on_failure = !options.no_undo;
+  options.deployment.roll_back_on_failure = !options.no_undo;
   options.deployment.verify = false;
   options.deployment.run_preflight = !options.no_check;
   options.deployment.create_backup = !options.no_backup;
@@ -149,7 +149,7 @@ CLI::Option* add_package_option(CLI::App& command, DeployOptions& options) {
 
 }  // namespace
 
-void add_plan_command(CLI::App& parent, Session& session) {
+void add_deploy_plan_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<DeployOptions>();
   CLI::App* command = add_command(parent, "plan", "Show what a deployment would change on each host; changes nothing");
   add_topology_option(*command, options->file);
@@ -183,7 +183,7 @@ void add_deploy_apply_command(CLI::App& parent, Session& session) {
       ->check(one_of({"raft", "jwt"}))
       ->type_name("SECRETS");
   command->add_flag(
-      "--end-sessions", options->rotation.end_sessions,
+      "--end-sessions", options->rotation.revoke_user_sessions,
       "Remove the previous security.jwt_secret immediately, ending sessions that began before the rotation");
   command->footer(
       format_examples({"config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",

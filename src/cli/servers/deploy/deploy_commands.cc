@@ -13,17 +13,17 @@ void add_deploy_command(CLI::App& root, Session& session) {
                                  "config-center deploy verify"}));
   add_topology_command(*group, session);
   add_check_environment_command(*group, session);
-  add_plan_command(*group, session);
+  add_deploy_plan_command(*group, session);
   add_deploy_apply_command(*group, session);
-  add_service_commands(*group, session);
-  add_host_commands(*group, session);
-  add_deployment_commands(*group, session);
+  add_deploy_service_commands(*group, session);
+  add_deploy_host_commands(*group, session);
+  add_deploy_history_commands(*group, session);
   add_scale_command(*group, session);
   add_failover_command(*group, session);
-  add_maintenance_command(*group, session);
+  add_deploy_maintenance_command(*group, session);
   add_monitoring_command(*group, session);
   add_playground_command(*group, session);
-  add_container_command(*group, session);
+  add_deploy_container_command(*group, session);
   add_kubernetes_command(*group, session);
 }
 

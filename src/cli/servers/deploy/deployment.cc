@@ -29,7 +29,7 @@ Result<> list_deployments(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const auto records, installation.history.list());
   boost::json::array items;
-  TextTable table(translate_headers({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
+  TextTable table(translate_table_headers({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
   for (const deploy::DeploymentRecord& record : records) {
     items.push_back(deployment_to_json(record));
     table.add_row(make_row(record.run_number, record.operation, record.release_name, record.started_at, record.user,
@@ -43,12 +43,12 @@ Result<> show_deployment(Session& session, const DeploymentOptions& options) {
   TRY(const deploy::DeploymentRecord record, installation.history.get(options.number));
   boost::json::object output = deployment_to_json(record);
   boost::json::array steps;
-  TextTable table(translate_headers({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
+  TextTable table(translate_table_headers({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
   for (const deploy::StepResult& outcome : record.step_results) {
     const std::string seconds = fmt::format("{:.1f}", std::chrono::duration<double>(outcome.elapsed).count());
-    table.add_row({outcome.host, localize_phrase(outcome.step_name),
+    table.add_row({outcome.host, localize_message(outcome.step_name),
                    translate_term("step", std::string(deploy::to_string(outcome.state))), seconds,
-                   localize_phrase(outcome.message)});
+                   localize_message(outcome.message)});
     steps.push_back(step_result_to_json(outcome));
   }
   output["steps"] = std::move(steps);
@@ -68,10 +68,10 @@ Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
   const Deadline deadline(installation.clock, installation.clock.now() + 1min);
   TRY(const std::string holder, deploy::read_lock_holder(*connection, deadline));
   if (holder.empty()) return session.print({{"unlocked", false}}, [] { return tr("no operation holds the lock\n"); });
-  TRYV(session.confirm(tr("remove the lock held by: {}", localize_phrase(deploy::describe_lock_holder(holder)))));
+  TRYV(session.confirm(tr("remove the lock held by: {}", localize_message(deploy::describe_lock_holder(holder)))));
   TRYV(deploy::force_unlock(*connection, deadline));
   return session.print({{"unlocked", true}, {"holder", holder}}, [&] {
-    return tr("removed the lock held by: {}\n", localize_phrase(deploy::describe_lock_holder(holder)));
+    return tr("removed the lock held by: {}\n", localize_message(deploy::describe_lock_holder(holder)));
   });
 }
 
@@ -82,8 +82,8 @@ Result<deploy::RemoteBackup> find_rollback_backup(const Installation& installati
   Result<deploy::RemoteBackup> found =
       fail(Code::not_found, tr("no release other than {} was deployed after {}: there is no backup, and none is needed",
                                target.release_name, target.run_number));
-  for (const std::uint64_t run : deploy::rollback_backup_runs(records, target)) {
-    found = deploy::find_backup(installation.make_host_pool(), run);
+  for (const std::uint64_t run : deploy::rollback_backup_run_numbers(records, target)) {
+    found = deploy::find_backup(installation.make_host_context(), run);
     if (found) break;
   }
   return found;
@@ -91,7 +91,7 @@ Result<deploy::RemoteBackup> find_rollback_backup(const Installation& installati
 
 Result<std::string> describe_lost_changes(const Installation& installation, const deploy::RemoteBackup& backup) {
   const WaitIndicator waiting(tr("finding the changes since the backup"));
-  return deploy::describe_changes_since(installation.make_host_pool(), backup);
+  return deploy::describe_changes_since(installation.make_host_context(), backup);
 }
 
 Result<> roll_back_deployment(Session& session, const DeploymentOptions& options) {
@@ -109,13 +109,13 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
   TRYV(skip_unreachable_sites(session, previous));
   DeploymentRequest deployment{.operation_name = fmt::format("rollback to {}", target.run_number),
                                .release_name = target.release_name,
-                               .undo_on_failure = !options.no_undo};
+                               .roll_back_on_failure = !options.no_undo};
   std::string data = tr("the data stays unchanged");
   if (options.restore_data) {
     deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
     TRY(deployment.backup_to_restore, find_rollback_backup(current, target));
     TRY(const std::string lost, describe_lost_changes(current, *deployment.backup_to_restore));
-    fmt::print(stderr, "{}\n{}", escape_if_tty(lost), revocations_preserved_notice());
+    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(lost), format_preserved_access_revocations_notice());
     data =
         tr("the data is restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
            "during the restore",
@@ -134,7 +134,7 @@ Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
   std::optional<deploy::FetchedBackup> fetched;
   {
     const WaitIndicator waiting(tr("creating and verifying a backup"));
-    TRY(fetched, deploy::create_and_fetch_backup(installation.make_host_pool(), options.directory));
+    TRY(fetched, deploy::create_and_fetch_backup(installation.make_host_context(), options.directory));
   }
   const std::uint64_t bytes = std::filesystem::file_size(fetched->local_path, error);
   return session.print({{"file", fetched->local_path.string()},
@@ -144,16 +144,16 @@ Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
                         {"bytes", bytes}},
                        [&] {
                          return tr("{}: {}, revision {}, created and verified on {}\n", fetched->local_path.string(),
-                                   format_size(bytes), fetched->backup.revision, fetched->backup.host);
+                                   format_byte_size(bytes), fetched->backup.revision, fetched->backup.host);
                        });
 }
 
 Result<> restore_deployment(Session& session, const DeploymentOptions& options) {
-  TRY(const Installation installation, open_reachable_installation(session, options.file));
+  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file));
   TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
-  const deploy::HostPool hosts = installation.make_host_pool();
+  const deploy::HostContext hosts = installation.make_host_context();
   DeploymentRequest deployment{
-      .operation_name = "restore", .release_name = last.release_name, .undo_on_failure = !options.no_undo};
+      .operation_name = "restore", .release_name = last.release_name, .roll_back_on_failure = !options.no_undo};
   {
     const WaitIndicator waiting(tr("uploading and verifying the backup"));
     TRY(deployment.backup_to_restore,
@@ -170,10 +170,10 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
                       .with_advice(tr(
                           "\nto restore it anyway, add --allow-foreign: watching clients receive all configs again")));
     }
-    fmt::print(stderr, "{}\n{}", escape_if_tty(*changes), revocations_preserved_notice());
+    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(*changes), format_preserved_access_revocations_notice());
     lost = tr("the changes listed above are lost");
   } else {
-    fmt::print(stderr, "{}", revocations_lost_warning());
+    fmt::print(stderr, "{}", format_lost_access_revocations_warning());
   }
   TRYV(session.confirm(tr("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
                           deployment.backup_to_restore->name, installation.topology.name, lost)));
@@ -182,7 +182,7 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
 
 }  // namespace
 
-void add_deployment_commands(CLI::App& parent, Session& session) {
+void add_deploy_history_commands(CLI::App& parent, Session& session) {
   auto options = std::make_shared<DeploymentOptions>();
   CLI::App* command = add_command(parent, "list", "List the deployments of an installation");
   add_topology_option(*command, options->file);

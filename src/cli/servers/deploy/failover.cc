@@ -27,7 +27,7 @@ deploy::DesiredState make_desired_state(const Installation& installation, const 
           .secrets = installation.secrets,
           .release = release,
           .run = {.number = installation.history.next_run_number()},
-          .last_restore_run = records ? deploy::last_restore_run(*records) : 0};
+          .last_restore_run_number = records ? deploy::last_restore_run_number(*records) : 0};
 }
 
 Result<> move_database(Session& session, const FailoverOptions& options, const Installation& before) {
@@ -41,21 +41,21 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   TRY(const deploy::ProgramRelease release, resolve_program_release(before, ""));
   TRYV(check_host_compatibility(session, after.topology, release));
   TRYV(session.confirm(tr("move the database from {} to {}; the old servers are stopped, and their data is kept",
-                          format_list(deploy::server_hosts(*before.topology.database)), format_list(options.move_to))));
+                          format_list(deploy::database_hosts(*before.topology.database)), format_list(options.move_to))));
   const deploy::DesiredState copied = make_desired_state(after, release);
   TRYV(execute_deploy_operation(session, after,
-                                {.name = std::string(kMoveDatabaseOperation),
+                                {.name = std::string(kMoveDatabaseOperationName),
                                  .release_name = "",
                                  .topology_yaml = text,
                                  .is_full_deployment = false},
                                 copied.run, deploy::make_database_migration_stages(copied, before.topology)));
   // From here on, the new primary has the archive, and `deploy` completes the move.
   TRYV(write_output_file(options.file, text));
-  TRY(const Installation moved, open_reachable_installation(session, options.file));
+  TRY(const Installation moved, open_installation_skipping_unreachable(session, options.file));
   const deploy::DesiredState used = make_desired_state(moved, release);
   const auto result = execute_deploy_operation(
       session, moved,
-      {.name = "failover database", .release_name = release.name, .topology_yaml = text, .undo_on_failure = false},
+      {.name = "failover database", .release_name = release.name, .topology_yaml = text, .roll_back_on_failure = false},
       used.run, deploy::make_database_cutover_stages(used));
   if (result) return verify_installation(session, moved);
   return fail(result.error().code,
@@ -73,7 +73,7 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   std::string new_primary = options.new_primary;
   if (new_primary.empty()) {
     const WaitIndicator waiting(tr("finding the most up-to-date replica"));
-    TRY(new_primary, deploy::find_most_advanced_replica(before.make_host_pool(), *before.topology.database));
+    TRY(new_primary, deploy::find_most_advanced_replica(before.make_host_context(), *before.topology.database));
   }
   TRY(const std::string text, deploy::set_database_primary(before.topology_yaml, before.topology, new_primary));
   TRY(Installation after, copy_with_topology(before, options.file, text));
@@ -84,12 +84,12 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
                            : tr("stop {} and make {} the database primary", old_primary, new_primary)));
   const auto last = before.history.last_successful();
   if (!last) return fail(last.error());
-  const deploy::DesiredState desired = make_desired_state(after, deploy::installed_release(last->release_name));
+  const deploy::DesiredState desired = make_desired_state(after, deploy::make_installed_release(last->release_name));
   TRYV(execute_deploy_operation(session, after,
                                 {.name = "failover database",
                                  .release_name = last->release_name,
                                  .topology_yaml = text,
-                                 .undo_on_failure = false,
+                                 .roll_back_on_failure = false,
                                  .lost_host = options.primary_lost ? old_primary : ""},
                                 desired.run,
                                 deploy::make_database_failover_stages(desired, old_primary, options.primary_lost)));
@@ -114,7 +114,7 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
                                   {.name = "failover cache",
                                    .release_name = "",
                                    .topology_yaml = installation.topology_yaml,
-                                   .undo_on_failure = false,
+                                   .roll_back_on_failure = false,
                                    .is_full_deployment = false},
                                   run,
                                   deploy::make_cache_failover_stages(installation.topology, installation.secrets, run));

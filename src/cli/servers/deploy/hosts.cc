@@ -56,7 +56,7 @@ Result<int> run_deploy_exec(Session& session, const HostsOptions& options) {
                        {"output", output},
                        {"errors", errors}});
     if (session.output_format != OutputFormat::table) continue;
-    TRYV(write_stdout(escape_if_tty(fmt::format(
+    TRYV(write_stdout(escape_control_chars_if_tty(fmt::format(
         "== {}{}\n{}{}", host.name, finished && finished->succeeded() ? "" : tr(" (failed)"), output, errors))));
   }
   if (session.output_format != OutputFormat::table) TRYV(session.print(results, [] { return std::string(); }));
@@ -92,7 +92,7 @@ Result<> run_deploy_destroy(Session& session, const HostsOptions& options) {
                                 {.name = "destroy",
                                  .release_name = "",
                                  .topology_yaml = installation.topology_yaml,
-                                 .undo_on_failure = false,
+                                 .roll_back_on_failure = false,
                                  .is_full_deployment = false},
                                 {.number = installation.history.next_run_number()}, stages));
   if (options.keep_data) return {};
@@ -115,7 +115,7 @@ std::string build_diagnostic_script(const Installation& installation, const depl
   for (const deploy::RenderedFile& file : deploy::render_host_files(installation.topology, installation.secrets, host))
     if (!file.is_secret) files += file.path + "\n";
   for (const deploy::SystemdService& service : deploy::list_services(installation.topology, installation.secrets))
-    if (service.host == host.name) units += service.unit + " ";
+    if (service.host == host.name) units += service.unit_name + " ";
   std::string script =
       deploy::make_host_script("diagnose", "diagnose_host",
                                {{"program_dir", std::string(deploy::kInstallDir)}, {"files", files}, {"units", units}});
@@ -179,7 +179,7 @@ void add_hosts_option(CLI::App& command, HostsOptions& options) {
 
 }  // namespace
 
-void add_host_commands(CLI::App& parent, Session& session) {
+void add_deploy_host_commands(CLI::App& parent, Session& session) {
   auto options = std::make_shared<HostsOptions>();
   CLI::App* command = add_command(parent, "exec", "Run a command on the hosts of an installation");
   command->add_option("command", options->args, "Command, after --")->required()->type_name("COMMAND");

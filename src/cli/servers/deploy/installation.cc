@@ -47,14 +47,14 @@ Result<> print_step_outcome(const Session& session, const deploy::StepResult& ou
   if (outcome.state == State::started) return {};
   std::string line =
       fmt::format("{:<10} {:<12} {}", translate_term("step", std::string(deploy::to_string(outcome.state))),
-                  outcome.host, localize_phrase(outcome.step_name));
+                  outcome.host, localize_message(outcome.step_name));
   if (outcome.elapsed >= 100ms)
     line += fmt::format("  ({:.1f} s)", std::chrono::duration<double>(outcome.elapsed).count());
-  if (const std::string message = localize_phrase(outcome.message); !message.empty()) {
+  if (const std::string message = localize_message(outcome.message); !message.empty()) {
     for (const std::string_view part : split(message, '\n'))
       line += fmt::format("\n           | {}", part);
   }
-  return write_stdout(escape_if_tty(line) + "\n");
+  return write_stdout(escape_control_chars_if_tty(line) + "\n");
 }
 
 // A copy of each deployed package, which is used for new hosts.
@@ -68,7 +68,7 @@ deploy::ProgramRelease deployed_release(const Installation& installation, const 
                                                 {installation.clock, installation.clock.now() + kPackageTimeout});
     if (cached && cached->name == name) return *cached;
   }
-  return deploy::installed_release(name);
+  return deploy::make_installed_release(name);
 }
 
 Result<deploy::ProgramRelease> find_release(const Installation& installation, const std::string& package,
@@ -90,14 +90,14 @@ Result<> cache_package(const Installation& installation, const deploy::ProgramRe
   return write_file(cached, bytes, 0600);
 }
 
-std::string describe_execution_failure(const deploy::ExecutionResult& result, bool undo_on_failure) {
+std::string describe_execution_failure(const deploy::ExecutionResult& result, bool roll_back_on_failure) {
   std::string reason;
   bool undone = false, undo_failed = false;
   for (const deploy::StepResult& outcome : result.step_results) {
     if (outcome.state == State::failed && reason.empty()) {
-      const std::string message = localize_phrase(outcome.message);
+      const std::string message = localize_message(outcome.message);
       reason =
-          tr("{}, {}: {}", outcome.host, localize_phrase(outcome.step_name), message.substr(0, message.find('\n')));
+          tr("{}, {}: {}", outcome.host, localize_message(outcome.step_name), message.substr(0, message.find('\n')));
     }
     undone = undone || outcome.state == State::undone;
     undo_failed = undo_failed || outcome.state == State::undo_failed;
@@ -106,13 +106,13 @@ std::string describe_execution_failure(const deploy::ExecutionResult& result, bo
     return reason +
            tr("\nsome steps could not be undone, see above: fix the problem, then rerun the command to continue");
   if (undone) return reason + tr("\nall steps were undone; packages and users are kept");
-  return reason + (undo_on_failure ? tr("\nno steps had to be undone; rerun the command to continue")
+  return reason + (roll_back_on_failure ? tr("\nno steps had to be undone; rerun the command to continue")
                                    : tr("\nthe finished steps were not undone; rerun the command to continue"));
 }
 
 }  // namespace
 
-deploy::HostPool Installation::make_host_pool() const {
+deploy::HostContext Installation::make_host_context() const {
   return {.topology = topology,
           .connect = [this](const deploy::Host& host) { return deploy::connect_to_host(topology, host); },
           .clock = clock};
@@ -135,7 +135,7 @@ Result<Installation> open_installation(const std::string& topology_file) {
                       .history = records,
                       .node_ids = std::move(node_ids),
                       .node_ids_file = node_ids_file,
-                      .latest_record_text = records.read_latest_record_text()};
+                      .latest_deployment_record = records.read_latest_record_text()};
 }
 
 Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file,
@@ -179,8 +179,8 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation,
   });
   for (deploy::Site& site : topology.sites) {
     const auto error = unreachable.find(site.name);
-    site.skipped = error != unreachable.end() || deploy::is_host_listed(site.name, skipped_sites);
-    if (!site.skipped) continue;
+    site.is_skipped_in_run = error != unreachable.end() || deploy::is_host_listed(site.name, skipped_sites);
+    if (!site.is_skipped_in_run) continue;
     if (error != unreachable.end()) session.add_notice(localize_error(error->second));
     session.add_notice(
         tr("the site {} was skipped; to bring it up to date, run config-center deploy apply when it is available",
@@ -189,7 +189,7 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation,
   return {};
 }
 
-Result<Installation> open_reachable_installation(Session& session, const std::string& topology_file,
+Result<Installation> open_installation_skipping_unreachable(Session& session, const std::string& topology_file,
                                                  const std::vector<std::string>& skipped_sites) {
   TRY(Installation installation, open_installation(topology_file));
   TRYV(skip_unreachable_sites(session, installation, skipped_sites));
@@ -236,7 +236,7 @@ Result<> require_plain_http_policy(const Installation& installation) {
 // Another operation would start the old primary again, and replace the data of the new one by a copy.
 Result<> require_completed_failover(const Installation& installation) {
   TRY(const std::vector<deploy::DeploymentRecord> records, installation.history.list());
-  const std::string promoted = deploy::find_unrecorded_primary(records);
+  const std::string promoted = deploy::find_incomplete_failover_target(records);
   const auto& database = installation.topology.database;
   if (promoted.empty() || !database || database->primary == promoted) return {};
   return fail(Code::conflict,
@@ -251,7 +251,7 @@ Result<> require_no_concurrent_operation(const Installation& installation, const
                                          const deploy::DeploymentRun& run) {
   const deploy::DeploymentHistory& records = installation.history;
   if (records.next_run_number() == run.number &&
-      (!operation.is_full_deployment || records.read_latest_record_text() == installation.latest_record_text))
+      (!operation.is_full_deployment || records.read_latest_record_text() == installation.latest_deployment_record))
     return {};
   return fail(Code::conflict, tr("another operation ran in the meantime: rerun the command"));
 }
@@ -281,8 +281,8 @@ Result<> execute_deploy_operation(Session& session, const Installation& installa
   TRYV(installation.history.save_topology(run.number, operation.topology_yaml));
   TRYV(installation.history.save(record));
   const auto result = deploy::execute_stages(
-      installation.make_host_pool(), deploy::filter_skipped_sites(installation.topology, stages),
-      operation.undo_on_failure, [] { return DeferredSignals::pending_signal() != 0; },
+      installation.make_host_context(), deploy::remove_skipped_site_steps(installation.topology, stages),
+      operation.roll_back_on_failure, [] { return DeferredSignals::pending_signal() != 0; },
       [&](const deploy::StepResult& outcome) {
         // If the output is closed, the running steps are still finished.
         if (!print_step_outcome(session, outcome)) return;
@@ -294,7 +294,7 @@ Result<> execute_deploy_operation(Session& session, const Installation& installa
   TRYV(installation.history.save(record));
   if (!result) return fail(result.error());
   if (result->succeeded && operation.is_full_deployment) TRYV(installation.node_ids.save(installation.node_ids_file));
-  if (!result->succeeded) return fail(Code::conflict, describe_execution_failure(*result, operation.undo_on_failure));
+  if (!result->succeeded) return fail(Code::conflict, describe_execution_failure(*result, operation.roll_back_on_failure));
   if (session.output_format == OutputFormat::table) {
     const double seconds = std::chrono::duration<double>(record.finished_at - record.started_at).count();
     const std::size_t steps = result->step_results.size();
@@ -323,10 +323,10 @@ deploy::Stages build_deployment_stages(const Installation& installation, const d
        .run = run,
        .overwrite_manual_changes = request.overwrite,
        .take_backup = request.create_backup && (other_release || request.backup_to_restore),
-       .retained_backup_runs = records ? deploy::retained_backup_runs(*records) : std::vector<std::uint64_t>(),
+       .retained_backup_run_numbers = records ? deploy::retained_backup_run_numbers(*records) : std::vector<std::uint64_t>(),
        .restore_from = request.backup_to_restore,
        .work_dir = work_dir,
-       .last_restore_run = records ? deploy::last_restore_run(*records) : 0,
+       .last_restore_run_number = records ? deploy::last_restore_run_number(*records) : 0,
        .wait_for_voters = !last || !changes_certificates()});
 }
 
@@ -338,7 +338,7 @@ Result<> require_same_database_primary(const Installation& installation) {
   for (const deploy::DeploymentRecord& record : std::views::reverse(records)) {
     if (record.outcome != "good") continue;
     if (record.operation == "destroy") break;
-    if (record.fingerprint.empty() && record.operation != kMoveDatabaseOperation) continue;
+    if (record.fingerprint.empty() && record.operation != kMoveDatabaseOperationName) continue;
     const Path file = installation.history.topology_path(record.run_number);
     const auto before = deploy::parse_topology(read_file(file).value_or(""), file.string());
     if (!before || !before->database || database->primary == before->database->primary) break;
@@ -372,7 +372,7 @@ Result<> deploy_installation(Session& session, const Installation& installation,
                                 {.name = request.operation_name,
                                  .release_name = release.name,
                                  .topology_yaml = installation.topology_yaml,
-                                 .undo_on_failure = request.undo_on_failure},
+                                 .roll_back_on_failure = request.roll_back_on_failure},
                                 run, stages));
   if (!request.verify) return {};
   return verify_installation(session, installation);
@@ -390,12 +390,12 @@ Result<> print_check_results(Session& session, const std::vector<deploy::CheckRe
   }
   const std::size_t failed = counts[deploy::Verdict::fail];
   TRYV(session.print({{"passed", failed == 0}, {"checks", items}}, [&] {
-    TextTable table(translate_headers({"HOST", "CHECK", "RESULT", "MESSAGE"}));
+    TextTable table(translate_table_headers({"HOST", "CHECK", "RESULT", "MESSAGE"}));
     for (const deploy::CheckResult& finding : results) {
       if (show_passed || finding.verdict != deploy::Verdict::pass)
-        table.add_row({finding.host, localize_phrase(finding.check_name),
+        table.add_row({finding.host, localize_message(finding.check_name),
                        translate_term("check", std::string(deploy::to_string(finding.verdict))),
-                       localize_phrase(finding.message)});
+                       localize_message(finding.message)});
     }
     const std::string rendered = table.row_count() > 0 ? table.render() + "\n" : "";
     return rendered + tr("{} passed, {} warnings, {} failed, {} not tested\n", counts[deploy::Verdict::pass],
@@ -408,8 +408,8 @@ Result<> print_check_results(Session& session, const std::vector<deploy::CheckRe
 Result<std::vector<deploy::StepResult>> dry_run_stages(const Installation& installation, const deploy::Stages& stages) {
   const std::size_t count = installation.topology.hosts.size();
   const WaitIndicator waiting(tr_plural(count, "inspecting {} host", "inspecting {} hosts", count));
-  return deploy::plan_stages(installation.make_host_pool(),
-                             deploy::filter_skipped_sites(installation.topology, stages));
+  return deploy::plan_stages(installation.make_host_context(),
+                             deploy::remove_skipped_site_steps(installation.topology, stages));
 }
 
 Result<> verify_installation(Session& session, const Installation& installation,
@@ -425,7 +425,7 @@ Result<> verify_installation(Session& session, const Installation& installation,
   std::vector<deploy::CheckResult> findings;
   {
     ProgressBar progress(tr("verifying"), probes.size());
-    findings = deploy::run_probes(installation.make_host_pool(), probes, [&] { progress.advance(); });
+    findings = deploy::run_probes(installation.make_host_context(), probes, [&] { progress.advance(); });
   }
   return print_check_results(session, findings, false);
 }

@@ -29,10 +29,10 @@ struct Installation {
   deploy::DeploymentHistory history;
   deploy::NodeIdRegistry node_ids;
   Path node_ids_file;
-  std::string latest_record_text;  // the latest deployment record when the topology was read
+  std::string latest_deployment_record;  // the latest deployment record when the topology was read
   SystemClock clock;
 
-  deploy::HostPool make_host_pool() const;
+  deploy::HostContext make_host_context() const;
 };
 // Opens an installation, and creates missing secrets.
 Result<Installation> open_installation(const std::string& topology_file);
@@ -46,7 +46,7 @@ Result<Installation> copy_with_topology(const Installation& installation, const 
 Result<> skip_unreachable_sites(Session& session, Installation& installation,
                                 const std::vector<std::string>& skipped_sites = {});
 // open_installation() and skip_unreachable_sites(), for a command that changes all hosts.
-Result<Installation> open_reachable_installation(Session& session, const std::string& topology_file,
+Result<Installation> open_installation_skipping_unreachable(Session& session, const std::string& topology_file,
                                                  const std::vector<std::string>& skipped_sites = {});
 
 // Returns a usage error with the first unknown site.
@@ -63,7 +63,7 @@ Result<deploy::ProgramRelease> resolve_program_release(const Installation& insta
 struct DeployOperation {
   std::string name;  // "deploy"
   std::string release_name, topology_yaml;
-  bool undo_on_failure = true;
+  bool roll_back_on_failure = true;
   bool is_full_deployment = true;  // afterwards, the installation matches `topology_yaml` and the release
   std::string lost_host = {};  // a permanently lost host, if any
 };
@@ -73,13 +73,13 @@ Result<> execute_deploy_operation(Session& session, const Installation& installa
                                   const deploy::DeploymentRun& run, const deploy::Stages& stages);
 
 // The operation after which the database is on other hosts, before the nodes use it.
-inline constexpr std::string_view kMoveDatabaseOperation = "move database";
+inline constexpr std::string_view kMoveDatabaseOperationName = "move database";
 
 struct DeploymentRequest {
   std::string operation_name = "deploy";
   std::string release_name;  // a release on the hosts; alternative to `package_path`
   std::string package_path;
-  bool undo_on_failure = true, overwrite = false, verify = true, run_preflight = true;
+  bool roll_back_on_failure = true, overwrite = false, verify = true, run_preflight = true;
   bool create_backup = true;  // back up the nodes' states before a change of the release or the data
   // Restores this backup. Later changes are lost.
   std::optional<deploy::RemoteBackup> backup_to_restore = {};

@@ -25,7 +25,7 @@ struct RandomSecretOptions {
 Result<> make_random_secret(Session& session, const RandomSecretOptions& options) {
   if (auto valid = agent::validate_resource_name(options.name); !valid) return usage_error(std::move(valid).error());
   for (const std::string& key : options.keys)
-    if (auto valid = agent::validate_data_key(key); !valid) return usage_error(std::move(valid).error());
+    if (auto valid = agent::validate_kube_data_key(key); !valid) return usage_error(std::move(valid).error());
   std::map<std::string, std::string> labels;
   for (const std::string& label : options.labels) {
     const std::size_t equals = label.find('=');
@@ -33,7 +33,7 @@ Result<> make_random_secret(Session& session, const RandomSecretOptions& options
     labels[label.substr(0, equals)] = label.substr(equals + 1);
   }
   TRY(agent::KubernetesClient api, agent::KubernetesClient::in_cluster(options.namespace_name));
-  TRY(const std::vector<std::string> added, agent::ensure_random_keys(api, options.name, options.keys, labels));
+  TRY(const std::vector<std::string> added, agent::generate_missing_secret_values(api, options.name, options.keys, labels));
   return session.print({{"secret", options.name}, {"added", boost::json::value_from(added)}}, [&] {
     if (added.empty()) return tr("the Secret {} already has all keys\n", options.name);
     return tr("added to the Secret {}: {}\n", options.name, fmt::format("{}", fmt::join(added, ", ")));

@@ -52,7 +52,7 @@ Result<std::vector<deploy::StepResult>> find_due_steps(const Installation& insta
                                                        const deploy::DeploymentRun& run) {
   deploy::Stages stages = build_housekeeping_stages(installation, options, run);
   if (options.includes_task("updates"))
-    stages.push_back(deploy::make_pending_updates_stage(installation.topology, installation.secrets));
+    stages.push_back(deploy::make_update_check_stage(installation.topology, installation.secrets));
   return find_due_steps(installation, stages);
 }
 
@@ -68,8 +68,8 @@ std::string format_due_steps(const std::vector<deploy::StepResult>& outcomes) {
   std::string text;
   for (const deploy::StepResult& outcome : outcomes) {
     text += fmt::format("{:<10} {:<12} {}\n", translate_term("stage", outcome.stage_name), outcome.host,
-                        localize_phrase(outcome.step_name));
-    const std::string message = localize_phrase(outcome.message);
+                        localize_message(outcome.step_name));
+    const std::string message = localize_message(outcome.message);
     for (const std::string_view line : split(message, '\n'))
       text += fmt::format("           | {}\n", line);
   }
@@ -77,7 +77,7 @@ std::string format_due_steps(const std::vector<deploy::StepResult>& outcomes) {
 }
 
 Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
-  TRY(const Installation installation, open_reachable_installation(session, options.file));
+  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file));
   TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
   if (session.output_format == OutputFormat::table && options.includes_task("databases") &&
       deploy::has_external_database(installation.topology))
@@ -96,7 +96,7 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
   const DeployOperation operation{.name = std::string(kMaintenanceOperation),
                                   .release_name = last.release_name,
                                   .topology_yaml = installation.topology_yaml,
-                                  .undo_on_failure = false,
+                                  .roll_back_on_failure = false,
                                   .is_full_deployment = false};
   TRYV(execute_deploy_operation(session, installation, operation, run, stages));
   if (!options.includes_task("updates")) return {};
@@ -104,9 +104,9 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
   // The updates are known only after the package lists were updated.
   const deploy::DeploymentRun updates{.number = installation.history.next_run_number()};
   TRY(const auto outcomes,
-      find_due_steps(installation, {deploy::make_pending_updates_stage(installation.topology, installation.secrets)}));
+      find_due_steps(installation, {deploy::make_update_check_stage(installation.topology, installation.secrets)}));
   if (!outcomes.empty()) {
-    fmt::print(stderr, "{}", escape_if_tty(format_due_steps(outcomes)));
+    fmt::print(stderr, "{}", escape_control_chars_if_tty(format_due_steps(outcomes)));
     TRYV(session.confirm(
         tr_plural(outcomes.size(), "update packages on {} host; services restart if their packages require it",
                   "update packages on {} hosts, one host at a time; services restart if their packages require it",
@@ -121,13 +121,13 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
 }
 
 Result<> show_maintenance_status(Session& session, const MaintenanceOptions& options) {
-  TRY(const Installation installation, open_reachable_installation(session, options.file));
+  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file));
   TRYV(installation.history.last_successful());
   TRY(const auto records, installation.history.list());
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   TRY(const auto outcomes, find_due_steps(installation, options, run));
   boost::json::array runs;
-  TextTable table(translate_headers({"NUMBER", "STARTED", "WHO", "STEPS", "RESULT"}));
+  TextTable table(translate_table_headers({"NUMBER", "STARTED", "WHO", "STEPS", "RESULT"}));
   for (const deploy::DeploymentRecord& record : records) {
     if (record.operation != kMaintenanceOperation) continue;
     runs.push_back(deployment_to_json(record));
@@ -174,7 +174,7 @@ Result<> write_maintenance_timer(Session& session, const MaintenanceOptions& opt
 
 }  // namespace
 
-void add_maintenance_command(CLI::App& parent, Session& session) {
+void add_deploy_maintenance_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<MaintenanceOptions>();
   CLI::App* group = add_command(parent, "maintenance", "Maintain an installation")->require_subcommand(1);
   group->footer(

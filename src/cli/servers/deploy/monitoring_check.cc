@@ -27,7 +27,7 @@ Result<> check_monitoring(Session& session, const std::string& file) {
   if (findings.empty()) return usage_error(tr("{} has no Prometheus, Alertmanager or Grafana", file));
   TRYV(print_check_results(session, findings, true));
   const auto untested = std::ranges::find(findings, deploy::Verdict::not_tested, &deploy::CheckResult::verdict);
-  if (untested != findings.end()) return fail(Code::not_found, localize_phrase(untested->message));
+  if (untested != findings.end()) return fail(Code::not_found, localize_message(untested->message));
   return {};
 }
 

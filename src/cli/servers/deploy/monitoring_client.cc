@@ -9,9 +9,9 @@
 
 namespace cc::cli {
 
-Result<MonitoringServer> resolve_monitoring_server(const std::string& topology_file, const deploy::Topology& topology,
+Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topology_file, const deploy::Topology& topology,
                                                    const std::string& host, deploy::Port port) {
-  MonitoringServer server{.url = deploy::monitoring_url(topology, host, port)};
+  MonitoringEndpoint server{.url = deploy::monitoring_url(topology, host, port)};
   if (!topology.security.tls.enabled) return server;
   TRY(const deploy::Secrets secrets, load_or_create_secrets(Path(topology_file).parent_path(), topology));
   server.password = secrets.monitoring_password;
@@ -19,13 +19,13 @@ Result<MonitoringServer> resolve_monitoring_server(const std::string& topology_f
   return server;
 }
 
-Result<MonitoringClient> MonitoringClient::make(const Session& session, const MonitoringServer& server) {
-  const std::string& ca_file = session.tls_option.ca_file.empty() ? server.ca_file : session.tls_option.ca_file;
+Result<MonitoringClient> MonitoringClient::make(const Session& session, const MonitoringEndpoint& server) {
+  const std::string& ca_file = session.tls_file_options.ca_file.empty() ? server.ca_file : session.tls_file_options.ca_file;
   TRY(auto client, http::Client::create({.url = server.url, .ca_file = ca_file, .timeout = std::chrono::seconds(10)}));
   return MonitoringClient(std::move(client), server);
 }
 
-MonitoringClient::MonitoringClient(http::Client client, const MonitoringServer& server)
+MonitoringClient::MonitoringClient(http::Client client, const MonitoringEndpoint& server)
     : client_(std::move(client)), url_(server.url) {
   if (!server.password.empty())
     authorization_ = "Basic " + to_base64(fmt::format("{}:{}", deploy::kMonitoringUser, server.password));

@@ -9,24 +9,24 @@
 
 namespace cc::cli {
 
-struct MonitoringServer {
+struct MonitoringEndpoint {
   std::string url;
   std::string password, ca_file;  // empty: no login
 };
 // The server at this host and port of the topology, which was read from `topology_file`.
-Result<MonitoringServer> resolve_monitoring_server(const std::string& topology_file, const deploy::Topology& topology,
+Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topology_file, const deploy::Topology& topology,
                                                    const std::string& host, deploy::Port port);
 
 class MonitoringClient {
  public:
-  static Result<MonitoringClient> make(const Session& session, const MonitoringServer& server);
+  static Result<MonitoringClient> make(const Session& session, const MonitoringEndpoint& server);
 
   // Both return the body. A status other than 200 is an error.
   Result<std::string> get(const std::string& target);
   Result<std::string> post(const std::string& target, std::string json);
 
  private:
-  MonitoringClient(http::Client client, const MonitoringServer& server);
+  MonitoringClient(http::Client client, const MonitoringEndpoint& server);
   Result<std::string> send(http::ClientRequest request);
 
   http::Client client_;

@@ -16,12 +16,12 @@ struct PrometheusQuery {
   std::string file = "topology.yaml", url, expression;
 };
 
-Result<MonitoringServer> resolve_prometheus(const PrometheusQuery& query) {
-  if (!query.url.empty()) return MonitoringServer{.url = query.url};
+Result<MonitoringEndpoint> resolve_prometheus(const PrometheusQuery& query) {
+  if (!query.url.empty()) return MonitoringEndpoint{.url = query.url};
   TRY(const deploy::Topology topology, read_topology_file(query.file));
   if (!topology.prometheus)
     return usage_error(tr("{} has no Prometheus: specify its address with --prometheus", query.file));
-  return resolve_monitoring_server(query.file, topology, topology.prometheus->host, topology.prometheus->port);
+  return resolve_monitoring_endpoint(query.file, topology, topology.prometheus->host, topology.prometheus->port);
 }
 
 std::string string_at_pointer(const boost::json::value& value, std::string_view pointer) {
@@ -45,7 +45,7 @@ std::string format_series(const boost::json::object& labels) {
 }
 
 Result<> query_prometheus(Session& session, const PrometheusQuery& query) {
-  TRY(const MonitoringServer server, resolve_prometheus(query));
+  TRY(const MonitoringEndpoint server, resolve_prometheus(query));
   TRY(MonitoringClient prometheus, MonitoringClient::make(session, server));
   TRY(const std::string body, prometheus.get("/api/v1/query?query=" + percent_encode(query.expression)));
   boost::json::error_code error;
@@ -56,7 +56,7 @@ Result<> query_prometheus(Session& session, const PrometheusQuery& query) {
   if (string_at_pointer(response, "/data/resultType") != "vector")
     return usage_error(tr("the query must return series with one value each, such as up or rate(NAME[5m])"));
   boost::json::array series;
-  TextTable table(translate_headers({"HOST", "SERIES", "VALUE"}));
+  TextTable table(translate_table_headers({"HOST", "SERIES", "VALUE"}));
   for (const boost::json::value& sample : result->get_array()) {
     const boost::json::value* labels = sample.find_pointer("/metric", error);
     if (labels == nullptr || !labels->is_object()) continue;

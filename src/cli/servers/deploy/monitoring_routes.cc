@@ -49,7 +49,7 @@ Result<> show_alert_routes(Session& session, AlertRoutesOptions options) {
   TRY(const std::vector<std::string> receivers,
       deploy::resolve_alert_receivers(path, options.labels, {clock, clock.now() + kAmtoolTimeout}));
   boost::json::array output;
-  TextTable table(translate_headers({"RECEIVER", "NOTIFIED VIA"}));
+  TextTable table(translate_table_headers({"RECEIVER", "NOTIFIED VIA"}));
   for (const std::string& receiver : receivers) {
     TRY(const auto integrations, deploy::count_receiver_integrations(settings, receiver));
     std::vector<std::string> names;

@@ -27,7 +27,7 @@ struct TestAlertOptions {
 
 // The address of Alertmanager, and the name of the installation if it is known.
 struct AlertmanagerTarget {
-  MonitoringServer server;
+  MonitoringEndpoint server;
   std::string installation;
 };
 
@@ -37,7 +37,7 @@ Result<AlertmanagerTarget> resolve_alertmanager(const TestAlertOptions& options)
   if (!topology.alertmanager)
     return usage_error(tr("{} has no Alertmanager: specify its address with --alertmanager", options.file));
   TRY(auto server,
-      resolve_monitoring_server(options.file, topology, topology.alertmanager->host, topology.alertmanager->port));
+      resolve_monitoring_endpoint(options.file, topology, topology.alertmanager->host, topology.alertmanager->port));
   return AlertmanagerTarget{.server = std::move(server), .installation = topology.name};
 }
 
@@ -104,7 +104,7 @@ Result<> send_test_alert(Session& session, const TestAlertOptions& options) {
   TRY(const NotificationCounts before, fetch_notification_counts(alertmanager, integrations));
   const SystemClock clock;
   const deploy::TestAlert alert{.receiver = options.receiver,
-                                .installation = target.installation,
+                                .installation_name = target.installation,
                                 .id = random_id(),
                                 .starts_at = clock.wall_time()};
   TRYV(alertmanager.post("/api/v2/alerts", deploy::to_json(alert)));

@@ -72,7 +72,7 @@ boost::json::object endpoints_to_json(const pg::PlaygroundSpec& site, const pg::
     out["grafana"] = {
         {"url", "http://" + site.endpoint("grafana")}, {"user", "admin"}, {"password_file", secret("grafana-admin")}};
   boost::json::array missing;
-  for (const pg::Program& item : site.programs.missing_programs(true))
+  for (const pg::ExternalProgram& item : site.programs.missing_programs(true))
     missing.push_back({{"program", item.name}, {"package", item.package}});
   out["skipped"] = std::move(missing);
   return out;
@@ -210,7 +210,7 @@ void add_playground_command(CLI::App& parent, Session& session) {
   command->add_flag("--full", options->full_stack,
                     "Also run HAProxy, PostgreSQL, Redis with Sentinels, Prometheus and Alertmanager; exporters and "
                     "Grafana if installed");
-  command->add_flag("--install", options->install_missing, "Install missing programs (apt-get)");
+  command->add_flag("--install", options->install_missing_programs, "Install missing programs (apt-get)");
   command->add_option("--port-base", options->port_base, "First port; default: free ports")
       ->check(in_range(1024, 65000))
       ->type_name("PORT");

@@ -40,7 +40,7 @@ Result<pg::Layout> load_or_create_layout(const PlaygroundOptions& options, const
 
 Result<pg::ProgramInventory> find_or_install_programs(const PlaygroundOptions& options) {
   pg::ProgramInventory programs = pg::find_programs();
-  if (options.install_missing) {
+  if (options.install_missing_programs) {
     const WaitIndicator waiting(tr("installing packages"));
     TRYV(pg::install_missing_programs(programs));
     programs = pg::find_programs();

@@ -14,7 +14,7 @@ struct PlaygroundOptions {
   std::optional<unsigned> node_count;
   std::optional<playground::Port> port_base;
   std::string directory;  // empty: a temporary directory
-  bool full_stack = false, install_missing = false;
+  bool full_stack = false, install_missing_programs = false;
 };
 
 // Finds or installs the programs, and reads or creates the ports and secrets in the directory. Starts nothing.

@@ -23,7 +23,7 @@ Path installation_secrets_dir(const Installation& installation) {
 std::vector<std::string> configured_values(const deploy::Topology& topology, const std::string& setting) {
   std::vector<std::string> values;
   for (const std::string& host : deploy::all_node_hosts(topology)) {
-    const auto settings = deploy::configured_node_settings(deploy::host_topology(topology, host).app, host);
+    const auto settings = deploy::configured_node_settings(deploy::effective_topology(topology, host).app, host);
     if (const auto found = settings.find(setting); found != settings.end()) values.push_back(found->second);
   }
   return values;
@@ -33,7 +33,7 @@ std::vector<std::string> configured_values(const deploy::Topology& topology, con
 Result<std::chrono::milliseconds> token_lifetime(const deploy::Topology& topology,
                                                  const SecretRotationOptions& options) {
   std::chrono::milliseconds max_lifetime{0};
-  if (options.end_sessions) return max_lifetime;
+  if (options.revoke_user_sessions) return max_lifetime;
   const std::string setting = "security.jwt_expiration";
   std::vector<std::string> values = configured_values(topology, setting);
   if (values.size() < deploy::all_node_hosts(topology).size())
@@ -60,7 +60,7 @@ Result<> require_generated_secret(const deploy::Topology& topology, const std::s
 std::vector<std::string> skipped_site_names(const deploy::Topology& topology) {
   std::vector<std::string> names;
   for (const deploy::Site& site : topology.sites)
-    if (site.skipped) names.push_back(site.name);
+    if (site.is_skipped_in_run) names.push_back(site.name);
   return names;
 }
 

@@ -63,9 +63,9 @@ Result<> verify_services(Session& session, const ServicesOptions& options) {
   std::vector<deploy::CheckResult> findings;
   {
     ProgressBar progress(tr("verifying"), probes.size());
-    findings = deploy::run_probes(installation.make_host_pool(), probes, [&] { progress.advance(); });
+    findings = deploy::run_probes(installation.make_host_context(), probes, [&] { progress.advance(); });
   }
-  return print_check_results(session, findings, /*all=*/true);
+  return print_check_results(session, findings, /*show_passed=*/true);
 }
 
 enum class ServiceAction { start, stop, restart, reload };
@@ -77,7 +77,7 @@ Result<> control_services(Session& session, const ServicesOptions& options, Serv
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   const deploy::DesiredState desired{.topology = installation.topology,
                                      .secrets = installation.secrets,
-                                     .release = deploy::installed_release(last.release_name),
+                                     .release = deploy::make_installed_release(last.release_name),
                                      .run = run};
   std::string name = "restart";
   deploy::Stages stages;
@@ -100,7 +100,7 @@ Result<> control_services(Session& session, const ServicesOptions& options, Serv
                                   {.name = name,
                                    .release_name = last.release_name,
                                    .topology_yaml = installation.topology_yaml,
-                                   .undo_on_failure = false,
+                                   .roll_back_on_failure = false,
                                    .is_full_deployment = false},
                                   run, stages);
 }
@@ -113,11 +113,11 @@ Result<> print_service_logs(const ServicesOptions& options) {
     TRY(const ProcessResult finished,
         connection->run(
             deploy::wrap_as_root(deploy::make_host_script(
-                "services", "show_log", {{"unit", service.unit}, {"lines", std::to_string(options.lines)}})),
+                "services", "show_log", {{"unit", service.unit_name}, {"lines", std::to_string(options.lines)}})),
             {installation.clock, installation.clock.now() + 1min}));
     if (!finished.succeeded())
       return fail(Code::unavailable, fmt::format("{}: {}", service.host, trim(finished.stderr_text)));
-    TRYV(write_stdout(escape_if_tty(tr("== {} on {}\n{}", service.unit, service.host, finished.stdout_text))));
+    TRYV(write_stdout(escape_control_chars_if_tty(tr("== {} on {}\n{}", service.unit_name, service.host, finished.stdout_text))));
   }
   return {};
 }
@@ -143,7 +143,7 @@ CLI::App* add_service_subcommand(CLI::App& root, const std::string& name, const 
 
 }  // namespace
 
-void add_service_commands(CLI::App& parent, Session& session) {
+void add_deploy_service_commands(CLI::App& parent, Session& session) {
   auto options = std::make_shared<ServicesOptions>();
   CLI::App* command = add_service_subcommand(
       parent, "verify", "Verify an installation: its services, and publishing, reading and watching configs", *options);

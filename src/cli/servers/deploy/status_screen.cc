@@ -69,7 +69,7 @@ void StatusScreen::print_state_change(std::size_t component_index) const {
   if (status.state == playground::ComponentState::ready)
     line += tr(", port {}, process {}", component.port, status.pid);
   if (status.state == playground::ComponentState::exited)
-    line += tr(", {}; {}", localize_phrase(status.exit_reason.value_or("")), supervisor_.log_path(component).string());
+    line += tr(", {}; {}", localize_message(status.exit_reason.value_or("")), supervisor_.log_path(component).string());
   std::FILE* stream = log_to_stderr_ ? stderr : stdout;
   fmt::print(stream, "{}\n", line);
   std::fflush(stream);
@@ -77,14 +77,14 @@ void StatusScreen::print_state_change(std::size_t component_index) const {
 
 void StatusScreen::draw() {
   last_drawn_at_ = clock_.now();
-  TextTable table(translate_headers({"COMPONENT", "STATE", "PORT", "PID", "RESTARTS", "SINCE", ""}));
+  TextTable table(translate_table_headers({"COMPONENT", "STATE", "PORT", "PID", "RESTARTS", "SINCE", ""}));
   for (std::size_t index = 0; index < last_states_.size(); ++index) {
     const playground::ComponentStatus& status = supervisor_.statuses()[index];
     const playground::Component& component = supervisor_.components()[index];
     table.add_row({component.name, format_process_state(status), std::to_string(component.port),
                    dash_if_zero(status.pid), std::to_string(status.restart_count),
                    format_coarse_duration(last_drawn_at_ - status.state_changed_at),
-                   localize_phrase(status.exit_reason.value_or(""))});
+                   localize_message(status.exit_reason.value_or(""))});
   }
   const std::string text = table.render() + "\n" + footer_;
   const std::size_t width = terminal_width();

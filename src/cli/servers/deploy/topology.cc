@@ -52,9 +52,9 @@ std::vector<ComponentRow> component_rows(const deploy::Topology& topology) {
   rows.push_back({site.empty() ? "app" : site + "observers", app.hosts, {app.port, app.raft_port, app.metrics_port}});
   for (const deploy::ProtocolPort& entry : deploy::protocol_ports(app))
     rows.back().ports.push_back(entry.port);
-  if (const auto& database = topology.database) rows.push_back({"database", server_hosts(*database), {database->port}});
+  if (const auto& database = topology.database) rows.push_back({"database", database_hosts(*database), {database->port}});
   if (const auto& cache = topology.cache) {
-    rows.push_back({"cache", server_hosts(*cache), {cache->port}});
+    rows.push_back({"cache", cache_hosts(*cache), {cache->port}});
     if (!cache->sentinels.empty()) rows.push_back({"sentinel", cache->sentinels, {cache->sentinel_port}});
   }
   auto settings = deploy::configured_node_settings(app, app.hosts.front());
@@ -115,7 +115,7 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
   return session.print(
       {{"name", topology.name}, {"hosts", topology.hosts.size()}, {"components", components}, {"warnings", notes}},
       [&] {
-        TextTable table(translate_headers({"COMPONENT", "HOSTS", "PORTS"}));
+        TextTable table(translate_table_headers({"COMPONENT", "HOSTS", "PORTS"}));
         for (const ComponentRow& row : rows) {
           table.add_row({row.component, format_list(row.hosts), format_list(row.ports)});
         }
@@ -134,7 +134,7 @@ Result<> render_topology(Session& session, const TopologyOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
   TRY(const deploy::Secrets secrets, load_or_create_secrets(Path(options.file).parent_path(), topology));
   boost::json::array output;
-  TextTable table(translate_headers({"HOST", "FILE", "MODE", "OWNER"}));
+  TextTable table(translate_table_headers({"HOST", "FILE", "MODE", "OWNER"}));
   for (const deploy::Host& host : topology.hosts) {
     for (const deploy::RenderedFile& file : deploy::render_host_files(topology, secrets, host)) {
       const Path path = Path(options.directory) / host.name / file.path.substr(1);

@@ -223,7 +223,7 @@ class ProxyChecker {
                                        "audit log see only its own")
                                   : tr("the nodes do not see the address of this machine. Behind a proxy, all clients "
                                        "then have one address for gray releases, limits and the audit log"),
-              .proxy_setting = suggested_setting(ProxyRequirement::client_address),
+              .proxy_setting = suggested_setting(ProxyRequirement::forward_client_ip),
               .advice = tr("let it send X-Forwarded-For, or for TCP the PROXY protocol. Only then add it to "
                            "server.trusted_proxies")};
     }
@@ -233,7 +233,7 @@ class ProxyChecker {
       return {.verdict = Verdict::warning,
               .message = tr("this machine can spoof its address with X-Forwarded-For; that is expected only if "
                             "it is a proxy in server.trusted_proxies"),
-              .proxy_setting = suggested_setting(ProxyRequirement::client_address)};
+              .proxy_setting = suggested_setting(ProxyRequirement::forward_client_ip)};
     }
     if (node_.is_own_address) return make_passed(tr("the nodes see the address of each client"));
     return {.verdict = Verdict::unknown,
@@ -294,7 +294,7 @@ class ProxyChecker {
     return {.verdict = Verdict::failed,
             .message = tr("the proxy rewrites paths, so a publish to an invalid name such as a//b or a/../b "
                           "changes another config"),
-            .proxy_setting = suggested_setting(ProxyRequirement::unchanged_path),
+            .proxy_setting = suggested_setting(ProxyRequirement::preserve_path),
             .node_setting = url_.base_path.empty() || node_.url_is_set ? "" : url_setting(),
             .advice = proxy_ == ProxyType::nginx ? tr("remove the slash after the upstream name")
                       : url_.base_path.empty()
@@ -308,7 +308,7 @@ class ProxyChecker {
     return Finding{.verdict = Verdict::failed,
                    .message = tr("the nodes do not know that clients use HTTPS, so the console's cookie is "
                                  "also sent without TLS"),
-                   .proxy_setting = suggested_setting(ProxyRequirement::scheme),
+                   .proxy_setting = suggested_setting(ProxyRequirement::forward_scheme),
                    .node_setting = url_setting()};
   }
 
@@ -334,8 +334,8 @@ class ProxyChecker {
             .message = tr("Apollo's clients are sent to {}. If nothing responds there, the Java client falls "
                           "back to hard-coded defaults",
                           node_.external_url),
-            .proxy_setting = helps_in_proxy ? suggested_setting(node_.tls != url_.use_tls ? ProxyRequirement::scheme
-                                                                                          : ProxyRequirement::host)
+            .proxy_setting = helps_in_proxy ? suggested_setting(node_.tls != url_.use_tls ? ProxyRequirement::forward_scheme
+                                                                                          : ProxyRequirement::preserve_host)
                                             : "",
             .node_setting = url_setting()};
   }
@@ -370,15 +370,15 @@ class ProxyChecker {
     if (has_arrived && (proxy_ == ProxyType::caddy || proxy_ == ProxyType::envoy || proxy_ == ProxyType::other)) {
       return {.verdict = Verdict::unknown,
               .message = tr("a request of {} is not rejected up front, but the proxy may enforce a limit later",
-                            format_size(size))};
+                            format_byte_size(size))};
     }
-    if (has_arrived) return make_passed(tr("a request of {} is passed on", format_size(size)));
+    if (has_arrived) return make_passed(tr("a request of {} is passed on", format_byte_size(size)));
     if (response->status != 413) return make_inconclusive(http::parse_response_error(*response));
     return {.verdict = Verdict::failed,
             .message = tr("the proxy refuses a request of {}, which the nodes accept for imports and large "
                           "changes",
-                          format_size(size)),
-            .proxy_setting = suggested_setting(ProxyRequirement::body_size)};
+                          format_byte_size(size)),
+            .proxy_setting = suggested_setting(ProxyRequirement::large_body)};
   }
 
   // The first event must arrive before the node sends the last.

@@ -13,12 +13,12 @@ enum class ProxyType : std::uint8_t { none, other, nginx, traefik, caddy, haprox
 std::string_view proxy_name(ProxyType proxy);
 
 enum class ProxyRequirement : std::uint8_t {
-  client_address,
+  forward_client_ip,
   no_forwarded_header,
-  host,
-  scheme,
-  unchanged_path,
-  body_size,
+  preserve_host,
+  forward_scheme,
+  preserve_path,
+  large_body,
   unbuffered_stream,
   long_timeout,
   health_check,

@@ -12,7 +12,7 @@
 namespace cc::cli {
 namespace {
 
-Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
+Result<> run_node_maintenance(Session& session, const NodeSettingsOptions& options) {
   TRY(const node::Settings settings, load_node_settings_without_vault(options));
   const SystemClock clock;
   TRY(node::MaintenanceResult result, node::preview_maintenance(settings, clock.wall_time()));
@@ -21,15 +21,15 @@ Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
     TRY(result, node::run_maintenance(settings, clock.wall_time(), {}));
   }
   boost::json::array removed;
-  std::string text = tr("state: {}, of which {} unused\n", format_size(result.usage_after.total_bytes),
-                        format_size(result.usage_after.free_bytes));
+  std::string text = tr("state: {}, of which {} unused\n", format_byte_size(result.usage_after.total_bytes),
+                        format_byte_size(result.usage_after.free_bytes));
   if (session.dry_run && will_reclaim) text += tr("  unused space will be reclaimed\n");
   for (const node::ObsoleteFile& leftover : result.removed_files) {
     removed.push_back({{"path", leftover.path.string()},
                        {"bytes", leftover.size_bytes},
-                       {"reason", format_message(leftover.reason, ErrorLanguage::english)}});
-    const std::string path = leftover.path.string(), size = format_size(leftover.size_bytes),
-                      reason = localize_phrase(leftover.reason);
+                       {"reason", format_message(leftover.reason, MessageLanguage::english)}});
+    const std::string path = leftover.path.string(), size = format_byte_size(leftover.size_bytes),
+                      reason = localize_message(leftover.reason);
     text += session.dry_run ? tr("would remove {} ({}, {})\n", path, size, reason)
                             : tr("removed {} ({}, {})\n", path, size, reason);
   }
@@ -44,7 +44,7 @@ Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
 }  // namespace
 
 void add_node_maintenance_command(CLI::App& parent, Session& session) {
-  auto options = std::make_shared<NodeOptions>();
+  auto options = std::make_shared<NodeSettingsOptions>();
   CLI::App* command =
       add_command(parent, "maintenance", "Reclaim unused space in the data directory, and remove old copies");
   add_node_options(*command, options);

@@ -8,7 +8,7 @@
 
 namespace cc::cli {
 
-CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
+CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options, const std::string& flag,
                              const std::string& setting, const std::string& description,
                              const std::string& value_name) {
   command
@@ -18,20 +18,20 @@ CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOption
   return command;
 }
 
-void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& options) {
+void add_node_options(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options) {
   command.add_option("--config", options->config_path, "The node's settings file (YAML; or CONFIG_PATH)")
       ->type_name("FILE");
   add_setting_option(command, options, "--data-dir", "data_dir",
                      "The node's data directory; default: from its settings", "DIR");
 }
 
-Result<node::Settings> load_node_settings(const NodeOptions& options) {
+Result<node::Settings> load_node_settings(const NodeSettingsOptions& options) {
   TRY(node::Settings settings, load_node_settings_without_vault(options));
   TRYV(node::decrypt_secrets_with_vault(settings));
   return settings;
 }
 
-Result<node::Settings> load_node_settings_without_vault(const NodeOptions& options) {
+Result<node::Settings> load_node_settings_without_vault(const NodeSettingsOptions& options) {
   auto settings = node::load_settings({.config_path = options.config_path, .flags = options.overrides});
   if (!settings) return usage_error(std::move(settings).error());
   TRYV(node::check_data_directory_version(settings->data_dir));

@@ -61,9 +61,9 @@ Result<> check_settings(Session& session, const std::string& file, const std::ve
   if (auto valid = node::validate_settings(*settings); !valid) return usage_error(std::move(valid).error());
   boost::json::array warnings;
   std::string lines;
-  const auto add = [&](const ErrorValue& warning) {
-    warnings.emplace_back(format_message(warning, ErrorLanguage::english));
-    lines += tr("warning: {}\n", localize_phrase(warning));
+  const auto add = [&](const MessageArg& warning) {
+    warnings.emplace_back(format_message(warning, MessageLanguage::english));
+    lines += tr("warning: {}\n", localize_message(warning));
   };
   for (const Error& warning : node::collect_secret_file_warnings(*settings))
     add(warning);
@@ -71,7 +71,7 @@ Result<> check_settings(Session& session, const std::string& file, const std::ve
   for (const node::ConfiguredCertificate& certificate : certificates)
     if (const auto warning = node::certificate_expiry_warning(certificate, SystemClock().wall_time())) add(*warning);
   if (const auto warning = node::certificate_hostname_warning(*settings, certificates)) add(*warning);
-  for (const ErrorValue& exposure : node::collect_security_warnings(*settings))
+  for (const MessageArg& exposure : node::collect_security_warnings(*settings))
     add(exposure);
   return session.print({{"file", file}, {"valid", true}, {"warnings", warnings}},
                        [&] { return lines + tr("{}: valid\n", settings_display_name(file)); });
@@ -87,11 +87,11 @@ Result<> connect_to_servers(Session& session, const std::string& file) {
   boost::json::array items;
   std::string lines;
   for (const node::BackendCheckResult& server : servers) {
-    items.push_back({{"server", server.name},
+    items.push_back({{"server", server.backend_name},
                      {"primary", server.primary_endpoint},
-                     {"warning", server.warning ? format_message(*server.warning, ErrorLanguage::english) : ""}});
-    lines += tr("ok: a node can write to {} at {}\n", server.name, server.primary_endpoint);
-    if (server.warning) lines += tr("warning: {}\n", localize_phrase(*server.warning));
+                     {"warning", server.warning ? format_message(*server.warning, MessageLanguage::english) : ""}});
+    lines += tr("ok: a node can write to {} at {}\n", server.backend_name, server.primary_endpoint);
+    if (server.warning) lines += tr("warning: {}\n", localize_message(*server.warning));
   }
   return session.print({{"servers", items}}, [&] { return lines; });
 }

@@ -88,8 +88,8 @@ struct VerifyFailure {
   CertificateInfo certificate;
 };
 
-ErrorValue time_or_unknown(std::optional<Timestamp> time) {
-  return time ? ErrorValue(format_timestamp(*time)) : ErrorValue(errors::DistrustUnknownTime{});
+MessageArg time_or_unknown(std::optional<Timestamp> time) {
+  return time ? MessageArg(format_timestamp(*time)) : MessageArg(errors::DistrustUnknownTime{});
 }
 
 // The reason, and the solution: renew the certificate, use the right CA, or correct a clock.
@@ -108,8 +108,8 @@ LocalizedMessage describe_verify_failure(const VerifyFailure& failure, const Cli
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return errors::DistrustOtherName{.names = failure.certificate.alt_names.empty()
-                                                    ? ErrorValue(errors::DistrustNoName{})
-                                                    : ErrorValue(failure.certificate.alt_names),
+                                                    ? MessageArg(errors::DistrustNoName{})
+                                                    : MessageArg(failure.certificate.alt_names),
                                        .host = host};
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
@@ -287,7 +287,7 @@ void Client::Impl::select_token() {
     if (!response) disconnect();
     return response;
   };
-  std::string chosen = options.token_selector(send_request, get_channel_binding());
+  std::string chosen = options.connection_authenticator(send_request, get_channel_binding());
   if (connected()) options.bearer_token = std::move(chosen);
 }
 
@@ -361,7 +361,7 @@ Result<ClientResponse> Client::Impl::send_once(const ClientRequest& request, con
   nothing_received = false;
   if (!connected()) {
     TRYV(connect(SteadyTime::clock::now() + options.timeout));
-    if (options.token_selector) select_token();
+    if (options.connection_authenticator) select_token();
     // The server closed the connection while the token was chosen.
     if (!connected()) TRYV(connect(SteadyTime::clock::now() + options.timeout));
   }
@@ -448,7 +448,7 @@ Result<ClientResponse> Client::send_streaming(const ClientRequest& request, cons
   return impl_->send_with_token_refresh(request, on_chunk);
 }
 
-Result<std::string> Client::exchange_raw(std::string_view raw_request, std::size_t response_bytes) {
+Result<std::string> Client::exchange_raw(std::string_view raw_request, std::size_t max_response_bytes) {
   impl_->disconnect();
   TRYV(impl_->connect(SteadyTime::clock::now() + impl_->options.timeout));
   std::string received;
@@ -457,7 +457,7 @@ Result<std::string> Client::exchange_raw(std::string_view raw_request, std::size
         impl_->run([&](auto done) { asio::async_write(stream, asio::buffer(raw_request), done); });
     if (write_error) return write_error;
     return impl_->run(
-        [&](auto done) { asio::async_read(stream, asio::dynamic_buffer(received, response_bytes), done); });
+        [&](auto done) { asio::async_read(stream, asio::dynamic_buffer(received, max_response_bytes), done); });
   };
   const error_code error = impl_->tls ? exchange(*impl_->tls) : exchange(*impl_->plain);
   impl_->disconnect();

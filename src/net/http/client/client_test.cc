@@ -409,7 +409,7 @@ TEST_F(HttpClient, ChoosesATokenForEachConnectionBeforeItsRequest) {
   std::vector<std::string> channels;
   Client http_client = *Client::create(
       {.url = "http://127.0.0.1:" + std::to_string(port()),
-       .token_selector = [&](const UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
+       .connection_authenticator = [&](const UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
          channels.push_back(channel);
          EXPECT_EQ(send_request({.target = "/hello"})->body, "hello");
          return "token";
@@ -455,7 +455,7 @@ TEST_F(Https, HandlesClientsOfOtherProtocols) {
   plain.send("GET /hello HTTP/1.1\r\nHost: a\r\n\r\n");
   plain.read_to_end();
   RawClient silent(port());
-  advance_until_readable(silent);
+  advance_clock_until_readable(silent);
   EXPECT_TRUE(silent.is_at_eof());
   EXPECT_TRUE(secure().send({.target = "/hello"}));
 }

@@ -51,7 +51,7 @@ Result<> validate_base_path(std::string_view path) {
 }
 
 Result<ServerUrl> parse_server_url(std::string_view text) {
-  const auto invalid_url_error = [text](const ErrorValue& reason) {
+  const auto invalid_url_error = [text](const MessageArg& reason) {
     return fail(errors::ServerUrlInvalid{.url = text, .cause = reason});
   };
   ServerUrl url;

@@ -70,7 +70,7 @@ void AcceptedEncodings::add(std::string_view field_value) {
     const short weight = parse_quality(element.substr(std::min(semicolon + 1, element.size())));
     if (equals_ignore_case(name, "gzip") || equals_ignore_case(name, "x-gzip")) gzip_weight_ = weight;
     if (equals_ignore_case(name, "zstd")) zstd_weight_ = weight;
-    if (equals_ignore_case(name, kDczEncoding)) dcz_weight_ = weight;
+    if (equals_ignore_case(name, kDictionaryZstdEncoding)) dcz_weight_ = weight;
     if (equals_ignore_case(name, "identity")) identity_weight_ = weight;
     if (name == "*") wildcard_weight_ = weight;
   }

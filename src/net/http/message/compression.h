@@ -20,7 +20,7 @@ class AcceptedEncodings {
   // Returns true if gzip is acceptable even if not preferred, which matters for precompressed bodies.
   bool accepts_gzip() const { return (gzip_weight_ >= 0 ? gzip_weight_ : wildcard_weight_) > 0; }
   // Returns true only if the client lists dcz (dictionary.h) explicitly. The wildcard does not count.
-  bool accepts_dcz() const { return dcz_weight_ > 0; }
+  bool accepts_dictionary_zstd() const { return dcz_weight_ > 0; }
 
  private:
   // These are q-values in thousandths, or -1 if the encoding is not listed.

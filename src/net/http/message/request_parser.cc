@@ -126,8 +126,8 @@ void RequestParser::reject(const error_code& error) {
   } else if (error == beast_http::error::bad_version) {
     rejection_ = RequestError{505, errors::HttpVersionNotSupported{}};
   } else {
-    rejection_ = RequestError{400, errors::RequestMalformed{.cause = error ? ErrorValue(error.message())
-                                                                           : ErrorValue(errors::RequestEndsEarly{})}};
+    rejection_ = RequestError{400, errors::RequestMalformed{.cause = error ? MessageArg(error.message())
+                                                                           : MessageArg(errors::RequestEndsEarly{})}};
   }
 }
 

@@ -386,9 +386,9 @@ Response& Response::set_release_body(std::shared_ptr<const Release> release) & {
   return *this;
 }
 
-bool needs_secret_guard(const Request& request, const Response& response) {
+bool needs_secret_response_filter(const Request& request, const Response& response) {
   return request.secret_access_log.has_value() ||
-         (response.config_release() != nullptr && response.config_release()->requires_reveal());
+         (response.body_release() != nullptr && response.body_release()->requires_reveal_permission());
 }
 
 Response& Response::set_body(std::string bytes) & {
@@ -424,7 +424,7 @@ std::string_view Response::body() const {
   return data.owner ? data.view : std::string_view(data.owned);
 }
 
-const Release* Response::config_release() const {
+const Release* Response::body_release() const {
   return payload().release;
 }
 

@@ -63,7 +63,7 @@ class Request {
   std::string request_id;  // The client's X-Request-Id if it is valid, and otherwise a generated ID.
   bool keep_alive = true;
   bool from_trusted_proxy = false;  // If true, its Forwarded and X-Forwarded-* headers are honored.
-  bool has_proxy_header = false;  // The connection started with a PROXY protocol header.
+  bool uses_proxy_protocol = false;  // The connection started with a PROXY protocol header.
   // The best response encoding that the client accepts.
   ContentEncoding preferred_encoding =
       ContentEncoding::identity;
@@ -73,7 +73,7 @@ class Request {
   const ExternalUrl* configured_external_url =
       nullptr;
 
-  // The handler records its accesses to secrets here, for Server::Options::secret_guard. Empty if there were none.
+  // The handler records its accesses to secrets here, for Server::Options::secret_response_filter. Empty if there were none.
   mutable std::any secret_access_log;
 
   // The percent-decoded values of the route's {…} parameters, in order. The router sets this and `route_pattern`.
@@ -187,7 +187,7 @@ class Response {
 
   std::string_view body() const;
   std::uint64_t owned_body_size() const;  // Returns the body's memory in bytes, or 0 while others share it.
-  const Release* config_release() const;  // Returns the release from set_release_body(), or null.
+  const Release* body_release() const;  // Returns the release from set_release_body(), or null.
   const std::string& header_lines() const;  // Returns all headers as "Name: value\r\n" lines.
   std::string_view header(std::string_view name) const;
   const std::function<Task<>(StreamWriter&)>& body_producer() const;
@@ -200,8 +200,8 @@ class Response {
   std::unique_ptr<Payload> payload_;  // Null until a header or body is set.
 };
 
-// Returns true if the handler recorded an access to a secret, or the body is a release that requires_reveal().
-bool needs_secret_guard(const Request& request, const Response& response);
+// Returns true if the handler recorded an access to a secret, or the body is a release that requires_reveal_permission().
+bool needs_secret_response_filter(const Request& request, const Response& response);
 
 unsigned to_http_status(Code code) noexcept;  // Note that conflict is 412, while already_exists is 409.
 Code status_to_error_code(unsigned status) noexcept;

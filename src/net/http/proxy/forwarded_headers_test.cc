@@ -26,7 +26,7 @@ TEST(ProxyTimeout, EndsAWaitEarlyEnoughForTheWayBack) {
   const auto allowed = [](std::string_view announced) {
     Request request;
     request.add_header("X-Envoy-Expected-Rq-Timeout-Ms", announced);
-    return proxy_long_poll_limit(request).value_or(std::chrono::milliseconds(-1)).count();
+    return proxy_long_poll_timeout(request).value_or(std::chrono::milliseconds(-1)).count();
   };
   EXPECT_EQ(allowed("15000"), 13'000);
   EXPECT_EQ(allowed("1000"), 500);

@@ -11,7 +11,7 @@ bool has_forwarded_header(const Request& request) {
   return !request.header("X-Forwarded-For").empty() || !request.header("Forwarded").empty();
 }
 
-std::optional<std::chrono::milliseconds> proxy_long_poll_limit(const Request& request) {
+std::optional<std::chrono::milliseconds> proxy_long_poll_timeout(const Request& request) {
   using std::chrono::milliseconds;
   constexpr std::uint64_t kDay = 86'400'000;
   constexpr milliseconds kMargin{2000};  // for the way back, also on a busy machine

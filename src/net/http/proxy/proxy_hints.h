@@ -13,6 +13,6 @@ bool has_forwarded_header(const Request& request);
 
 // Returns how long a long poll may last and still beat the timeout that Envoy announces in
 // x-envoy-expected-rq-timeout-ms, or nullopt if there is none. By forging it, a client can only shorten its own wait.
-std::optional<std::chrono::milliseconds> proxy_long_poll_limit(const Request& request);
+std::optional<std::chrono::milliseconds> proxy_long_poll_timeout(const Request& request);
 
 }  // namespace cc::http

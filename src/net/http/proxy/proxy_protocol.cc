@@ -75,7 +75,7 @@ ProxyHeader parse_proxy_header(std::string_view input) {
                                                                                                 : ParseStatus::none};
 }
 
-bool is_proxy_header(std::string_view line) {
+bool is_proxy_protocol_header(std::string_view line) {
   // the two empty lines of the signature were already skipped
   return line.starts_with(kV1Prefix) || line.starts_with('\0');
 }

@@ -24,6 +24,6 @@ struct ProxyHeader {
 ProxyHeader parse_proxy_header(std::string_view input);
 
 // Returns true if an invalid request looks like a PROXY header. Leading empty lines must already have been skipped.
-bool is_proxy_header(std::string_view line);
+bool is_proxy_protocol_header(std::string_view line);
 
 }  // namespace cc::http

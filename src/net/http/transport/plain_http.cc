@@ -30,11 +30,11 @@ Result<> validate_plain_http_allowlist(std::string_view allowlist) {
   return {};
 }
 
-Result<> allow_plain_http(TlsContext& tls, std::string_view allowlist) {
+Result<> allow_plain_http(TlsContext& tls, std::string_view ip_allowlist) {
   TlsContext::Impl& impl = tls.impl();
-  impl.allow_all_plain_http = trim(allowlist) == kAllowAll;
+  impl.allow_all_plain_http = trim(ip_allowlist) == kAllowAll;
   if (!impl.allow_all_plain_http) {
-    TRY(impl.plain_http_allowlist, parse_ip_list(allowlist));
+    TRY(impl.plain_http_allowlist, parse_ip_list(ip_allowlist));
   }
   return {};
 }

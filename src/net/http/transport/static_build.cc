@@ -11,7 +11,7 @@
 
 namespace cc::http {
 
-void prepare_static_binary() {
+void disable_dynamic_module_loading() {
   ::__nss_configure_lookup("hosts", "files dns");
   ::__nss_configure_lookup("passwd", "files");
   ::__nss_configure_lookup("group", "files");

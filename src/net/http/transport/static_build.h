@@ -7,7 +7,7 @@ namespace cc::http {
 
 // Call this first in main(). It restricts host and user lookups to files and DNS, and makes OpenSSL ignore its
 // configuration file. The system's settings could otherwise load shared libraries incompatible with this binary.
-void prepare_static_binary();
+void disable_dynamic_module_loading();
 
 // Returns the path of the system's CA bundle, or `fallback_path` if there is none. Returns "" if OpenSSL's defaults
 // already locate one.

@@ -65,7 +65,7 @@ int select_alpn_protocol(SSL* session, const unsigned char** out, unsigned char*
 }
 
 std::vector<std::string> local_host_names() {
-  LocalAddresses addresses = list_local_addresses();
+  LocalIpAddresses addresses = list_local_ip_addresses();
   std::vector<std::string> hosts{local_host_name(), "localhost"};
   hosts.insert(hosts.end(), addresses.loopback.begin(), addresses.loopback.end());
   hosts.insert(hosts.end(), addresses.non_loopback.begin(), addresses.non_loopback.end());
@@ -114,7 +114,7 @@ Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
 
 }  // namespace
 
-ssl_st* TlsContext::Impl::create_session(int socket_fd, bool use_http2) {
+ssl_st* TlsContext::Impl::create_ssl(int socket_fd, bool use_http2) {
   std::shared_ptr<SSL_CTX> context;
   {
     const MutexLock lock(mutex);
@@ -154,9 +154,9 @@ Result<> TlsContext::reload() {
   TRY(auto created, make_context(*impl_));
   const MutexLock lock(impl_->mutex);
   auto result =
-      validate_renewal_period(certificate_expiry(impl_->ssl_context.get()), created.get(), SystemClock().wall_time());
+      check_renewed_certificate_dates(certificate_expiry(impl_->ssl_context.get()), created.get(), SystemClock().wall_time());
   if (const auto current = certificate_info(impl_->ssl_context.get()); result && current)
-    result = validate_renewal_names(*current, *certificate_info(created.get()), local_host_names());
+    result = check_renewed_certificate_names(*current, *certificate_info(created.get()), local_host_names());
   if (!result) return fail(std::move(result).error().with_context(impl_->certificate_file));
   impl_->ssl_context = std::move(created);
   return {};

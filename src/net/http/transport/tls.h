@@ -21,7 +21,7 @@ inline constexpr const char* kTls12Ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
 struct TlsContext::Impl {
   // Creates a server session that offers either HTTP/2 or HTTP/1.1 through ALPN, or returns null if out of memory. The
   // caller owns the session, and the socket must outlive it. Thread-safe.
-  ssl_st* create_session(int socket_fd, bool use_http2 = false);
+  ssl_st* create_ssl(int socket_fd, bool use_http2 = false);
 
   // Returns true if this client may use plain HTTP on the TLS port (plain_http.h).
   bool allows_plain_http(const asio::ip::address& client_ip) const;

@@ -31,7 +31,7 @@ void Transport::SessionDeleter::operator()(ssl_st* session) const noexcept {
 
 Transport::Transport(Socket socket, TlsContext* tls, bool use_http2)
     : socket_(std::move(socket)),
-      ssl_(tls != nullptr ? tls->impl().create_session(socket_.native_handle(), use_http2) : nullptr),
+      ssl_(tls != nullptr ? tls->impl().create_ssl(socket_.native_handle(), use_http2) : nullptr),
       tls_(tls) {
   if (tls != nullptr && !ssl_) close();  // never fall back to plain HTTP
 }
@@ -156,11 +156,11 @@ void Transport::shutdown() noexcept {
   ::shutdown(socket_.native_handle(), SHUT_WR);
 }
 
-void Transport::move_to(asio::io_context& context) noexcept {
+void Transport::rebind_to(asio::io_context& io_context) noexcept {
   boost::system::error_code error;
   const auto protocol = socket_.local_endpoint(error).protocol();
   const int descriptor = socket_.release(error);
-  socket_ = Socket(context);
+  socket_ = Socket(io_context);
   if (error) return;
   socket_.assign(protocol, descriptor, error);
   if (error) ::close(descriptor);

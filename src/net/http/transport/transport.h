@@ -43,9 +43,9 @@ class Transport {
   bool has_buffered_input() const;
   void shutdown() noexcept;  // Closes only the sending side.
   void close() noexcept;
-  // Rebinds the socket to `context`, or closes it on failure. Call it on the current context's thread, with no
+  // Rebinds the socket to `io_context`, or closes it on failure. Call it on the current context's thread, with no
   // asynchronous wait pending.
-  void move_to(asio::io_context& context) noexcept;
+  void rebind_to(asio::io_context& io_context) noexcept;
 
   bool is_tls() const { return ssl_ != nullptr; }
   // After handshake(), returns true if the client used plain HTTP on a TLS port without being allowed to.

@@ -30,7 +30,7 @@ double sum_series(std::string_view metrics, std::string_view name, std::string_v
 std::string to_json(const TestAlert& alert) {
   boost::json::object labels{
       {"alertname", kTestAlertName}, {"severity", "none"}, {"receiver", alert.receiver}, {"test", alert.id}};
-  if (!alert.installation.empty()) labels["installation"] = alert.installation;
+  if (!alert.installation_name.empty()) labels["installation"] = alert.installation_name;
   const boost::json::object annotations{
       {"summary", fmt::format("Test: alerts reach {}", alert.receiver)},
       {"description", "This is a test by config-center deploy monitoring test-alert. No action is needed."}};

@@ -15,7 +15,7 @@ namespace cc::deploy {
 inline constexpr std::string_view kTestAlertName = "ConfigCenterTest";
 
 struct TestAlert {
-  std::string receiver, installation;
+  std::string receiver, installation_name;
   std::string id;  // unique, so that Alertmanager does not group or skip it
   Timestamp starts_at;
 };

@@ -15,7 +15,7 @@ using testing::Pair;
 TEST(TestAlert, NamesItsReceiverAndEndsAutomatically) {
   const ManualClock clock;
   const auto posted = boost::json::parse(
-      to_json(TestAlert{.receiver = "chat", .installation = "shop", .id = "one", .starts_at = clock.wall_time()}));
+      to_json(TestAlert{.receiver = "chat", .installation_name = "shop", .id = "one", .starts_at = clock.wall_time()}));
   const auto& alert = posted.at(0);
   EXPECT_EQ(alert.at("labels"), (boost::json::value{{"alertname", "ConfigCenterTest"},
                                                     {"severity", "none"},

@@ -70,7 +70,7 @@ std::string connection_script(const ExternalServer& server) {
 std::string login_files(const ExternalServer& server, const LocalFileContents& local_files) {
   NodeSettings settings = server.settings;
   std::string lines;
-  for (const NodeFile& file : extract_setting_files(settings, local_files, "./"))
+  for (const NodeSettingFile& file : extract_setting_files(settings, local_files, "./"))
     lines += fmt::format("{} {}\n", file.name, to_base64(file.content));
   boost::json::object yaml;
   for (const auto& [name, value] : settings)
@@ -93,9 +93,9 @@ CheckResult to_check_result(const Host& host, const LocalizedMessage& check, con
     result.message = run.error();
     return result;
   }
-  result.message = parse_script_output(trim(run->stdout_text).empty() ? run->stderr_text : run->stdout_text);
+  result.message = script_output_to_message(trim(run->stdout_text).empty() ? run->stderr_text : run->stdout_text);
   if (run->exit_code != kExitNotTestable)
-    result.verdict = run->succeeded() ? Verdict::pass : run->exit_code == kExitWarning ? Verdict::warn : Verdict::fail;
+    result.verdict = run->succeeded() ? Verdict::pass : run->exit_code == kExitProbeWarning ? Verdict::warn : Verdict::fail;
   return result;
 }
 
@@ -109,7 +109,7 @@ bool can_test_locally(const ExternalServer& server) {
          std::ranges::all_of(filter_absolute_path_settings(server.settings), is_readable);
 }
 
-CheckResult test_login_locally(const HostPool& hosts, const Host& host, const ExternalServer& server,
+CheckResult test_login_locally(const HostContext& hosts, const Host& host, const ExternalServer& server,
                                const LocalFileContents& local_files, const Path& program) {
   CheckResult untested{.host = host.name,
                        .check_name = login_step_name(server),
@@ -132,9 +132,9 @@ CheckResult test_login_locally(const HostPool& hosts, const Host& host, const Ex
 
 }  // namespace
 
-std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Host& host,
+std::vector<CheckResult> check_external_servers(const HostContext& hosts, const Host& host,
                                                 const LocalFileContents& local_files, const Path& local_binary) {
-  const Topology host_view = host_topology(hosts.topology, host.name);
+  const Topology host_view = effective_topology(hosts.topology, host.name);
   if (!is_host_listed(host.name, host_view.app.hosts)) return {};
   const auto connection = hosts.connect(host);
   const auto check = [&](const LocalizedMessage& name, const std::string& script) {
@@ -156,11 +156,11 @@ std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Hos
   return results;
 }
 
-Stage make_external_servers_stage(const Topology& topology, const LocalFileContents& local_files,
-                                  const std::string& program) {
+Stage make_external_server_check_stage(const Topology& topology, const LocalFileContents& local_files,
+                                  const std::string& binary_path) {
   Stage stage{.name = "external"};
   for (const std::string& host : all_node_hosts(topology)) {
-    const Topology host_view = host_topology(topology, host);
+    const Topology host_view = effective_topology(topology, host);
     const auto add = [&](LocalizedMessage name, std::string_view check, std::string_view action,
                          const ShellVariables& variables) {
       stage.steps.push_back({.host = host,
@@ -173,12 +173,12 @@ Stage make_external_servers_stage(const Topology& topology, const LocalFileConte
       add(errors::StepFile{.path = file}, "check_node_file_current", "adopt_node_file",
           {{"file", file},
            {"checksum_file", fmt::format("{}/external/{}", kDeployStateDir, setting)},
-           {"start_record", fmt::format("{}/started/{}", kDeployStateDir, kNodeUnit)}});
+           {"start_record", fmt::format("{}/started/{}", kDeployStateDir, kNodeUnitName)}});
     }
     for (const ExternalServer& server : list_external_servers(host_view, host)) {
       const std::string files = login_files(server, local_files);
       add(login_step_name(server), "check_login_tested", "test_login",
-          {{"program", program},
+          {{"program", binary_path},
            {"files", files},
            {"checksum_file", fmt::format("{}/external/{}", kDeployStateDir, server.name)},
            {"checksum", sha256_hex(files)}});
@@ -190,7 +190,7 @@ Stage make_external_servers_stage(const Topology& topology, const LocalFileConte
 std::vector<HostProbe> make_external_server_probes(const Topology& topology, const LocalFileContents& local_files) {
   std::vector<HostProbe> probes;
   for (const std::string& host : all_node_hosts(topology)) {
-    for (const ExternalServer& server : list_external_servers(host_topology(topology, host), host))
+    for (const ExternalServer& server : list_external_servers(effective_topology(topology, host), host))
       probes.push_back(
           {.host = host, .name = login_step_name(server), .script = login_script(server, local_files, kBinaryPath)});
   }

@@ -31,7 +31,7 @@ struct KernelSetting {
 std::vector<KernelSetting> required_kernel_settings(const Topology& topology, const Host& host) {
   std::vector<KernelSetting> settings{{"net.core.somaxconn", 4096, errors::KernelBacklogReason{}},
                                       {"fs.file-max", 500'000, errors::KernelFilesReason{}}};
-  if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache)))
+  if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache)))
     settings.push_back({"vm.overcommit_memory", 1, errors::KernelOvercommitReason{}});
   return settings;
 }
@@ -54,7 +54,7 @@ class HostChecker {
   }
 
  private:
-  void report(ErrorValue check, Verdict verdict, ErrorValue message) {
+  void report(MessageArg check, Verdict verdict, MessageArg message) {
     results_.push_back(
         {.host = host_.name, .check_name = std::move(check), .verdict = verdict, .message = std::move(message)});
   }
@@ -83,7 +83,7 @@ class HostChecker {
     check_minimum(errors::CheckDiskBandwidth{}, facts_.disk_mb_per_second, disk.mb_per_second, "MB/s");
   }
 
-  void check_version(ErrorValue check, const VersionRange& required, const std::string& found) {
+  void check_version(MessageArg check, const VersionRange& required, const std::string& found) {
     if (required.is_unconstrained()) return;
     if (found.empty()) return report(std::move(check), Verdict::not_tested, errors::FoundUnknown{});
     report(std::move(check), required.contains(found) ? Verdict::pass : Verdict::fail,
@@ -95,7 +95,7 @@ class HostChecker {
     if (!os.name.empty()) {
       report(errors::CheckOs{}, os.name == facts_.os ? Verdict::pass : Verdict::fail,
              errors::FoundAndRequired{
-                 .found = facts_.os.empty() ? ErrorValue(errors::FoundUnknown{}) : ErrorValue(facts_.os),
+                 .found = facts_.os.empty() ? MessageArg(errors::FoundUnknown{}) : MessageArg(facts_.os),
                  .required = os.name});
     }
     check_version(errors::CheckOsVersion{}, os.version, facts_.os_version);
@@ -113,10 +113,10 @@ class HostChecker {
   void check_package(const std::string& name, const VersionRange& version) {
     const auto installed = facts_.installed_packages.find(name);
     const auto offered = facts_.available_packages.find(name);
-    const auto with_required = [&](const ErrorValue& found) {
+    const auto with_required = [&](const MessageArg& found) {
       return version.is_unconstrained()
                  ? found
-                 : ErrorValue(errors::FoundAndRequired{.found = found, .required = version.to_string()});
+                 : MessageArg(errors::FoundAndRequired{.found = found, .required = version.to_string()});
     };
     if (installed != facts_.installed_packages.end()) {
       report(name, version.contains(installed->second) ? Verdict::pass : Verdict::fail,
@@ -246,7 +246,7 @@ std::string make_repair_script(const Topology& topology, const Host& host, const
   return script;
 }
 
-std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const HostFacts& facts) {
+std::vector<CheckResult> check_host_requirements(const Topology& topology, const Host& host, const HostFacts& facts) {
   return HostChecker(topology, host, facts).run();
 }
 

@@ -16,13 +16,13 @@ std::string_view to_string(Verdict verdict) noexcept;
 
 struct CheckResult {
   std::string host;
-  ErrorValue check_name = "";  // "memory", "port 8848", …
+  MessageArg check_name = "";  // "memory", "port 8848", …
   Verdict verdict = Verdict::pass;
-  ErrorValue message = "";  // what was found, what is required, what to do
+  MessageArg message = "";  // what was found, what is required, what to do
 };
 
 // Checks one host. Values that could not be collected are reported as not tested.
-std::vector<CheckResult> check_host(const Topology& topology, const Host& host, const HostFacts& facts);
+std::vector<CheckResult> check_host_requirements(const Topology& topology, const Host& host, const HostFacts& facts);
 
 // Returns a root script that fixes the problems that are safe to fix, or "" if there are none. It writes kernel
 // settings to a separate file, and has systemd synchronize the clock if no other service does.

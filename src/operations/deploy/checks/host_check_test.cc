@@ -46,13 +46,13 @@ done=yes
 
 class HostCheckTest : public testing::Test {
  protected:
-  CheckResult find(const ErrorValue& check) {
-    const auto findings = check_host(topology, topology.hosts[0], facts);
+  CheckResult find(const MessageArg& check) {
+    const auto findings = check_host_requirements(topology, topology.hosts[0], facts);
     const auto at = std::ranges::find(findings, english_message(check),
                                       [](const CheckResult& entry) { return to_english(entry.check_name); });
     return at == findings.end() ? CheckResult{.host = {}, .check_name = "nothing was told"} : *at;
   }
-  Verdict verdict(const ErrorValue& check) { return find(check).verdict; }
+  Verdict verdict(const MessageArg& check) { return find(check).verdict; }
 
   Topology topology = parse_topology(R"(name: shop
 hosts: {a: {address: 10.0.0.1}, b: {address: 10.0.0.2}, c: {address: 10.0.0.3}}

@@ -44,12 +44,12 @@ std::string bandwidth_script(const Host& to, Port port) {
 
 // The hosts that connect to a port of `host`.
 std::vector<std::string> port_clients(const Topology& topology, const Host& host, const PortAssignment& port) {
-  const Topology host_view = host_topology(topology, host.name);
+  const Topology host_view = effective_topology(topology, host.name);
   const std::string& yaml_path = port.yaml_path;
   const std::vector<std::string> none;
   const std::vector<std::string>& nodes = host_view.app.hosts;
-  const std::vector<std::string> databases = topology.database ? server_hosts(*topology.database) : none;
-  const std::vector<std::string> caches = topology.cache ? server_hosts(*topology.cache) : none;
+  const std::vector<std::string> databases = topology.database ? database_hosts(*topology.database) : none;
+  const std::vector<std::string> caches = topology.cache ? cache_hosts(*topology.cache) : none;
   const std::vector<std::string>& sentinels = topology.cache ? topology.cache->sentinels : none;
   const std::vector<std::string>& balancers = host_view.load_balancer ? host_view.load_balancer->hosts : none;
   const auto merge_unique = [](std::initializer_list<std::vector<std::string>> lists) {
@@ -89,7 +89,7 @@ std::vector<std::vector<std::pair<std::string, std::string>>> round_robin_pairs(
 
 class NetworkProber {
  public:
-  NetworkProber(const HostPool& hosts, const std::map<std::string, HostFacts>& facts) : hosts_(hosts) {
+  NetworkProber(const HostContext& hosts, const std::map<std::string, HostFacts>& facts) : hosts_(hosts) {
     for (const auto& [name, found] : facts) {
       if (!found.has_root_access) continue;
       network_.tested_hosts.insert(name);
@@ -161,7 +161,7 @@ class NetworkProber {
     network_.bandwidth_mbps[{from, to}] = network_.bandwidth_mbps[{to, from}] = static_cast<double>(*bytes) * 8 / 1e6;
   }
 
-  const HostPool& hosts_;
+  const HostContext& hosts_;
   const std::string run_id_ = random_id();
   std::vector<std::string> host_names_;
   std::map<std::string, std::vector<Port>> free_ports_;
@@ -185,13 +185,13 @@ std::vector<RequiredConnection> required_connections(const Topology& topology) {
   return connections;
 }
 
-NetworkMeasurements measure_network(const HostPool& hosts, const std::map<std::string, HostFacts>& facts) {
+NetworkMeasurements measure_network(const HostContext& hosts, const std::map<std::string, HostFacts>& facts) {
   return NetworkProber(hosts, facts).run();
 }
 
 std::vector<CheckResult> check_network(const Topology& topology, const Host& host, const NetworkMeasurements& network) {
   std::vector<CheckResult> results;
-  const auto report = [&](ErrorValue check, Verdict verdict, ErrorValue message) {
+  const auto report = [&](MessageArg check, Verdict verdict, MessageArg message) {
     results.push_back(
         {.host = host.name, .check_name = std::move(check), .verdict = verdict, .message = std::move(message)});
   };

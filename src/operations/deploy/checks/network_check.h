@@ -20,7 +20,7 @@ namespace cc::deploy {
 struct RequiredConnection {
   std::string source_host, target_host;
   Port port = 0;
-  ErrorValue service_name;  // "the node's Raft"
+  MessageArg service_name;  // "the node's Raft"
 };
 std::vector<RequiredConnection> required_connections(const Topology& topology);
 
@@ -31,7 +31,7 @@ struct NetworkMeasurements {
 };
 
 // Measures the network between the hosts in `facts`, and skips the others. Blocks for about a second for each host.
-NetworkMeasurements measure_network(const HostPool& hosts, const std::map<std::string, HostFacts>& facts);
+NetworkMeasurements measure_network(const HostContext& hosts, const std::map<std::string, HostFacts>& facts);
 
 // Checks the connections from one host.
 std::vector<CheckResult> check_network(const Topology& topology, const Host& host, const NetworkMeasurements& network);

@@ -22,7 +22,7 @@ namespace {
 
 using testing::HasSubstr;
 
-CheckResult find(const std::vector<CheckResult>& findings, const ErrorValue& check) {
+CheckResult find(const std::vector<CheckResult>& findings, const MessageArg& check) {
   const auto at = std::ranges::find(findings, english_message(check),
                                     [](const CheckResult& entry) { return to_english(entry.check_name); });
   return at == findings.end() ? CheckResult{.host = {}, .check_name = "nothing was told"} : *at;

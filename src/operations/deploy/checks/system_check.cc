@@ -43,13 +43,13 @@ class SystemChecker {
     report(errors::CheckSystem{}, Verdict::pass, errors::FoundDebian{.version = facts_.os_version});
     if (is_host_listed(host_.name, all_node_hosts(topology_)) && !release.architecture.empty()) check_binary(release);
     if (topology_.packages_dir.empty()) check_package_sources();
-    if (topology_.database && is_host_listed(host_.name, server_hosts(*topology_.database))) check_database();
-    if (topology_.cache && is_host_listed(host_.name, server_hosts(*topology_.cache))) check_cache();
+    if (topology_.database && is_host_listed(host_.name, database_hosts(*topology_.database))) check_database();
+    if (topology_.cache && is_host_listed(host_.name, cache_hosts(*topology_.cache))) check_cache();
     return std::move(results_);
   }
 
  private:
-  void report(ErrorValue check, Verdict verdict, ErrorValue message) {
+  void report(MessageArg check, Verdict verdict, MessageArg message) {
     results_.push_back(
         {.host = host_.name, .check_name = std::move(check), .verdict = verdict, .message = std::move(message)});
   }
@@ -117,7 +117,7 @@ class SystemChecker {
   // With Sentinels, each server that runs may be the primary.
   std::vector<std::string> possible_primaries() const {
     const CacheSpec& cache = *topology_.cache;
-    std::vector<std::string> hosts = server_hosts(cache);
+    std::vector<std::string> hosts = cache_hosts(cache);
     std::erase_if(hosts, [&](const std::string& host) {
       return !facts_by_host_.contains(host) || !facts_by_host_.at(host).is_redis_running;
     });
@@ -146,7 +146,7 @@ class SystemChecker {
 
 }  // namespace
 
-std::vector<CheckResult> check_system(const Topology& topology, const Host& host,
+std::vector<CheckResult> check_os_compatibility(const Topology& topology, const Host& host,
                                       const std::map<std::string, HostFacts>& facts, const ProgramRelease& release) {
   if (!facts.contains(host.name)) return {};
   return SystemChecker(topology, host, facts).run(release);

@@ -23,8 +23,8 @@ class SystemCheckTest : public testing::Test {
         .value();
   }
 
-  CheckResult find(const std::string& host, const ErrorValue& check) const {
-    const auto findings = check_system(topology, topology.host(host), facts, release);
+  CheckResult find(const std::string& host, const MessageArg& check) const {
+    const auto findings = check_os_compatibility(topology, topology.host(host), facts, release);
     const auto at = std::ranges::find(findings, english_message(check),
                                       [](const CheckResult& entry) { return to_english(entry.check_name); });
     return at == findings.end() ? CheckResult{.verdict = Verdict::not_tested, .message = "no result"} : *at;
@@ -40,7 +40,7 @@ components:
                                      "topology.yaml")
                           .value();
   std::map<std::string, HostFacts> facts{{"a", debian("12")}, {"b", debian("12")}, {"c", debian("13")}};
-  ProgramRelease release{.dependencies = "adduser, libc6 (>= 2.36), libssl3", .architecture = "amd64"};
+  ProgramRelease release{.package_depends = "adduser, libc6 (>= 2.36), libssl3", .architecture = "amd64"};
 };
 
 TEST_F(SystemCheckTest, AcceptsOnlyDebian12And13) {
@@ -55,7 +55,7 @@ TEST_F(SystemCheckTest, AcceptsOnlyDebian12And13) {
 TEST_F(SystemCheckTest, RefusesAPackageThatTheHostCannotRun) {
   EXPECT_EQ(find("a", errors::CheckOwnPackage{}).verdict, Verdict::pass);
   EXPECT_EQ(find("c", errors::CheckOwnPackage{}).verdict, Verdict::pass);
-  release.dependencies = "libc6 (>= 2.41)";
+  release.package_depends = "libc6 (>= 2.41)";
   EXPECT_THAT(to_english(find("a", errors::CheckOwnPackage{}).message), HasReason("found_old_libc", {{"debian", 12}}));
   EXPECT_EQ(find("c", errors::CheckOwnPackage{}).verdict, Verdict::pass);
   release.architecture = "arm64";

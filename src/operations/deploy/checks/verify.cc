@@ -34,9 +34,9 @@ constexpr auto kProbeTimeout = 3min;  // for one component
 
 HostProbe service_probe(const SystemdService& service) {
   return {.host = service.host,
-          .name = errors::StepService{.unit = service.unit},
+          .name = errors::StepService{.unit = service.unit_name},
           .script = make_host_script("verify", "verify_service",
-                                     {{"unit", service.unit}, {"readiness_check", service.readiness_script}}),
+                                     {{"unit", service.unit_name}, {"readiness_check", service.readiness_script}}),
           .component = service.component};
 }
 
@@ -86,7 +86,7 @@ HostProbe balancer_probe(const Topology& topology, const std::string& host) {
           .script = make_host_script("verify", "verify_balancer",
                                      {{"port", std::to_string(topology.load_balancer->stats_port)},
                                       {"path", std::string(kBalancerMetricsPath)},
-                                      {"backend", std::string(kBalancerBackend)},
+                                      {"backend", std::string(kBalancerBackendName)},
                                       {"nodes", fmt::format("{}", fmt::join(topology.app.hosts, " "))}}),
           .component = "load_balancer"};
 }
@@ -111,11 +111,11 @@ HostProbe address_holder_probe(const Topology& topology, const std::string& host
 
 HostProbe scrape_targets_probe(const Topology& topology, const Secrets& secrets) {
   const PrometheusSpec& prometheus = *topology.prometheus;
-  const std::string address(local_address(topology.host(prometheus.host)));
+  const std::string address(local_connect_address(topology.host(prometheus.host)));
   const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring_password);
   std::vector<std::string> skipped_sites;
   for (const Site& site : topology.sites)
-    if (site.skipped) skipped_sites.push_back(site.name);
+    if (site.is_skipped_in_run) skipped_sites.push_back(site.name);
   return {.host = prometheus.host,
           .name = errors::CheckScrapeTargets{},
           .script = make_host_script("verify", "verify_targets",
@@ -159,7 +159,7 @@ HostProbe entry_points_probe(const Topology& topology) {
 HostProbe protocol_ports_probe(const Topology& topology) {
   std::string endpoints;
   const auto add = [&](const ProtocolPort& protocol, std::string_view address, Port port, bool tls) {
-    endpoints += fmt::format("{} {} {} {} {}\n", protocol.product, protocol.is_grpc ? "grpc" : "http", address, port,
+    endpoints += fmt::format("{} {} {} {} {}\n", protocol.display_name, protocol.is_grpc ? "grpc" : "http", address, port,
                              tls ? kInstalledCaFile : std::string_view());
   };
   for (const ProtocolPort& entry : protocol_ports(topology.app)) {
@@ -222,9 +222,9 @@ CheckResult run_probe(HostConnection& connection, const HostProbe& probe, const 
     finding.message = result.error();
   } else {
     finding.verdict = result->succeeded()                 ? Verdict::pass
-                      : result->exit_code == kExitWarning ? Verdict::warn
+                      : result->exit_code == kExitProbeWarning ? Verdict::warn
                                                           : Verdict::fail;
-    finding.message = parse_script_output(result->stdout_text);
+    finding.message = script_output_to_message(result->stdout_text);
   }
   return finding;
 }
@@ -260,7 +260,7 @@ void merge_exclusive_results(std::vector<CheckResult>& findings, const std::vect
 
 }  // namespace
 
-std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<HostProbe>& probes,
+std::vector<CheckResult> run_probes(const HostContext& hosts, const std::vector<HostProbe>& probes,
                                     const std::function<void()>& on_progress) {
   std::vector<CheckResult> findings(probes.size());
   Mutex mutex;  // serializes on_progress()

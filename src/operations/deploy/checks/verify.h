@@ -14,7 +14,7 @@
 namespace cc::deploy {
 
 // The exit status with which a probe reports a warning.
-inline constexpr int kExitWarning = 3;
+inline constexpr int kExitProbeWarning = 3;
 // A script that runs as root on a host, and either succeeds or prints the problem.
 struct HostProbe {
   std::string host;
@@ -32,6 +32,6 @@ std::vector<HostProbe> make_health_gate_probes(const Topology& topology, const S
 // one result. An unreachable host fails once. Calls `on_progress` after each result, from several threads, one call at
 // a time.
 std::vector<CheckResult> run_probes(
-    const HostPool& hosts, const std::vector<HostProbe>& probes, const std::function<void()>& on_progress = [] {});
+    const HostContext& hosts, const std::vector<HostProbe>& probes, const std::function<void()>& on_progress = [] {});
 
 }  // namespace cc::deploy

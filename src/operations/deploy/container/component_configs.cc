@@ -67,7 +67,7 @@ std::string render_container_haproxy(const Topology& topology, const ContainerSe
   for (const ProtocolPort& protocol : protocol_ports(topology.app)) {
     balancing.protocols.push_back({.name = protocol.name,
                                    .is_grpc = protocol.is_grpc,
-                                   .binds = {bind(protocol.port, protocol.is_grpc)},
+                                   .bind_lines = {bind(protocol.port, protocol.is_grpc)},
                                    .node_ports = std::vector<Port>(services.nodes.size(), protocol.port)});
   }
   return fmt::format(kHaproxyTemplate, fmt::arg("tls_options", tls.enabled ? haproxy_tls_options() : ""),
@@ -325,10 +325,10 @@ RenderedFiles render_component_configs(const Topology& topology) {
     add("alertmanager/alertmanager.yml", render_alertmanager_config(monitoring), monitoring.receivers.empty());
   if (topology.grafana) {
     add("grafana/datasources/prometheus.yml",
-        render_datasources(monitoring, topology.prometheus ? "http://prometheus:9090" : "",
+        render_grafana_datasources(monitoring, topology.prometheus ? "http://prometheus:9090" : "",
                            topology.alertmanager ? "http://alertmanager:9093" : ""));
     add("grafana/dashboards/config-center.yml",
-        render_dashboard_provider(fmt::format("/config/{}", kDashboardsSubdir)));
+        render_grafana_dashboard_provider(fmt::format("/config/{}", kDashboardsSubdir)));
     for (TextFile& dashboard : render_dashboards(monitoring))
       add(fmt::format("grafana/{}/{}", kDashboardsSubdir, dashboard.name), std::move(dashboard.content));
   }
@@ -343,7 +343,7 @@ RenderedFiles render_container_files(const Topology& topology, std::string_view 
   for (RenderedFile& file : render_component_configs(topology))
     out.push_back(std::move(file));
   // The containers run as another user.
-  for (NodeFile& file : container_node_files(topology.app, local_files)) {
+  for (NodeSettingFile& file : container_node_files(topology.app, local_files)) {
     out.push_back({.path = fmt::format("{}/{}", kNodeFilesDir, file.name),
                    .content = std::move(file.content),
                    .mode = 0444,

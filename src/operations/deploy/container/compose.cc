@@ -181,7 +181,7 @@ std::vector<std::string> common_node_secrets(const Topology& topology) {
   for (const std::string& name : container_secret_names(topology))
     if (name != "replication_password" && name != "grafana_admin_password") secrets.push_back(name);
   const ContainerNodeSettings configured = container_node_settings(topology.app, "");
-  for (const NodeFile& file : configured.files)
+  for (const NodeSettingFile& file : configured.files)
     secrets.push_back(file.name);
   return secrets;
 }
@@ -296,7 +296,7 @@ class ComposeRenderer {
     out += "\nsecrets:\n";
     for (const std::string& name : container_secret_names(topology_))
       out += fmt::format("  {0}: {{file: \"${{SECRETS_DIR:?}}/{0}\"}}\n", name);
-    for (const NodeFile& file : container_node_files(topology_.app))
+    for (const NodeSettingFile& file : container_node_files(topology_.app))
       out += fmt::format("  {0}: {{file: \"./{1}/{0}\"}}\n", file.name, kNodeFilesDir);
     return out;
   }
@@ -346,7 +346,7 @@ class ComposeRenderer {
       out += render_env_entries("      ", node_env);
       if (!configured.files.empty()) {
         std::vector<std::string> secrets = common_node_secrets(topology_);
-        for (const NodeFile& file : configured.files)
+        for (const NodeSettingFile& file : configured.files)
           secrets.push_back(file.name);
         out += fmt::format("    secrets: [{}]\n", fmt::join(secrets, ", "));
       }

@@ -24,9 +24,9 @@ ContainerServices list_container_services(const Topology& topology) {
   ContainerServices out;
   if (topology.load_balancer) out.load_balancers = make_services("haproxy", topology.load_balancer->hosts);
   out.nodes = make_services("config-center", topology.app.hosts);
-  if (const auto& database = topology.database) out.databases = make_services("postgresql", server_hosts(*database));
+  if (const auto& database = topology.database) out.databases = make_services("postgresql", database_hosts(*database));
   if (const auto& cache = topology.cache) {
-    out.caches = make_services("redis", server_hosts(*cache));
+    out.caches = make_services("redis", cache_hosts(*cache));
     out.sentinels = make_services("sentinel", cache->sentinels);
   }
   return out;
@@ -53,16 +53,16 @@ ContainerNodeSettings container_node_settings(const AppSpec& app, const std::str
   }
   const std::string prefix = host.empty() ? "" : host + "-";
   out.files = extract_setting_files(out.settings, local_files, "/run/secrets/" + prefix);
-  for (NodeFile& file : out.files)
+  for (NodeSettingFile& file : out.files)
     file.name.insert(0, prefix);
   return out;
 }
 
-std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFileContents& local_files) {
-  std::vector<NodeFile> files = container_node_settings(app, "", local_files).files;
+std::vector<NodeSettingFile> container_node_files(const AppSpec& app, const LocalFileContents& local_files) {
+  std::vector<NodeSettingFile> files = container_node_settings(app, "", local_files).files;
   for (const std::string& host : app.hosts) {
     ContainerNodeSettings host_settings = container_node_settings(app, host, local_files);
-    for (NodeFile& file : host_settings.files)
+    for (NodeSettingFile& file : host_settings.files)
       files.push_back(std::move(file));
   }
   return files;

@@ -32,13 +32,13 @@ std::vector<std::string> container_secret_names(const Topology& topology);
 inline constexpr std::string_view kNodeFilesDir = "node-files";
 struct ContainerNodeSettings {
   NodeSettings settings;        // with the paths of the files in the container
-  std::vector<NodeFile> files;  // Each name is also the name of a secret in the compose file.
+  std::vector<NodeSettingFile> files;  // Each name is also the name of a secret in the compose file.
 };
 // Returns the topology's settings for `host`, or those for all nodes if `host` is empty.
 ContainerNodeSettings container_node_settings(const AppSpec& app, const std::string& host,
                                               const LocalFileContents& local_files = {});
 // The files of all nodes.
-std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFileContents& local_files = {});
+std::vector<NodeSettingFile> container_node_files(const AppSpec& app, const LocalFileContents& local_files = {});
 
 // The certificate of all services in the container, which is also the trusted CA. Its key is in the same directory,
 // with the suffix ".key".

@@ -33,7 +33,7 @@ std::string_view select_postgresql_version(const Topology& topology) {
   const auto& dependencies = topology.requirements.software.dependencies;
   const auto required = std::ranges::find(dependencies, "postgresql", &HostRequirements::Dependency::name);
   for (const DebianRelease& release : std::views::reverse(kDebianReleases)) {
-    if (required == dependencies.end() || required->version.overlaps_series(release.postgresql_version))
+    if (required == dependencies.end() || required->version.allows_version_prefix(release.postgresql_version))
       return release.postgresql_version;
   }
   return kDebianReleases.back().postgresql_version;

@@ -247,7 +247,7 @@ RenderedFiles render_alertmanager_files(const Topology& topology, const Host& ho
                       // A single instance: it does not look for cluster peers.
                       fmt::format("ARGS=\"--web.listen-address={} --cluster.listen-address={}\"\n",
                                   listen_address(host, topology.alertmanager->port),
-                                  web_config_flag(topology, kBasicAuthWebConfigPath))},
+                                  prometheus_web_config_flag(topology, kBasicAuthWebConfigPath))},
           render_network_online_drop_in("prometheus-alertmanager")};
 }
 

@@ -133,11 +133,11 @@ Stage make_cache_tls_stage(const Topology& topology, const DeploymentRun& run) {
   const bool tls = uses_tls(topology, cache);
   Stage stage{.name = "TLS settings of the cache"};
   if (cache.sentinels.empty()) return stage;
-  for (const std::string& host : server_hosts(cache))
-    stage.steps.push_back(cache_tls_step(topology, run, host, kCacheUnit, kRedisConfigPath,
+  for (const std::string& host : cache_hosts(cache))
+    stage.steps.push_back(cache_tls_step(topology, run, host, kCacheUnitName, kRedisConfigPath,
                                          render_port_lines(tls, cache.port, kServerCertificate)));
   for (const std::string& host : cache.sentinels)
-    stage.steps.push_back(cache_tls_step(topology, run, host, kSentinelUnit, kSentinelConfigPath,
+    stage.steps.push_back(cache_tls_step(topology, run, host, kSentinelUnitName, kSentinelConfigPath,
                                          render_port_lines(tls, cache.sentinel_port, kSentinelCertificate)));
   return stage;
 }
@@ -153,7 +153,7 @@ ShellVariables cache_role_shell_variables(const Topology& topology, const Secret
   return redis_shell_variables(topology, secrets, cache.port) +
          ShellVariables{{"state_dir", std::string(kDeployStateDir)},
                         {"local_address", host.address},
-                        {"servers", join_addresses(server_hosts(cache))},
+                        {"servers", join_addresses(cache_hosts(cache))},
                         {"sentinels", join_addresses(cache.sentinels)},
                         {"sentinel_port", std::to_string(cache.sentinel_port)},
                         {"primary_name", cache.primary_name}};
@@ -171,20 +171,20 @@ Stage make_cache_initial_roles_stage(const Topology& topology, const Secrets& se
                            .apply_script = make_host_script("cache_roles", "set_initial_role", variables),
                            .undo_script = ""});
   };
-  for (const std::string& host : server_hosts(*topology.cache))
-    add(host, kCacheUnit, kRedisConfigPath);
+  for (const std::string& host : cache_hosts(*topology.cache))
+    add(host, kCacheUnitName, kRedisConfigPath);
   for (const std::string& host : topology.cache->sentinels)
-    add(host, kSentinelUnit, kSentinelConfigPath);
+    add(host, kSentinelUnitName, kSentinelConfigPath);
   return stage;
 }
 
-Stage make_cache_priority_stage(const Topology& topology, const Secrets& secrets) {
+Stage make_cache_replica_priority_stage(const Topology& topology, const Secrets& secrets) {
   Stage stage{.name = "priorities in the cache"};
   if (topology.cache->sentinels.empty()) return stage;
-  for (const std::string& host : server_hosts(*topology.cache)) {
+  for (const std::string& host : cache_hosts(*topology.cache)) {
     const ShellVariables variables =
         cache_role_shell_variables(topology, secrets, topology.host(host)) +
-        ShellVariables{{"unit", std::string(kCacheUnit)}, {"file", std::string(kRedisConfigPath)}};
+        ShellVariables{{"unit", std::string(kCacheUnitName)}, {"file", std::string(kRedisConfigPath)}};
     stage.steps.push_back({.host = host,
                            .name = errors::StepCachePriority{},
                            .check_script = make_host_script("cache_roles", "check_priority", variables),
@@ -200,12 +200,12 @@ Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, 
   if (cache.sentinels.empty()) return stage;
   const ShellVariables variables =
       redis_shell_variables(topology, secrets, cache.port) +
-      ShellVariables{{"unit", std::string(kCacheUnit)},
+      ShellVariables{{"unit", std::string(kCacheUnitName)},
                      {"file", std::string(kRedisConfigPath)},
                      {"limit", std::to_string(parse_redis_size(cache.max_memory))},
-                     {"replicas", writes_require_replica(cache.replicas.size()) ? "1" : "0"},
+                     {"replicas", requires_replica_for_writes(cache.replicas.size()) ? "1" : "0"},
                      {"run_dir", run.state_dir()}};
-  for (const std::string& host : server_hosts(cache)) {
+  for (const std::string& host : cache_hosts(cache)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepCacheMemory{},
                            .check_script = make_host_script("cache", "check_memory_limit", variables),
@@ -220,7 +220,7 @@ Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, 
   return stage;
 }
 
-std::vector<std::string> server_hosts(const CacheSpec& cache) {
+std::vector<std::string> cache_hosts(const CacheSpec& cache) {
   std::vector<std::string> hosts{cache.primary};
   hosts.insert(hosts.end(), cache.replicas.begin(), cache.replicas.end());
   return hosts;
@@ -236,7 +236,7 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
       files.push_back(std::move(file));
   };
   // Redis writes these files itself, so it must own them and their directory.
-  if (is_host_listed(host.name, server_hosts(cache))) {
+  if (is_host_listed(host.name, cache_hosts(cache))) {
     add_certificate(kServerCertificate);
     files.push_back({.path = std::string(kRedisConfigPath),
                      .content = render_redis_config(topology, secrets, host),

@@ -12,10 +12,10 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kCacheUnit = "redis-server.service";
-inline constexpr std::string_view kSentinelUnit = "redis-sentinel.service";
+inline constexpr std::string_view kCacheUnitName = "redis-server.service";
+inline constexpr std::string_view kSentinelUnitName = "redis-sentinel.service";
 
-std::vector<std::string> server_hosts(const CacheSpec& cache);  // the primary first; without the hosts of Sentinels
+std::vector<std::string> cache_hosts(const CacheSpec& cache);  // the primary first; without the hosts of Sentinels
 
 // Whether Redis and the Sentinels accept only TLS.
 bool uses_tls(const Topology& topology, const CacheSpec& cache);
@@ -34,7 +34,7 @@ ShellVariables cache_role_shell_variables(const Topology& topology, const Secret
 Stage make_cache_initial_roles_stage(const Topology& topology, const Secrets& secrets);
 
 // Keeps the Sentinels from promoting a server whose major version is older than that of another.
-Stage make_cache_priority_stage(const Topology& topology, const Secrets& secrets);
+Stage make_cache_replica_priority_stage(const Topology& topology, const Secrets& secrets);
 
 // Applies the topology's memory limit, and the number of replicas that writes require, to running servers. Needed only
 // with Sentinels, where the settings file is never rewritten by a deployment. Keeps a higher limit set by hand.

@@ -108,7 +108,7 @@ Result<> ensure_raft_certificates(const Path& directory, const Topology& topolog
   for (const std::string& host : all_node_hosts(topology)) {
     const std::string node = std::to_string(node_id(topology, host));
     const bool is_voter = is_host_listed(host, topology.app.hosts);
-    TRY(certificates.raft_nodes[host], ensure_certificate(directory / (is_voter ? "voters" : "observers"), authority,
+    TRY(certificates.raft_by_host[host], ensure_certificate(directory / (is_voter ? "voters" : "observers"), authority,
                                                           node, {node}, now, is_voter ? "" : "observer"));
   }
   return {};
@@ -116,7 +116,7 @@ Result<> ensure_raft_certificates(const Path& directory, const Topology& topolog
 
 }  // namespace
 
-Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir,
+Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& topology_dir,
                                          Timestamp now) {
   Certificates certificates;
   if (topology.security.node_certificates)
@@ -127,20 +127,20 @@ Result<Certificates> ensure_certificates(const Path& directory, const Topology& 
   for (const Host& host : topology.hosts) {
     TRY(certificates.by_host[host.name],
         ensure_certificate(directory / "hosts", authority, host.name,
-                           host_subject_alt_names(host_topology(topology, host.name), host), now));
+                           host_subject_alt_names(effective_topology(topology, host.name), host), now));
   }
   for (const Topology& site : split_topology_by_site(topology)) {
     const TlsSpec& tls = site.security.tls;
     if (tls.certificate_file.empty()) continue;
-    TRY(certificates.user_provided[tls.certificate_file], read_user_certificate(tls, base_dir));
+    TRY(certificates.user_provided_by_path[tls.certificate_file], read_user_certificate(tls, topology_dir));
   }
   return certificates;
 }
 
-Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation,
+Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation_name,
                                                             const std::vector<std::string>& subject_alt_names,
                                                             Timestamp now) {
-  TRY(const CertificateAndKey authority, ensure_ca(directory, installation, now));
+  TRY(const CertificateAndKey authority, ensure_ca(directory, installation_name, now));
   TRY(CertificateAndKey pair, ensure_certificate(directory, authority, "server", subject_alt_names, now));
   return StandaloneCertificate{.ca_certificate = authority.certificate_pem, .key_pair = std::move(pair)};
 }

@@ -18,18 +18,18 @@ struct Topology;
 struct Certificates {
   std::string ca_certificate;                              // PEM; trusted by all hosts
   std::map<std::string, CertificateAndKey> by_host;        // by host name
-  std::map<std::string, CertificateAndKey> user_provided;  // the operator's own certificates, by their certificate_file
+  std::map<std::string, CertificateAndKey> user_provided_by_path;  // the operator's own certificates, by their certificate_file
   // Used with SecuritySpec::node_certificates. This is a separate CA, so that a host certificate cannot identify a
   // node.
   std::string raft_ca_certificate = {};
-  std::map<std::string, CertificateAndKey> raft_nodes = {};  // by host name
+  std::map<std::string, CertificateAndKey> raft_by_host = {};  // by host name
 };
 
 // Reads or creates the certificates in `directory` (mode 0700): ca.pem and ca.key, hosts/NAME.pem and .key for each
 // host, and the nodes' equivalents in raft/, all with mode 0600. A CA supplied by the operator is used and never
 // renewed. Fails if a certificate must be signed and ca.key is missing. Relative paths in security.tls are resolved
-// against `base_dir`.
-Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir,
+// against `topology_dir`.
+Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& topology_dir,
                                          Timestamp now);
 
 // One certificate for these names, for installations on one machine. It is replaced when the names change.
@@ -37,7 +37,7 @@ struct StandaloneCertificate {
   std::string ca_certificate;
   CertificateAndKey key_pair;
 };
-Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation,
+Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation_name,
                                                             const std::vector<std::string>& subject_alt_names,
                                                             Timestamp now);
 

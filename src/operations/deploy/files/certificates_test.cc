@@ -80,7 +80,7 @@ TEST_F(InstallationCertificates, CanBeIssuedByAnAuthorityOfTheOperator) {
 }
 
 TEST_F(InstallationCertificates, KeepKeysOutOfErrors) {
-  ASSERT_TRUE(keep().user_provided.empty());
+  ASSERT_TRUE(keep().user_provided_by_path.empty());
   const Path tls = directory.path() / "tls";
   const std::string key = read_file(tls / "ca.key").value();
   ASSERT_TRUE(std::filesystem::remove(tls / "ca.pem"));

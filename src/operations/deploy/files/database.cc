@@ -81,14 +81,14 @@ std::vector<HbaRule> hba_rules(const Topology& topology) {
   std::vector<HbaRule> rules{{"local", "all", "postgres", "", "peer", "the system user postgres on this host"},
                              {"local", "replication", "postgres", "", "peer", "backups"}};
   if (topology.exporters)
-    rules.push_back({"local", "postgres", std::string(kExporterRole), "", "peer", "the exporter for Prometheus"});
+    rules.push_back({"local", "postgres", std::string(kPostgresExporterRole), "", "peer", "the exporter for Prometheus"});
   for (const std::string& name : topology.app.hosts)
     add_host(rules, fmt::format("\"{}\"", database.database), fmt::format("\"{}\"", database.username),
              topology.host(name));
   if (database.replicas.empty()) return rules;
-  for (const std::string& name : server_hosts(database)) {
+  for (const std::string& name : database_hosts(database)) {
     add_host(rules, "replication", kReplicationRole, topology.host(name));
-    add_host(rules, "postgres", kRewindRole, topology.host(name));
+    add_host(rules, "postgres", kPgRewindRole, topology.host(name));
   }
   return rules;
 }
@@ -119,10 +119,10 @@ std::string escape_pgpass_field(std::string_view field) {
 std::string render_pgpass_file(const Topology& topology, const Secrets& secrets) {
   const DatabaseSpec& database = *topology.database;
   std::string text = generated_file_header("This file has no settings.");
-  for (const std::string& name : server_hosts(database)) {
+  for (const std::string& name : database_hosts(database)) {
     const std::string server = fmt::format("{}:{}", escape_pgpass_field(topology.host(name).address), database.port);
     text += fmt::format("{}:replication:{}:{}\n", server, kReplicationRole, secrets.replication_password);
-    text += fmt::format("{}:postgres:{}:{}\n", server, kRewindRole, secrets.rewind_password);
+    text += fmt::format("{}:postgres:{}:{}\n", server, kPgRewindRole, secrets.rewind_password);
   }
   return text;
 }
@@ -146,8 +146,8 @@ std::string replication_conninfo(const Topology& topology, const Host& replica) 
   return make_conninfo(topology, replica, kReplicationRole);
 }
 
-std::string rewind_conninfo(const Topology& topology, const Host& replica) {
-  return make_conninfo(topology, replica, kRewindRole) + " dbname=postgres";
+std::string pg_rewind_conninfo(const Topology& topology, const Host& replica) {
+  return make_conninfo(topology, replica, kPgRewindRole) + " dbname=postgres";
 }
 
 std::string database_conninfo(const Topology& topology, const Host& client_host) {
@@ -173,7 +173,7 @@ std::string quote_postgres_setting(std::string_view value) {
   return text + "'";
 }
 
-std::vector<std::string> server_hosts(const DatabaseSpec& database) {
+std::vector<std::string> database_hosts(const DatabaseSpec& database) {
   std::vector<std::string> hosts{database.primary};
   hosts.insert(hosts.end(), database.replicas.begin(), database.replicas.end());
   return hosts;
@@ -182,7 +182,7 @@ std::vector<std::string> server_hosts(const DatabaseSpec& database) {
 ShellVariables database_shell_variables(const DatabaseSpec& database) {
   return {{"state_dir", std::string(kDeployStateDir)},
           {"database_port", fmt::to_string(database.port)},
-          {"database_unit", std::string(kDatabaseUnit)},
+          {"database_unit", std::string(kDatabaseUnitName)},
           {"database_data", std::string(kDatabaseDataDir)},
           {"database_bin_dir", "/usr/lib/postgresql/VERSION/bin"},
           {"database_settings", "/etc/postgresql/VERSION/main/postgresql.conf"}};
@@ -199,7 +199,7 @@ std::string replication_slot_name(std::string_view host_name) {
 
 RenderedFiles render_database_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.database) return {};
-  if (!is_host_listed(host.name, server_hosts(*topology.database))) return {};
+  if (!is_host_listed(host.name, database_hosts(*topology.database))) return {};
   RenderedFiles files;
   if (uses_managed_certificate(topology))
     files = render_certificate_files(secrets, host, kDatabaseCertificate, "postgres");

@@ -13,7 +13,7 @@
 namespace cc::deploy {
 
 // Each release of Debian has its own version of PostgreSQL. wrap_as_root() replaces VERSION by that of the host.
-inline constexpr std::string_view kDatabaseUnit = "postgresql@VERSION-main.service";
+inline constexpr std::string_view kDatabaseUnitName = "postgresql@VERSION-main.service";
 inline constexpr std::string_view kDatabaseDataDir = "/var/lib/postgresql/VERSION/main";
 inline constexpr std::string_view kDatabaseConfigPath = "/etc/postgresql/VERSION/main/conf.d/config-center.conf";
 inline constexpr std::string_view kDatabaseHbaPath = "/etc/postgresql/VERSION/main/pg_hba.conf";
@@ -22,13 +22,13 @@ inline constexpr std::string_view kDatabasePgpassPath = "/var/lib/postgresql/con
 // PostgreSQL's roles for replication and monitoring. The nodes use DatabaseSpec::username. They must be created with
 // synchronous_commit = local, because no replica exists yet that could confirm the commit.
 inline constexpr std::string_view kReplicationRole = "replicator";  // LOGIN REPLICATION
-inline constexpr std::string_view kRewindRole = "rewind";           // LOGIN, EXECUTE on the functions for pg_rewind
-inline constexpr std::string_view kExporterRole = "prometheus";  // LOGIN, member of pg_monitor; connects to the socket
+inline constexpr std::string_view kPgRewindRole = "rewind";           // LOGIN, EXECUTE on the functions for pg_rewind
+inline constexpr std::string_view kPostgresExporterRole = "prometheus";  // LOGIN, member of pg_monitor; connects to the socket
 
 // A quoted value for postgresql.conf.
 std::string quote_postgres_setting(std::string_view value);
 
-std::vector<std::string> server_hosts(const DatabaseSpec& database);  // the primary first
+std::vector<std::string> database_hosts(const DatabaseSpec& database);  // the primary first
 
 // The replication slot on the primary. It keeps the WAL until the host has received it.
 std::string replication_slot_name(std::string_view host_name);
@@ -40,7 +40,7 @@ std::string_view postgres_sslmode(const Topology& topology);
 std::string replication_conninfo(const Topology& topology, const Host& replica);
 
 // Like replication_conninfo(), but for pg_rewind.
-std::string rewind_conninfo(const Topology& topology, const Host& replica);
+std::string pg_rewind_conninfo(const Topology& topology, const Host& replica);
 
 // The connection string with which another host reads the database on the primary as the nodes' user, and the line of
 // pg_hba.conf that allows it.

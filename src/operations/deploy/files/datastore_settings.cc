@@ -44,7 +44,7 @@ std::vector<DatastoreSetting> postgres_defaults(const PostgresOptions& options) 
     settings.push_back({"ssl_key_file", options.tls->key, ""});
     settings.push_back({"ssl_min_protocol_version", "TLSv1.2", ""});
   }
-  if (writes_require_replica(options.replicas.size())) {
+  if (requires_replica_for_writes(options.replicas.size())) {
     settings.push_back({"synchronous_standby_names",
                         fmt::format("ANY 1 (\"{}\")", fmt::join(options.replicas, "\", \"")),
                         "A commit waits until a replica has it, so that no commit is lost with the primary. While no "
@@ -106,7 +106,7 @@ std::string render_redis_password_settings(std::string_view password) {
 }
 
 std::vector<DatastoreSetting> redis_data_settings(const CacheSpec& cache) {
-  const bool required = writes_require_replica(cache.replicas.size());
+  const bool required = requires_replica_for_writes(cache.replicas.size());
   return {
       {"maxmemory", cache.max_memory,
        "When the memory is full, writes fail and no keys are evicted, so that the copy stays complete."},

@@ -15,7 +15,7 @@ namespace cc::deploy {
 
 // Whether a primary accepts writes only while it has a replica. With one replica it must not: the loss of either server
 // would stop all writes. The nodes repeat the writes that a failover loses.
-constexpr bool writes_require_replica(std::size_t replica_count) {
+constexpr bool requires_replica_for_writes(std::size_t replica_count) {
   return replica_count >= 2;
 }
 

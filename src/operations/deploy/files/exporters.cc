@@ -21,7 +21,7 @@ std::string redis_exporter_tls_flags(const Topology& topology) {
   if (uses_tls(topology, *topology.cache)) arguments += fmt::format(" -tls-ca-cert-file={}", kInstalledCaFile);
   if (topology.security.tls.enabled) {
     arguments += fmt::format(" -tls-server-cert-file={0}.pem -tls-server-key-file={0}.key -tls-server-ca-cert-file={1}",
-                             kMonitoringCertificateStem, kInstalledCaFile);
+                             kMonitoringCertificatePathPrefix, kInstalledCaFile);
   }
   return arguments;
 }
@@ -40,19 +40,19 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
   add("prometheus-node-exporter",
       {.content = exporters_header() + fmt::format("ARGS=\"--web.listen-address={}{}\"\n",
                                                    listen_address(host, exporters.node_port),
-                                                   web_config_flag(topology, kExporterWebConfigPath))});
+                                                   prometheus_web_config_flag(topology, kExporterWebConfigPath))});
   // Without a password: PostgreSQL identifies local users by the socket (peer authentication).
-  if (topology.database && is_host_listed(host.name, server_hosts(*topology.database))) {
+  if (topology.database && is_host_listed(host.name, database_hosts(*topology.database))) {
     add("prometheus-postgres-exporter",
         {.content = exporters_header() +
                     fmt::format("DATA_SOURCE_NAME='user={} host=/var/run/postgresql port={} dbname=postgres'\n"
                                 "ARGS=\"--web.listen-address={}{}\"\n",
-                                kExporterRole, topology.database->port, listen_address(host, exporters.postgres_port),
-                                web_config_flag(topology, kExporterWebConfigPath)),
+                                kPostgresExporterRole, topology.database->port, listen_address(host, exporters.postgres_port),
+                                prometheus_web_config_flag(topology, kExporterWebConfigPath)),
          .mode = 0640,
          .owner = "prometheus"});  // as in Debian's package
   }
-  if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) {
+  if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache))) {
     add("prometheus-redis-exporter",
         {.content = exporters_header() + fmt::format("REDIS_ADDR={}://{}\n"
                                                      "REDIS_PASSWORD={}\n"

@@ -65,7 +65,7 @@ std::string render_grafana_drop_in(const Topology& topology, const GrafanaSpec& 
 
 }  // namespace
 
-std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
+std::string render_grafana_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
                                const std::string& alertmanager_url, std::string_view ca_certificate,
                                std::string_view password) {
   const std::string tls_settings = render_datasource_tls(ca_certificate, password);
@@ -104,7 +104,7 @@ std::string render_datasources(const MonitoringSpec& monitoring, const std::stri
   return text;
 }
 
-std::string render_dashboard_provider(std::string_view directory) {
+std::string render_grafana_dashboard_provider(std::string_view directory) {
   return generated_file_header(
              "To add dashboards, use other folders of Grafana: create them on its page, or with another file here.") +
          fmt::format(
@@ -144,7 +144,7 @@ std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring) {
 RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.grafana || topology.grafana->host != host.name) return {};
   RenderedFiles files{{.path = "/etc/grafana/provisioning/dashboards/config-center.yml",
-                       .content = render_dashboard_provider(kGrafanaDashboardsDir)},
+                       .content = render_grafana_dashboard_provider(kGrafanaDashboardsDir)},
                       {.path = std::string(kGrafanaPasswordPath),
                        .content = secrets.grafana_admin_password + "\n",
                        .mode = 0640,
@@ -162,7 +162,7 @@ RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secr
   }
   if (topology.prometheus || topology.alertmanager) {
     files.push_back({.path = "/etc/grafana/provisioning/datasources/config-center.yml",
-                     .content = render_datasources(topology.monitoring, component_url(topology, topology.prometheus),
+                     .content = render_grafana_datasources(topology.monitoring, component_url(topology, topology.prometheus),
                                                    component_url(topology, topology.alertmanager),
                                                    secrets.certificates.ca_certificate, secrets.monitoring_password),
                      .mode = 0640,

@@ -55,10 +55,10 @@ std::string render_server_line(const HaproxyServer& node, Port port, std::string
                      node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, extra_arguments);
 }
 
-// For HaproxyConfig::fall_back_to_unready. The alert rules know these servers by the end of their names.
+// For HaproxyConfig::fall_back_to_unready_nodes. The alert rules know these servers by the end of their names.
 std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServer& node, Port port,
                                  std::string_view extra_arguments) {
-  if (!config.fall_back_to_unready) return "";
+  if (!config.fall_back_to_unready_nodes) return "";
   return render_server_line(node, port,
                             fmt::format("{} backup no-check track {}/{}", extra_arguments, kLivenessBackend, node.name),
                             ":fallback");
@@ -67,7 +67,7 @@ std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServe
 // Returns the arguments common to all servers of a backend, each preceded by a space.
 std::string server_arguments(const HaproxyConfig& config, bool is_grpc) {
   std::string arguments;
-  if (config.is_trusted_proxy && (is_grpc || !config.is_edge_proxy)) arguments += " send-proxy-v2";
+  if (config.is_trusted_by_nodes && (is_grpc || !config.is_edge_proxy)) arguments += " send-proxy-v2";
   if (!config.default_server_arguments.empty()) arguments += " " + config.default_server_arguments;
   return arguments;
 }
@@ -80,10 +80,10 @@ std::string render_tracking_servers(const HaproxyConfig& config, const HaproxyPr
     const HaproxyServer& node = config.nodes[i];
     const std::string_view alpn = protocol.is_grpc && !node.certificate_name.empty() ? " alpn h2" : "";
     lines += render_server_line(node, protocol.node_ports[i],
-                                fmt::format("{} track {}/{}", alpn, kBalancerBackend, node.name));
+                                fmt::format("{} track {}/{}", alpn, kBalancerBackendName, node.name));
     lines += render_fallback_line(config, node, protocol.node_ports[i], alpn);
   }
-  return config.fall_back_to_unready ? lines + "    option allbackups\n" : lines;
+  return config.fall_back_to_unready_nodes ? lines + "    option allbackups\n" : lines;
 }
 
 std::string render_liveness_backend(const HaproxyConfig& config) {
@@ -120,7 +120,7 @@ listen {name}
     retries 3
     option redispatch 1
 {servers})",
-      fmt::arg("name", protocol.name), fmt::arg("binds", fmt::format("{}", fmt::join(protocol.binds, "\n    "))),
+      fmt::arg("name", protocol.name), fmt::arg("binds", fmt::format("{}", fmt::join(protocol.bind_lines, "\n    "))),
       fmt::arg("servers", render_tracking_servers(config, protocol)));
 }
 
@@ -136,8 +136,8 @@ constexpr std::string_view kHttpBackend =
 
 }  // namespace
 
-std::string tls_bind_arguments(std::string_view certificates, bool is_grpc) {
-  return fmt::format("ssl {} alpn {}", certificates, is_grpc ? "h2" : "http/1.1");
+std::string tls_bind_arguments(std::string_view crt_arguments, bool is_grpc) {
+  return fmt::format("ssl {} alpn {}", crt_arguments, is_grpc ? "h2" : "http/1.1");
 }
 
 std::string haproxy_tls_options() {
@@ -156,7 +156,7 @@ std::string render_haproxy_sections(const HaproxyConfig& config) {
   std::string servers, routes, other_sections;
   for (const HaproxyServer& node : config.nodes)
     servers += render_server_line(node, node.port, "") + render_fallback_line(config, node, node.port, "");
-  if (config.fall_back_to_unready) {
+  if (config.fall_back_to_unready_nodes) {
     servers += "    option allbackups\n";
     other_sections = render_liveness_backend(config);
   }
@@ -165,7 +165,7 @@ std::string render_haproxy_sections(const HaproxyConfig& config) {
       other_sections += render_grpc_section(config, protocol);
       continue;
     }
-    for (const std::string& bind : protocol.binds)
+    for (const std::string& bind : protocol.bind_lines)
       binds += fmt::format("    {} name {}\n", bind, protocol.name);
     routes += fmt::format("    use_backend {0} if {{ so_name {0} }}\n", protocol.name);
     other_sections +=
@@ -205,7 +205,7 @@ backend {backend}
     default-server check inter 1s fastinter 500ms fall 2 rise 2 slowstart 10s{defaults}
 {servers}{other_sections})",
              fmt::arg("first", config.is_edge_proxy ? "    http-request del-header X-Forwarded-For\n" : ""),
-             fmt::arg("binds", binds), fmt::arg("backend", kBalancerBackend), fmt::arg("routes", routes),
+             fmt::arg("binds", binds), fmt::arg("backend", kBalancerBackendName), fmt::arg("routes", routes),
              fmt::arg("http_backend", kHttpBackend), fmt::arg("defaults", server_arguments(config, false)),
              fmt::arg("servers", servers), fmt::arg("other_sections", other_sections));
 }

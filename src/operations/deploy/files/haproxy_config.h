@@ -19,7 +19,7 @@ struct HaproxyServer {
 struct HaproxyProtocol {
   std::string_view name;  // Names its sections, such as "nacos".
   bool is_grpc = false;
-  std::vector<std::string> binds;  // "bind" and its arguments
+  std::vector<std::string> bind_lines;  // "bind" and its arguments
   std::vector<Port> node_ports;    // in the order of HaproxyConfig::nodes
 };
 
@@ -35,21 +35,21 @@ struct HaproxyConfig {
   std::vector<HaproxyProtocol> protocols;
   // Whether the nodes trust this proxy. gRPC then gets the client's address by the PROXY protocol. So does HTTP, unless
   // `is_edge_proxy`: X-Forwarded-For is enough then, and lets clients share connections to the nodes.
-  bool is_trusted_proxy = true;
+  bool is_trusted_by_nodes = true;
   // Whether clients connect directly, without another proxy before it. Then client addresses in request headers are
   // removed, and nodes can trust the header of this proxy even if they only know its address range.
   bool is_edge_proxy = false;
   // Whether nodes that run but are not ready get the requests while no node is ready. A site may have only two
   // observers: the second can begin to stop before the health check has found the first one ready again.
-  bool fall_back_to_unready = false;
+  bool fall_back_to_unready_nodes = false;
 };
 
 // The section "defaults", and those for clients and nodes. The caller adds "global" and the
 // frontends for statistics.
 std::string render_haproxy_sections(const HaproxyConfig& config);
 
-// The arguments of "bind" for TLS. `certificates`: "crt FILE", once or several times.
-std::string tls_bind_arguments(std::string_view certificates, bool is_grpc);
+// The arguments of "bind" for TLS. `crt_arguments`: "crt FILE", once or several times.
+std::string tls_bind_arguments(std::string_view crt_arguments, bool is_grpc);
 
 // Options for the section "global": TLS 1.2 and 1.3 with forward secrecy.
 std::string haproxy_tls_options();

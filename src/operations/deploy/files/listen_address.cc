@@ -18,7 +18,7 @@ bool is_ip_address(std::string_view address) {
          ::inet_pton(AF_INET6, text.c_str(), bytes.data()) == 1;
 }
 
-std::string local_address(const Host& host) {
+std::string local_connect_address(const Host& host) {
   return is_ip_address(host.address) ? host.address : "127.0.0.1";
 }
 

@@ -15,7 +15,7 @@ bool is_ip_address(std::string_view address);
 std::string listen_address(const Host& host, Port port);
 
 // The address at which the host itself reaches such a program.
-std::string local_address(const Host& host);
+std::string local_connect_address(const Host& host);
 
 // Returns a drop-in that delays a systemd service until its listen addresses exist. `unit` omits ".service".
 RenderedFile render_network_online_drop_in(std::string_view unit);

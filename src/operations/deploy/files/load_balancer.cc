@@ -51,8 +51,8 @@ HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
       .serves_http = tls.serves_plain_http(),
       .https_port = balancer.tls_port,
       .default_server_arguments = tls.enabled ? fmt::format("ssl verify required ca-file {}", kInstalledCaFile) : "",
-      .is_trusted_proxy = uses_proxy_protocol(topology),
-      .fall_back_to_unready = !topology.app.site.empty()};
+      .is_trusted_by_nodes = uses_proxy_protocol(topology),
+      .fall_back_to_unready_nodes = !topology.app.site.empty()};
   // A certificate contains the name of its host besides the address.
   for (const std::string& name : topology.app.hosts) {
     config.nodes.push_back({.name = name,
@@ -66,7 +66,7 @@ HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
                                   .is_grpc = frontend.backend.is_grpc,
                                   .node_ports = std::vector<Port>(config.nodes.size(), frontend.backend.port)});
     }
-    config.protocols.back().binds.push_back(bind(frontend.port, frontend.uses_tls, frontend.backend.is_grpc));
+    config.protocols.back().bind_lines.push_back(bind(frontend.port, frontend.uses_tls, frontend.backend.is_grpc));
   }
   return config;
 }
@@ -132,8 +132,8 @@ frontend statistics
                                      "add frontends, use files in an additional folder\n"
                                      "# for HAProxy: EXTRAOPTS=\"-S /run/haproxy-master.sock -f "
                                      "/etc/haproxy/conf.d\" in /etc/default/haproxy.")),
-      fmt::arg("backend", kBalancerBackend), fmt::arg("first", topology.app.hosts.front()),
-      fmt::arg("socket", kBalancerSocketPath), fmt::arg("tls_options", tls ? haproxy_tls_options() : ""),
+      fmt::arg("backend", kBalancerBackendName), fmt::arg("first", topology.app.hosts.front()),
+      fmt::arg("socket", kBalancerAdminSocketPath), fmt::arg("tls_options", tls ? haproxy_tls_options() : ""),
       fmt::arg("balancing", render_haproxy_sections(make_haproxy_config(topology, host))),
       fmt::arg("certificate", tls ? " { ssl_c_used } { ssl_c_verify 0 }" : ""),
       fmt::arg("stats_bind", statistics_bind(topology, host)), fmt::arg("alive", kAlivePath),
@@ -265,8 +265,8 @@ RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets
     files.push_back(render_combined_pem_file(
         host_certificate == secrets.certificates.by_host.end() ? CertificateAndKey{} : host_certificate->second,
         kHostCertificatePath));
-    const auto user_certificate = secrets.certificates.user_provided.find(topology.security.tls.certificate_file);
-    if (user_certificate != secrets.certificates.user_provided.end())
+    const auto user_certificate = secrets.certificates.user_provided_by_path.find(topology.security.tls.certificate_file);
+    if (user_certificate != secrets.certificates.user_provided_by_path.end())
       files.push_back(render_combined_pem_file(user_certificate->second, kUserCertificatePath));
   }
   files.push_back({.path = "/etc/haproxy/haproxy.cfg",

@@ -9,8 +9,8 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kBalancerBackend = "nodes";
-inline constexpr std::string_view kBalancerSocketPath =
+inline constexpr std::string_view kBalancerBackendName = "nodes";
+inline constexpr std::string_view kBalancerAdminSocketPath =
     "/run/haproxy/admin.sock";  // HAProxy's runtime API, for root and haproxy
 inline constexpr std::string_view kBalancerStatsPath = "/stats", kBalancerStatsUser = "admin";  // on stats_port
 inline constexpr std::string_view kBalancerMetricsPath = "/metrics";  // on the same port, without login

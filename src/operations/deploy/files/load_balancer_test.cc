@@ -111,7 +111,7 @@ TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
   Topology topology = make_full_topology();
   topology.security.tls.certificate_file = "example.pem";
   Secrets secrets = make_test_secrets();
-  secrets.certificates.user_provided["example.pem"] =
+  secrets.certificates.user_provided_by_path["example.pem"] =
       CertificateAndKey{.certificate_pem = "(example.org)\n", .key_pem = "(keyOfTests)\n"};
   const RenderedFiles files = render_load_balancer_files(topology, secrets, topology.host("lb1"));
   EXPECT_EQ(get_file(files, "/etc/haproxy/config-center/clients.pem").content, "(example.org)\n(keyOfTests)\n");

@@ -36,9 +36,9 @@ std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring);
 // alertmanager.yml. Without receivers in the topology it is a template, which the operator edits.
 std::string render_alertmanager_config(const MonitoringSpec& monitoring);
 // These render Grafana's provisioning files.
-std::string render_dashboard_provider(std::string_view directory);
+std::string render_grafana_dashboard_provider(std::string_view directory);
 // A data source with an empty URL is omitted. `ca_certificate` and `password`, if set, enable TLS and login for both.
-std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
+std::string render_grafana_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
                                const std::string& alertmanager_url, std::string_view ca_certificate = "",
                                std::string_view password = "");
 
@@ -46,19 +46,19 @@ std::string render_datasources(const MonitoringSpec& monitoring, const std::stri
 inline constexpr std::string_view kDefaultMetricsPath = "/metrics";
 std::string metrics_path(const AppSpec& app);
 
-inline constexpr std::string_view kPrometheusUnit = "prometheus.service";  // reads its files again on reload
-inline constexpr std::string_view kAlertmanagerUnit = "prometheus-alertmanager.service";
-inline constexpr std::string_view kGrafanaUnit = "grafana-server.service";
-inline constexpr std::string_view kNodeExporterUnit = "prometheus-node-exporter.service";
-inline constexpr std::string_view kPostgresExporterUnit = "prometheus-postgres-exporter.service";
-inline constexpr std::string_view kRedisExporterUnit = "prometheus-redis-exporter.service";
+inline constexpr std::string_view kPrometheusUnitName = "prometheus.service";  // reads its files again on reload
+inline constexpr std::string_view kAlertmanagerUnitName = "prometheus-alertmanager.service";
+inline constexpr std::string_view kGrafanaUnitName = "grafana-server.service";
+inline constexpr std::string_view kNodeExporterUnitName = "prometheus-node-exporter.service";
+inline constexpr std::string_view kPostgresExporterUnitName = "prometheus-postgres-exporter.service";
+inline constexpr std::string_view kRedisExporterUnitName = "prometheus-redis-exporter.service";
 
 // Files in this directory contain the monitored targets. Prometheus reads them again when they change, so a new host
 // requires neither a restart nor a reload.
 inline constexpr std::string_view kPrometheusTargetsDir = "/etc/prometheus/targets/";
 inline constexpr std::string_view kPrometheusRulesDir = "/etc/prometheus/rules/";
 inline constexpr std::string_view kRunbooksPath = "/etc/prometheus/pages/runbooks.html";
-inline constexpr std::string_view kPrometheusCustomDir = "/etc/prometheus/custom.d/";  // for the operator's files
+inline constexpr std::string_view kPrometheusUserConfigDir = "/etc/prometheus/custom.d/";  // for the operator's files
 inline constexpr std::string_view kGrafanaDashboardsDir = "/var/lib/grafana/dashboards/config-center";
 
 }  // namespace cc::deploy

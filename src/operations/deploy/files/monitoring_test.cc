@@ -177,7 +177,7 @@ TEST(MonitoringFiles, KeepFilesOfTheOperator) {
   const RenderedFiles files = monitoring_files_on(make_full_topology(), "monitor1");
   EXPECT_TRUE(get_file(files, kAlertmanager).create_only);
   for (const RenderedFile& file : files) {
-    if (file.path.starts_with(kPrometheusCustomDir)) {
+    if (file.path.starts_with(kPrometheusUserConfigDir)) {
       EXPECT_TRUE(file.create_only) << file.path;
     }
   }

@@ -16,7 +16,7 @@ std::string render_web_config(std::string_view hint, std::string_view extra_line
                                            "  cert_file: {0}.pem\n"
                                            "  key_file: {0}.key\n"
                                            "{1}",
-                                           kMonitoringCertificateStem, extra_lines);
+                                           kMonitoringCertificatePathPrefix, extra_lines);
 }
 
 }  // namespace
@@ -26,7 +26,7 @@ RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secret
   const bool prometheus = topology.prometheus && topology.prometheus->host == host.name;
   const bool alertmanager = topology.alertmanager && topology.alertmanager->host == host.name;
   if (!topology.exporters && !prometheus && !alertmanager) return {};
-  RenderedFiles files = render_certificate_files(secrets, host, kMonitoringCertificateStem, "prometheus");
+  RenderedFiles files = render_certificate_files(secrets, host, kMonitoringCertificatePathPrefix, "prometheus");
   if (topology.exporters) {
     files.push_back({.path = std::string(kExporterWebConfigPath),
                      .content = render_web_config("This file has no settings.",
@@ -55,16 +55,16 @@ RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secret
   return files;
 }
 
-std::string web_config_flag(const Topology& topology, std::string_view file) {
+std::string prometheus_web_config_flag(const Topology& topology, std::string_view file) {
   return topology.security.tls.enabled ? fmt::format(" --web.config.file={}", file) : "";
 }
 
-std::string render_scrape_tls(const Topology& topology, std::string_view indent, bool basic_auth) {
+std::string render_scrape_tls_config(const Topology& topology, std::string_view indent, bool basic_auth) {
   if (!topology.security.tls.enabled) return "";
   std::string text = fmt::format(
       "{0}scheme: https\n"
       "{0}tls_config: {{ca_file: {1}, cert_file: {2}.pem, key_file: {2}.key}}\n",
-      indent, kInstalledCaFile, kMonitoringCertificateStem);
+      indent, kInstalledCaFile, kMonitoringCertificatePathPrefix);
   if (basic_auth)
     text += fmt::format("{}basic_auth: {{username: {}, password_file: {}}}\n", indent, kMonitoringUser,
                         kMonitoringPasswordPath);

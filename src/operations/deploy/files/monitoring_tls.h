@@ -11,7 +11,7 @@
 namespace cc::deploy {
 
 inline constexpr std::string_view kMonitoringUser = "admin";
-inline constexpr std::string_view kMonitoringCertificateStem = "/etc/prometheus/tls/host";  // with .pem and .key
+inline constexpr std::string_view kMonitoringCertificatePathPrefix = "/etc/prometheus/tls/host";  // with .pem and .key
 inline constexpr std::string_view kExporterWebConfigPath = "/etc/prometheus/tls/exporters.yml";
 inline constexpr std::string_view kBasicAuthWebConfigPath = "/etc/prometheus/tls/login.yml";
 inline constexpr std::string_view kMonitoringPasswordPath = "/etc/prometheus/tls/password";
@@ -20,10 +20,10 @@ inline constexpr std::string_view kMonitoringPasswordPath = "/etc/prometheus/tls
 RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
 // " --web.config.file=…", or "" without TLS.
-std::string web_config_flag(const Topology& topology, std::string_view file);
+std::string prometheus_web_config_flag(const Topology& topology, std::string_view file);
 
 // The TLS settings of a job or of the alertmanagers in prometheus.yml: scheme, certificates, login.
-std::string render_scrape_tls(const Topology& topology, std::string_view indent, bool basic_auth);
+std::string render_scrape_tls_config(const Topology& topology, std::string_view indent, bool basic_auth);
 
 // "http" or "https".
 std::string_view monitoring_scheme(const Topology& topology);

@@ -70,9 +70,9 @@ NodeSettings filter_absolute_path_settings(const NodeSettings& settings) {
   return found;
 }
 
-std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
+std::vector<NodeSettingFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
                                             std::string_view path_prefix) {
-  std::vector<NodeFile> files;
+  std::vector<NodeSettingFile> files;
   NodeSettings rewritten;
   for (const auto& [name, value] : settings) {
     if (is_secret_setting(name)) {

@@ -26,12 +26,12 @@ Result<LocalFileContents> read_local_files(const AppSpec& app, const Path& direc
 // The settings that name a file with an absolute path.
 NodeSettings filter_absolute_path_settings(const NodeSettings& settings);
 
-struct NodeFile {
+struct NodeSettingFile {
   std::string name, content;
 };
 // Moves each secret and each local file of the settings into a file of its own, which only the node may read. The
-// settings then name it as `path_prefix` + NodeFile::name. A file that is not in `local_files` is empty.
-std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
+// settings then name it as `path_prefix` + NodeSettingFile::name. A file that is not in `local_files` is empty.
+std::vector<NodeSettingFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
                                             std::string_view path_prefix);
 
 // Sets a setting. For a secret, setting NAME removes NAME_file and vice versa.

@@ -74,7 +74,7 @@ void add_database_settings(NodeSettings& settings, const Topology& topology, con
   // In the order of the topology. Nodes find the primary among them, so a failover does not change the settings.
   std::vector<std::string> hosts;
   for (const Host& host : topology.hosts)
-    if (is_host_listed(host.name, server_hosts(database))) hosts.push_back(host.name);
+    if (is_host_listed(host.name, database_hosts(database))) hosts.push_back(host.name);
   settings["database.host"] = join_endpoints(topology, hosts, database.port);
   settings["database.username"] = database.username;
   settings["database.database"] = database.database;
@@ -384,7 +384,7 @@ std::string redact_secrets(std::string text, const Topology& topology) {
 
 ShellVariables node_shell_variables() {
   return {{"binary", std::string(kBinaryPath)},
-          {"node_unit", std::string(kNodeUnit)},
+          {"node_unit", std::string(kNodeUnitName)},
           {"node_user", std::string(kNodeUser)},
           {"node_settings", std::string(kNodeSettingsPath)}};
 }
@@ -422,15 +422,15 @@ RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets
   if (!is_host_listed(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
   if (topology.security.tls.enabled) files = render_certificate_files(secrets, host, kNodeCertificate, kNodeUser);
-  if (const auto raft_certificate = secrets.certificates.raft_nodes.find(host.name);
-      raft_certificate != secrets.certificates.raft_nodes.end()) {
+  if (const auto raft_certificate = secrets.certificates.raft_by_host.find(host.name);
+      raft_certificate != secrets.certificates.raft_by_host.end()) {
     std::ranges::move(render_certificate_files(raft_certificate->second, kRaftCertificate, kNodeUser),
                       std::back_inserter(files));
     files.push_back(
         {.path = fmt::format("{}-ca.pem", kRaftCertificate), .content = secrets.certificates.raft_ca_certificate});
   }
   NodeSettings settings = effective_node_settings(topology, secrets, host);
-  for (NodeFile& file : extract_setting_files(settings, secrets.local_files, kSecretsDirectory)) {
+  for (NodeSettingFile& file : extract_setting_files(settings, secrets.local_files, kSecretsDirectory)) {
     files.push_back({.path = fmt::format("{}{}", kSecretsDirectory, file.name),
                      .content = std::move(file.content),
                      .mode = 0600,

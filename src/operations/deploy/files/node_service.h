@@ -9,7 +9,7 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kNodeUnit = "config-center.service";
+inline constexpr std::string_view kNodeUnitName = "config-center.service";
 inline constexpr std::string_view kNodeUser = "config-center";
 inline constexpr std::string_view kNodeSettingsPath = "/etc/config-center/config.yaml";
 inline constexpr std::string_view kInstallDir = "/opt/config-center";

@@ -45,9 +45,9 @@ std::vector<ScrapeJob> list_scrape_jobs(const Topology& topology) {
     std::vector<std::string> host_names(topology.hosts.size());
     std::ranges::transform(topology.hosts, host_names.begin(), &Host::name);
     jobs.push_back({"node", host_names, exporters->node_port});
-    if (topology.database) jobs.push_back({"postgres", server_hosts(*topology.database), exporters->postgres_port});
+    if (topology.database) jobs.push_back({"postgres", database_hosts(*topology.database), exporters->postgres_port});
     if (const auto& cache = topology.cache) {
-      jobs.push_back({"redis", server_hosts(*cache), exporters->redis_port});
+      jobs.push_back({"redis", cache_hosts(*cache), exporters->redis_port});
       if (!cache->sentinels.empty())
         jobs.push_back({"sentinel", cache->sentinels, cache->sentinel_port, "/scrape", exporters->redis_port});
     }
@@ -77,7 +77,7 @@ std::string render_targets(const Topology& topology, const ScrapeJob& job) {
     boost::json::object labels{{"host", name}};
     if (site != nullptr) labels["site"] = site->name;
     if (job.exporter_port != 0) {
-      const auto exporters = server_hosts(*topology.cache);
+      const auto exporters = cache_hosts(*topology.cache);
       const std::string& exporter = is_host_listed(name, exporters) ? name : exporters.front();
       target = format_host_and_port(topology.host(exporter).address, job.exporter_port);
       labels["instance"] = address;
@@ -100,7 +100,7 @@ std::string render_alerting_section(const Topology& topology) {
       "        - targets: ['{}']\n"
       "{}",
       format_host_and_port(topology.host(topology.alertmanager->host).address, topology.alertmanager->port),
-      render_scrape_tls(topology, "      ", true));
+      render_scrape_tls_config(topology, "      ", true));
 }
 
 // --- custom settings of the topology ---
@@ -154,7 +154,7 @@ std::string render_scrape_job(std::string_view job, std::string_view path, std::
 
 std::string render_prometheus_config(const Topology& topology) {
   std::string text = generated_file_header("To add rules and targets, use monitoring in topology.yaml, or " +
-                                           std::string(kPrometheusCustomDir) + ".");
+                                           std::string(kPrometheusUserConfigDir) + ".");
   text += fmt::format(
       "global:\n"
       "  scrape_interval: {0}\n"
@@ -169,14 +169,14 @@ std::string render_prometheus_config(const Topology& topology) {
       "\n"
       "# Targets are in files of their own: changes there need no reload.\n"
       "scrape_configs:\n",
-      topology.monitoring.scrape_interval, topology.name, kPrometheusRulesDir, kPrometheusCustomDir,
+      topology.monitoring.scrape_interval, topology.name, kPrometheusRulesDir, kPrometheusUserConfigDir,
       render_alerting_section(topology));
   for (const ScrapeJob& job : list_scrape_jobs(topology))
     text +=
-        render_scrape_job(job.name, job.path, targets_path(job), render_scrape_tls(topology, "    ", job.basic_auth));
+        render_scrape_job(job.name, job.path, targets_path(job), render_scrape_tls_config(topology, "    ", job.basic_auth));
   for (const MonitoringSpec::ScrapeTarget& target : topology.monitoring.targets)
     text += render_scrape_job(target.job, target.path, custom_targets_path(target));
-  return text + render_scrape_job("custom", "", fmt::format("{}*.targets.json", kPrometheusCustomDir));
+  return text + render_scrape_job("custom", "", fmt::format("{}*.targets.json", kPrometheusUserConfigDir));
 }
 
 std::string render_custom_readme() {
@@ -195,7 +195,7 @@ std::string render_prometheus_defaults(const Topology& topology, const Host& hos
          fmt::format("ARGS=\"--web.listen-address={} --storage.tsdb.retention.time={} --web.user-assets={}{}\"\n",
                      listen_address(host, topology.prometheus->port), topology.monitoring.retention,
                      kRunbooksPath.substr(0, kRunbooksPath.rfind('/')),
-                     web_config_flag(topology, kBasicAuthWebConfigPath));
+                     prometheus_web_config_flag(topology, kBasicAuthWebConfigPath));
 }
 
 // --- the product's rules ---
@@ -284,7 +284,7 @@ RenderedFiles render_prometheus_files(const Topology& topology, const Host& host
     files.push_back({.path = targets_path(job), .content = render_targets(topology, job)});
   files.push_back({.path = std::string(kRunbooksPath), .content = monitoring::render_runbooks_page()});
   files.push_back(
-      {.path = fmt::format("{}README", kPrometheusCustomDir), .content = render_custom_readme(), .create_only = true});
+      {.path = fmt::format("{}README", kPrometheusUserConfigDir), .content = render_custom_readme(), .create_only = true});
   files.push_back({.path = "/etc/prometheus/prometheus.yml",
                    .content = render_prometheus_config(topology),
                    .validate_command = "promtool check config {}"});

@@ -10,7 +10,7 @@
 namespace cc::deploy {
 
 RenderedFiles render_host_files(const Topology& topology, const Secrets& secrets, const Host& host) {
-  const Topology host_view = host_topology(topology, host.name);
+  const Topology host_view = effective_topology(topology, host.name);
   RenderedFiles files;
   for (const auto render : {render_ca_files, render_database_files, render_cache_files, render_node_files,
                             render_load_balancer_files, render_monitoring_files})

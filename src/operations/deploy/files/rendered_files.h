@@ -34,7 +34,7 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
 RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets,
                                       const Host& host);  // Prometheus, …
 
-// Returns all files of the host. Takes the whole topology, whereas the functions above expect its host_topology().
+// Returns all files of the host. Takes the whole topology, whereas the functions above expect its effective_topology().
 RenderedFiles render_host_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
 }  // namespace cc::deploy

@@ -42,7 +42,7 @@ Result<> SecretRotation::start() const {
   return write_file(path_with_suffix(kNextSuffix), generate_secret() + "\n", 0600);
 }
 
-Result<bool> SecretRotation::advance(Timestamp now, std::chrono::milliseconds overlap) const {
+Result<bool> SecretRotation::advance(Timestamp now, std::chrono::milliseconds overlap_duration) const {
   const Phase current = phase();
   if (current == Phase::none) return false;
   if (current == Phase::staged) {
@@ -52,9 +52,9 @@ Result<bool> SecretRotation::advance(Timestamp now, std::chrono::milliseconds ov
     TRYV(move_file(path_with_suffix(kNextSuffix), file_));  // this ends the phase
     return true;
   }
-  if (overlap > std::chrono::milliseconds::zero()) {
+  if (overlap_duration > std::chrono::milliseconds::zero()) {
     if (current == Phase::switched)
-      TRYV(write_file(path_with_suffix(kUntilSuffix), format_timestamp(now + overlap) + "\n", 0600));
+      TRYV(write_file(path_with_suffix(kUntilSuffix), format_timestamp(now + overlap_duration) + "\n", 0600));
     TRY(const Timestamp deadline, read_overlap_deadline());
     if (now < deadline) return false;
   }

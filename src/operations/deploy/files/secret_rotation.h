@@ -35,9 +35,9 @@ class SecretRotation {
   Result<> start() const;
 
   // Call it only when all nodes run with the current phase. Returns whether their settings have changed, and must be
-  // deployed. `overlap`: how long the old secret is accepted after its last use; zero also ends the phase
+  // deployed. `overlap_duration`: how long the old secret is accepted after its last use; zero also ends the phase
   // `overlapping`.
-  Result<bool> advance(Timestamp now, std::chrono::milliseconds overlap) const;
+  Result<bool> advance(Timestamp now, std::chrono::milliseconds overlap_duration) const;
 
  private:
   Path path_with_suffix(std::string_view suffix) const { return Path(file_) += suffix; }

@@ -5,21 +5,21 @@
 namespace cc::deploy {
 
 RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
-                                       std::string_view owner) {
+                                       std::string_view file_owner) {
   const auto found = secrets.certificates.by_host.find(host.name);
   return render_certificate_files(found == secrets.certificates.by_host.end() ? CertificateAndKey{} : found->second,
-                                  path, owner);
+                                  path, file_owner);
 }
 
 RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path,
-                                       std::string_view owner) {
+                                       std::string_view file_owner) {
   return {
       {.path = fmt::format("{}.key", path),
        .content = key_pair.key_pem,
        .mode = 0600,
-       .owner = std::string(owner),
+       .owner = std::string(file_owner),
        .is_secret = true},
-      {.path = fmt::format("{}.pem", path), .content = key_pair.certificate_pem, .owner = std::string(owner)},
+      {.path = fmt::format("{}.pem", path), .content = key_pair.certificate_pem, .owner = std::string(file_owner)},
   };
 }
 

@@ -11,9 +11,9 @@ namespace cc::deploy {
 
 // Returns the files `path`.pem and `path`.key.
 RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
-                                       std::string_view owner);
+                                       std::string_view file_owner);
 RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path,
-                                       std::string_view owner);
+                                       std::string_view file_owner);
 
 // Puts the certificate and key in one file, as HAProxy requires.
 RenderedFile render_combined_pem_file(const CertificateAndKey& key_pair, std::string_view path);

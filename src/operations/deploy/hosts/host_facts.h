@@ -44,7 +44,7 @@ struct HostFacts {
 // Parses the output of scripts/facts.sh. Fails with invalid_argument if it is malformed.
 Result<HostFacts> parse_host_facts(std::string_view script_output);
 
-// Collects only the facts that check_system() needs, which is fast.
+// Collects only the facts that check_os_compatibility() needs, which is fast.
 Result<HostFacts> gather_system_facts(HostConnection& connection, const Topology& topology, const Host& host,
                                       const Deadline& deadline);
 

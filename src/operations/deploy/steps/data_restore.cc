@@ -41,7 +41,7 @@ ShellVariables backup_variables(const Topology& topology, const std::string& fil
   return node_shell_variables() + ShellVariables{{"directory", backups_directory(topology)}, {"file", file}};
 }
 
-Result<ProcessResult> run_backup_script(const HostPool& hosts, const std::string& host, const std::string& script) {
+Result<ProcessResult> run_backup_script(const HostContext& hosts, const std::string& host, const std::string& script) {
   return hosts.connect(hosts.topology.host(host))
       ->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + kBackupTimeout});
 }
@@ -72,7 +72,7 @@ std::optional<RemoteBackup> parse_backup_info(std::string_view output, const std
 }
 
 // Downloads to a new file, which appears only when it is complete.
-Result<> download_backup(const HostPool& hosts, const RemoteBackup& backup, const Path& file) {
+Result<> download_backup(const HostContext& hosts, const RemoteBackup& backup, const Path& file) {
   std::error_code error;
   if (std::filesystem::exists(file, error)) return fail(errors::BackupFileExists{.file = file.string()});
   const Path temp_path = file.string() + ".unfinished";
@@ -83,7 +83,7 @@ Result<> download_backup(const HostPool& hosts, const RemoteBackup& backup, cons
   return result;
 }
 
-void append_host_error(Error& error, const std::string& host, const ErrorValue& cause) {
+void append_host_error(Error& error, const std::string& host, const MessageArg& cause) {
   error =
       std::move(error).with_advice(errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = host, .cause = cause}});
 }
@@ -91,10 +91,10 @@ void append_host_error(Error& error, const std::string& host, const ErrorValue& 
 }  // namespace
 
 Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
-                        const std::vector<std::uint64_t>& retained_runs) {
+                        const std::vector<std::uint64_t>& retained_run_numbers) {
   Stage stage{.name = "backup"};
   const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
-                                   ShellVariables{{"retained_runs", fmt::to_string(fmt::join(retained_runs, " "))}};
+                                   ShellVariables{{"retained_runs", fmt::to_string(fmt::join(retained_run_numbers, " "))}};
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepMakeBackup{},
@@ -106,17 +106,17 @@ Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
   return stage;
 }
 
-Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target, const DeploymentRun& run) {
+Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target_release, const DeploymentRun& run) {
   Stage stage{.name = "downgrade"};
   const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
                                    ShellVariables{{"current_link", std::string(kCurrentReleaseLink)},
-                                                  {"version", target.version},
-                                                  {"target_binary", target.install_dir() + "/bin/config-center"},
+                                                  {"version", target_release.version},
+                                                  {"target_binary", target_release.install_dir() + "/bin/config-center"},
                                                   {"marker", run.state_dir() + "/downgrade-checked"},
                                                   {"phrase", std::string(errors::WillBeChecked::kReason)}};
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
-                           .name = errors::StepDataCompatibility{.version = target.version},
+                           .name = errors::StepDataCompatibility{.version = target_release.version},
                            .check_script = make_host_script("backups", "check_downgrade", variables),
                            .apply_script = make_host_script("backups", "try_downgrade", variables),
                            .undo_script = "",
@@ -125,7 +125,7 @@ Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease&
   return stage;
 }
 
-Result<RemoteBackup> find_backup(const HostPool& hosts, std::uint64_t run_number) {
+Result<RemoteBackup> find_backup(const HostContext& hosts, std::uint64_t run_number) {
   std::optional<RemoteBackup> best;
   Error error = errors::DeploymentBackupNotFound{.number = run_number};
   for (const std::string& host : hosts.topology.app.hosts) {
@@ -135,7 +135,7 @@ Result<RemoteBackup> find_backup(const HostPool& hosts, std::uint64_t run_number
     if (!result || !result->succeeded()) {
       const std::string_view output = result ? trim(result->stderr_text) : "";
       append_host_error(error, host,
-                        result ? ErrorValue(output.substr(0, output.find('\n'))) : ErrorValue(result.error()));
+                        result ? MessageArg(output.substr(0, output.find('\n'))) : MessageArg(result.error()));
       continue;
     }
     auto found = parse_backup_info(result->stdout_text, host, backup_file(hosts.topology, run_number));
@@ -145,7 +145,7 @@ Result<RemoteBackup> find_backup(const HostPool& hosts, std::uint64_t run_number
   return fail(std::move(error));
 }
 
-Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std::uint64_t run_number) {
+Result<RemoteBackup> upload_backup(const HostContext& hosts, const Path& file, std::uint64_t run_number) {
   const std::string& host = hosts.topology.app.hosts.front();
   const auto connection = hosts.connect(hosts.topology.host(host));
   const Deadline deadline(hosts.clock, hosts.clock.now() + kBackupTimeout);
@@ -158,12 +158,12 @@ Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std:
       connection->run(wrap_as_root(make_host_script("backups", "receive_and_verify_backup", variables)), deadline));
   if (!result.succeeded())
     return fail(errors::BackupRefusedByHost{
-        .file = file.string(), .host = host, .output = parse_script_output(result.stderr_text)});
+        .file = file.string(), .host = host, .output = script_output_to_message(result.stderr_text)});
   if (auto found = parse_backup_info(result.stdout_text, host, remote_path)) return *std::move(found);
   return fail(errors::UnexpectedBackupOutput{.host = host, .output = result.stdout_text});
 }
 
-Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path& directory) {
+Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Path& directory) {
   std::vector<std::string> nodes = hosts.topology.app.hosts;
   const auto leader = std::ranges::find_if(nodes, [&](const std::string& host) {
     const auto result = run_backup_script(hosts, host, leader_check_script(hosts.topology.app));
@@ -176,7 +176,7 @@ Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path&
     const ShellVariables variables = backup_variables(hosts.topology, remote_path);
     const auto result = run_backup_script(hosts, host, make_host_script("backups", "create_backup", variables));
     if (!result || !result->succeeded()) {
-      append_host_error(error, host, result ? parse_script_output(result->stderr_text) : ErrorValue(result.error()));
+      append_host_error(error, host, result ? script_output_to_message(result->stderr_text) : MessageArg(result.error()));
       continue;
     }
     auto backup = parse_backup_info(result->stdout_text, host, remote_path);
@@ -194,15 +194,15 @@ Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path&
   return fail(std::move(error));
 }
 
-Result<std::string> describe_changes_since(const HostPool& hosts, const RemoteBackup& backup) {
+Result<std::string> describe_changes_since(const HostContext& hosts, const RemoteBackup& backup) {
   const std::string script =
       make_host_script("backups", "show_changes", backup_variables(hosts.topology, backup.remote_path));
   TRY(const ProcessResult result, run_backup_script(hosts, backup.host, script));
   if (result.succeeded()) return result.stdout_text;
-  return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = parse_script_output(result.stderr_text)});
+  return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = script_output_to_message(result.stderr_text)});
 }
 
-RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target,
+RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target_release,
                                   const DeploymentRun& run, const Path& work_dir) {
   RestoreStages out;
   const Path fetched = work_dir / "backup.ccbackup", since = work_dir / "since.json";
@@ -216,7 +216,7 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
                      {"upload_file", uploaded},
                      {"changes", changes},
                      {"since_file", backup.from_other_installation ? "" : remote_changes_path},
-                     {"target_binary", target.install_dir() + "/bin/config-center"},
+                     {"target_binary", target_release.install_dir() + "/bin/config-center"},
                      {"members", format_voters(topology)},
                      {"data_dir", topology.app.data_dir}};
   const ShellVariables download{{"marker", run.state_dir() + "/fetched"},
@@ -243,7 +243,7 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
                             .upload = FileUpload{.local_path = fetched, .remote_path = uploaded},
                             .timeout = kBackupTimeout});
     stop.steps.push_back(
-        make_stop_step({.component = "app", .host = host, .unit = std::string(kNodeUnit), .readiness_script = ""}));
+        make_stop_step({.component = "app", .host = host, .unit_name = std::string(kNodeUnitName), .readiness_script = ""}));
     compare.steps.push_back(
         {.host = host,
          .name = errors::StepChangesSinceBackup{},
@@ -284,13 +284,13 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
   return out;
 }
 
-Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run,
+Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run_number,
                                 const DeploymentRun& run) {
   Stage stage{.name = "data of " + site.name};
   const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)},
                                  {"run_dir", run.state_dir()},
-                                 {"restore_run", std::to_string(restore_run)},
-                                 {"unit", std::string(kNodeUnit)},
+                                 {"restore_run", std::to_string(restore_run_number)},
+                                 {"unit", std::string(kNodeUnitName)},
                                  {"data_dir", topology.app.data_dir}};
   for (const std::string& host : site.observers) {
     stage.steps.push_back({.host = host,

@@ -15,12 +15,12 @@
 namespace cc::deploy {
 
 // Creates an encrypted and verified backup of each running node's state on its own host, with the current release.
-// Deletes older backups, except the two latest and those of the runs in `retained_runs`.
+// Deletes older backups, except the two latest and those of the runs in `retained_run_numbers`.
 Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
-                        const std::vector<std::uint64_t>& retained_runs);
+                        const std::vector<std::uint64_t>& retained_run_numbers);
 
-// Fails if `target` is older than the release of a node, and cannot read the backup that this run has made there.
-Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target, const DeploymentRun& run);
+// Fails if `target_release` is older than the release of a node, and cannot read the backup that this run has made there.
+Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target_release, const DeploymentRun& run);
 
 // A backup on a node's host.
 struct RemoteBackup {
@@ -31,10 +31,10 @@ struct RemoteBackup {
   bool from_other_installation = false;  // If so, its revisions are unrelated to this installation's.
 };
 // Returns the latest of the backups that the run made on the hosts. Fails with not_found if there is none.
-Result<RemoteBackup> find_backup(const HostPool& hosts, std::uint64_t run_number);
+Result<RemoteBackup> find_backup(const HostContext& hosts, std::uint64_t run_number);
 
 // Uploads a backup of the operator to a node's host for this run. Verifies every row there with the node's key.
-Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std::uint64_t run_number);
+Result<RemoteBackup> upload_backup(const HostContext& hosts, const Path& file, std::uint64_t run_number);
 
 struct FetchedBackup {
   RemoteBackup backup;
@@ -42,10 +42,10 @@ struct FetchedBackup {
 };
 // Creates and verifies a backup on the leader, which has all data, or on another running node if that fails. Downloads
 // the encrypted file into `directory`. Fails with already_exists if a file of that name is there.
-Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path& directory);
+Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Path& directory);
 
 // Describes the changes made since the backup, as seen by the host that stores it.
-Result<std::string> describe_changes_since(const HostPool& hosts, const RemoteBackup& backup);
+Result<std::string> describe_changes_since(const HostContext& hosts, const RemoteBackup& backup);
 
 // Stops all nodes, records the changes since the backup on the node with the latest data, and restores every node. If
 // the backup is from another installation, clients receive all configs again. `before_configure` runs before the
@@ -54,15 +54,15 @@ Result<std::string> describe_changes_since(const HostPool& hosts, const RemoteBa
 struct RestoreStages {
   Stages before_configure, after_configure;
 };
-RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target,
+RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target_release,
                                   const DeploymentRun& run, const Path& work_dir);
 
 // The name of the stage in which the voters get the data of a backup.
 inline constexpr std::string_view kRestoreStageName = "restore the data";
 
-// Stops the site's observers whose data predates `restore_run`, and moves that data aside. This lets a site that a
+// Stops the site's observers whose data predates `restore_run_number`, and moves that data aside. This lets a site that a
 // restore skipped catch up at the next deployment.
-Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run,
+Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run_number,
                                 const DeploymentRun& run);
 
 }  // namespace cc::deploy

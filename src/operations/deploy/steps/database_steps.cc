@@ -23,14 +23,14 @@ std::string database_setup_sql(const Topology& topology, const Secrets& secrets)
   const DatabaseSpec& database = *topology.database;
   std::string sql = create_role_sql(database.username, fmt::format("LOGIN PASSWORD '{}'", secrets.database_password));
   if (topology.exporters)
-    sql += create_role_sql(kExporterRole, "LOGIN") + fmt::format("GRANT pg_monitor TO {};\n", kExporterRole);
+    sql += create_role_sql(kPostgresExporterRole, "LOGIN") + fmt::format("GRANT pg_monitor TO {};\n", kPostgresExporterRole);
   if (!database.replicas.empty()) {
     sql +=
         create_role_sql(kReplicationRole, fmt::format("LOGIN REPLICATION PASSWORD '{}'", secrets.replication_password));
-    sql += create_role_sql(kRewindRole, fmt::format("LOGIN PASSWORD '{}'", secrets.rewind_password));
+    sql += create_role_sql(kPgRewindRole, fmt::format("LOGIN PASSWORD '{}'", secrets.rewind_password));
     for (const char* function : {"pg_ls_dir(text, boolean, boolean)", "pg_stat_file(text, boolean)",
                                  "pg_read_binary_file(text)", "pg_read_binary_file(text, bigint, bigint, boolean)"})
-      sql += fmt::format("GRANT EXECUTE ON FUNCTION {} TO {};\n", function, kRewindRole);
+      sql += fmt::format("GRANT EXECUTE ON FUNCTION {} TO {};\n", function, kPgRewindRole);
   }
   for (const std::string& replica : database.replicas) {
     const std::string slot = replication_slot_name(replica);
@@ -71,7 +71,7 @@ Step make_database_roles_step(const Topology& topology, const Secrets& secrets) 
 Step make_replica_clone_step(const Topology& topology, const Host& replica) {
   const ShellVariables variables = database_shell_variables(*topology.database) +
                                    ShellVariables{{"replication_conninfo", replication_conninfo(topology, replica)},
-                                                  {"rewind_conninfo", rewind_conninfo(topology, replica)},
+                                                  {"rewind_conninfo", pg_rewind_conninfo(topology, replica)},
                                                   {"slot", replication_slot_name(replica.name)}};
   return {.host = replica.name,
           .name = errors::StepDatabaseCopy{},

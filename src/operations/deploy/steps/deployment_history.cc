@@ -58,17 +58,17 @@ std::optional<StepResult::State> parse_step_state(std::string_view text) {
 }
 
 // Returns the stored localizable message if this version renders it to the stored English text, or else that text.
-ErrorValue decode_phrase(const json::object& step, const std::string& name) {
+MessageArg decode_phrase(const json::object& step, const std::string& name) {
   const std::string english = string_or_empty(step, name);
   const auto* phrase = step.if_contains(name + "_phrase");
   if (phrase == nullptr) return english;
-  const ErrorValue restored =
+  const MessageArg restored =
       error_from_problem_json(json::object{{"message", english}, {"localized_message", *phrase}});
-  return to_english(restored) == english ? restored : ErrorValue(english);
+  return to_english(restored) == english ? restored : MessageArg(english);
 }
 
 Result<DeploymentRecord> parse_record(const Path& file, std::string_view text) {
-  const auto corrupt_error = [&](const ErrorValue& part) {
+  const auto corrupt_error = [&](const MessageArg& part) {
     return fail(errors::DeploymentRecordCorrupt{.file = file.string(), .part = part});
   };
   boost::system::error_code error;
@@ -112,7 +112,7 @@ Result<DeploymentRecord> parse_record(const Path& file, std::string_view text) {
 
 bool has_started_nodes(const DeploymentRecord& record) {
   if (record.outcome != "failed") return true;  // also an interrupted one, of which nothing is known
-  const std::string service = to_english(errors::StepService{.unit = kNodeUnit});
+  const std::string service = to_english(errors::StepService{.unit = kNodeUnitName});
   std::map<std::string, StepResult::State> nodes;  // the last state of each host
   for (const StepResult& outcome : record.step_results) {
     const bool was_executed = outcome.elapsed.count() > 0;
@@ -121,7 +121,7 @@ bool has_started_nodes(const DeploymentRecord& record) {
   return std::ranges::any_of(nodes, [](const auto& node) { return node.second != StepResult::State::undone; });
 }
 
-std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentRecord>& records,
+std::vector<std::uint64_t> rollback_backup_run_numbers(const std::vector<DeploymentRecord>& records,
                                                 const DeploymentRecord& target) {
   std::vector<std::uint64_t> runs;
   for (const DeploymentRecord& record : records) {
@@ -134,7 +134,7 @@ std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentReco
   return runs;
 }
 
-std::vector<std::uint64_t> retained_backup_runs(const std::vector<DeploymentRecord>& records) {
+std::vector<std::uint64_t> retained_backup_run_numbers(const std::vector<DeploymentRecord>& records) {
   constexpr std::size_t kRetainedReleases = 4;
   std::set<std::string_view> releases;
   std::set<std::uint64_t> runs;
@@ -142,13 +142,13 @@ std::vector<std::uint64_t> retained_backup_runs(const std::vector<DeploymentReco
     if (record.outcome != "good" || record.fingerprint.empty() || !releases.insert(record.release_name).second)
       continue;
     if (releases.size() > kRetainedReleases) break;
-    for (const std::uint64_t run : rollback_backup_runs(records, record))
+    for (const std::uint64_t run : rollback_backup_run_numbers(records, record))
       runs.insert(run);
   }
   return {runs.begin(), runs.end()};
 }
 
-std::uint64_t last_restore_run(const std::vector<DeploymentRecord>& records) {
+std::uint64_t last_restore_run_number(const std::vector<DeploymentRecord>& records) {
   for (const DeploymentRecord& record : std::views::reverse(records)) {
     const auto latest_first = std::views::reverse(record.step_results);
     const auto last = std::ranges::find(latest_first, kRestoreStageName, &StepResult::stage_name);
@@ -162,7 +162,7 @@ Result<> check_same_major_version(const std::vector<DeploymentRecord>& records, 
     if (record.outcome != "good") continue;
     if (record.operation == "destroy") break;
     if (record.release_name.empty()) continue;
-    const std::string installed = installed_release(record.release_name).version;
+    const std::string installed = make_installed_release(record.release_name).version;
     if (split(installed, '.').front() == split(version, '.').front()) break;
     return fail(errors::DeploymentAcrossMajorVersions{.installed = installed, .version = version});
   }

@@ -33,14 +33,14 @@ bool has_started_nodes(const DeploymentRecord& record);
 // Returns the runs that may hold a backup of the data as the release of `target` left it. This is the first later
 // deployment of a different release that changed the nodes, plus the next one if it was interrupted, possibly before
 // its backup. Empty if no other release was deployed. `records` is the full history, oldest first.
-std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentRecord>& records,
+std::vector<std::uint64_t> rollback_backup_run_numbers(const std::vector<DeploymentRecord>& records,
                                                 const DeploymentRecord& target);
 
 // Returns the runs whose backups are needed to roll back to the current release or the three before it.
-std::vector<std::uint64_t> retained_backup_runs(const std::vector<DeploymentRecord>& records);
+std::vector<std::uint64_t> retained_backup_run_numbers(const std::vector<DeploymentRecord>& records);
 
 // Returns the last run that restored the voters from a backup and was not undone, or 0.
-std::uint64_t last_restore_run(const std::vector<DeploymentRecord>& records);
+std::uint64_t last_restore_run_number(const std::vector<DeploymentRecord>& records);
 
 // Fails with conflict if the installation's major version differs from that of `version`. Such nodes cannot connect to
 // each other, so a rolling upgrade would stop at the first. `records` is the full history, oldest first.

@@ -74,13 +74,13 @@ TEST(CheckSameMajorVersion, RefusesAnotherMajorVersionUntilTheInstallationIsDest
 }
 
 TEST(NeededBackups, AreNotDisplacedByFailedUpgradesOrRestores) {
-  EXPECT_THAT(retained_backup_runs(make_records({"a", "b", "!c", "!c", "!c", "!c"})), testing::ElementsAre(2));
-  EXPECT_THAT(retained_backup_runs(make_records({"a", "b", "b", "b", "b", "b"})), testing::ElementsAre(2));
-  EXPECT_THAT(retained_backup_runs(make_records({"a", "!b", "?b", "b", "?c"})), testing::ElementsAre(3, 4, 5));
+  EXPECT_THAT(retained_backup_run_numbers(make_records({"a", "b", "!c", "!c", "!c", "!c"})), testing::ElementsAre(2));
+  EXPECT_THAT(retained_backup_run_numbers(make_records({"a", "b", "b", "b", "b", "b"})), testing::ElementsAre(2));
+  EXPECT_THAT(retained_backup_run_numbers(make_records({"a", "!b", "?b", "b", "?c"})), testing::ElementsAre(3, 4, 5));
 }
 
 TEST(NeededBackups, AreThoseOfTheLastThreeUpgrades) {
-  EXPECT_THAT(retained_backup_runs(make_records({"a", "b", "c", "d", "e"})), testing::ElementsAre(3, 4, 5));
+  EXPECT_THAT(retained_backup_run_numbers(make_records({"a", "b", "c", "d", "e"})), testing::ElementsAre(3, 4, 5));
 }
 
 TEST_F(DeploymentHistoryTest, RollBackToTheLastDifferentSuccessfulDeployment) {
@@ -128,17 +128,17 @@ TEST(FailoverRecords, NameThePromotedHostUntilTheFailoverIsCompleted) {
   };
   DeploymentRecord failover = record("failover database", "two", "failed");
   std::vector<DeploymentRecord> records{record("deploy", "one", "good"), failover};
-  EXPECT_EQ(find_unrecorded_primary(records), "") << "it failed before the promotion";
+  EXPECT_EQ(find_incomplete_failover_target(records), "") << "it failed before the promotion";
   failover.step_results = {
       {.host = "db2", .step_name = "promote to primary of PostgreSQL", .state = StepResult::State::done}};
   records.back() = failover;
   records.push_back(record("failover database", "two", "failed"));  // the second attempt has nothing to promote
   records.push_back(record("restart", "", "good"));
-  EXPECT_EQ(find_unrecorded_primary(records), "db2");
+  EXPECT_EQ(find_incomplete_failover_target(records), "db2");
   records.push_back(record("failover database", "two", "good"));
-  EXPECT_EQ(find_unrecorded_primary(records), "");
+  EXPECT_EQ(find_incomplete_failover_target(records), "");
   records.back() = record("destroy", "", "good");
-  EXPECT_EQ(find_unrecorded_primary(records), "");
+  EXPECT_EQ(find_incomplete_failover_target(records), "");
 }
 
 TEST_F(DeploymentHistoryTest, NameDamagedFiles) {

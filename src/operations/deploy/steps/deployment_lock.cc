@@ -39,13 +39,13 @@ Result<std::string> run_lock_script(HostConnection& connection, const std::strin
 
 }  // namespace
 
-const Host& select_lock_host(const Topology& topology, std::string_view lost_host) {
+const Host& select_lock_host(const Topology& topology, std::string_view excluded_host) {
   for (const Host& host : topology.hosts)
-    if (host.name != lost_host && find_site_by_host(topology, host.name) == nullptr) return host;
+    if (host.name != excluded_host && find_site_by_host(topology, host.name) == nullptr) return host;
   return topology.hosts.front();
 }
 
-ErrorValue describe_lock_holder(std::string_view holder) {
+MessageArg describe_lock_holder(std::string_view holder) {
   constexpr std::string_view kProcess = " (process ", kSince = "), since ";
   const std::size_t process = holder.rfind(kProcess), since = holder.find(kSince, process);
   if (since == std::string_view::npos) return holder;

@@ -31,14 +31,14 @@ class DeploymentLock {
   std::string holder_;  // description of the holder
 };
 
-// The host on which the lock is stored: the same before and after nodes are added or removed. `lost_host`: a host that
+// The host on which the lock is stored: the same before and after nodes are added or removed. `excluded_host`: a host that
 // is permanently lost, so no other operation can use its lock; empty if there is none.
-const Host& select_lock_host(const Topology& topology, std::string_view lost_host = {});
+const Host& select_lock_host(const Topology& topology, std::string_view excluded_host = {});
 
 // Returns a description of the lock's holder, or "" if the lock is free.
 Result<std::string> read_lock_holder(HostConnection& connection, const Deadline& deadline);
 // Converts the result of read_lock_holder(), which is in English, to a localizable message.
-ErrorValue describe_lock_holder(std::string_view holder);
+MessageArg describe_lock_holder(std::string_view holder);
 Result<> force_unlock(HostConnection& connection, const Deadline& deadline);
 
 }  // namespace cc::deploy

@@ -43,12 +43,12 @@ Stage removed_services_stage(const DesiredState& desired, bool nodes) {
   for (const Host& host : desired.topology.hosts) {
     std::string units;
     for (const SystemdService& service : services)
-      if (service.host == host.name) units += " " + service.unit;
+      if (service.host == host.name) units += " " + service.unit_name;
     const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)},
                                    {"run_dir", desired.run.state_dir()},
                                    {"desired_units", units},
                                    {"node_only", to_yes_no(nodes)},
-                                   {"node_unit", std::string(kNodeUnit)},
+                                   {"node_unit", std::string(kNodeUnitName)},
                                    {"data_dir", desired.topology.app.data_dir}};
     stage.steps.push_back(
         {.host = host.name,
@@ -90,7 +90,7 @@ std::string start_previous_or_new_script(const std::string& start_previous, cons
                            {"release", desired.release.name}}) +
          release_activation_script(desired.release, desired.run) +
          make_host_script("services", "restart_with_new_release",
-                          {{"unit", service.unit},
+                          {{"unit", service.unit_name},
                            {"readiness_check", service.readiness_script},
                            {"state_dir", std::string(kDeployStateDir)}});
 }
@@ -146,10 +146,10 @@ Stages group_into_stages(const Topology& topology, const std::vector<SystemdServ
 Stages start_and_roll_stages(const Topology& topology, Stage nodes) {
   Stage rolling{.name = nodes.name + ", one after the other",
                 .is_serial = true,
-                .run_last_condition = leader_check_script(topology.app)};
+                .is_last_host_script = leader_check_script(topology.app)};
   for (Step& step : nodes.steps) {
-    rolling.steps.push_back(only_if_active(step, kNodeUnit));
-    step = only_if_inactive(std::move(step), kNodeUnit);
+    rolling.steps.push_back(only_if_active(step, kNodeUnitName));
+    step = only_if_inactive(std::move(step), kNodeUnitName);
   }
   return {std::move(nodes), std::move(rolling)};
 }
@@ -157,10 +157,10 @@ Stages start_and_roll_stages(const Topology& topology, Stage nodes) {
 // What the observers of a site need before they start.
 Stages membership_stages(const DesiredState& desired, const Site& site) {
   Stages stages;
-  if (site.skipped) return stages;
-  if (const std::uint64_t restore = desired.restore_from ? desired.run.number : desired.last_restore_run; restore != 0)
+  if (site.is_skipped_in_run) return stages;
+  if (const std::uint64_t restore = desired.restore_from ? desired.run.number : desired.last_restore_run_number; restore != 0)
     stages.push_back(make_observer_reset_stage(desired.topology, site, restore, desired.run));
-  stages.push_back(make_join_stage(desired.topology, site));
+  stages.push_back(make_cluster_join_stage(desired.topology, site));
   return stages;
 }
 
@@ -171,14 +171,14 @@ Step start_without_deploy_step(const DesiredState& desired, const SystemdService
   if (service.component == "app") {
     step.apply_script += make_host_script(
         "services", "invalidate_changed_fingerprint",
-        {{"unit", service.unit}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", desired.run.state_dir()}});
+        {{"unit", service.unit_name}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", desired.run.state_dir()}});
   }
   return step;
 }
 
 }  // namespace
 
-Stages filter_skipped_sites(const Topology& topology, Stages stages) {
+Stages remove_skipped_site_steps(const Topology& topology, Stages stages) {
   for (Stage& stage : stages)
     std::erase_if(stage.steps, [&](const Step& step) { return is_host_skipped(topology, step.host); });
   return stages;
@@ -186,7 +186,7 @@ Stages filter_skipped_sites(const Topology& topology, Stages stages) {
 
 Stages make_start_stages(const DesiredState& desired, const std::vector<SystemdService>& services) {
   return group_into_stages(desired.topology, services, [&](const SystemdService& service) {
-    return only_if_inactive(start_without_deploy_step(desired, service), service.unit);
+    return only_if_inactive(start_without_deploy_step(desired, service), service.unit_name);
   });
 }
 
@@ -202,7 +202,7 @@ Stages make_stop_stages(const std::vector<SystemdService>& services) {
 Stages make_restart_stages(const DesiredState& desired, const std::vector<SystemdService>& services) {
   Stages stages = group_into_stages(desired.topology, services, [&](const SystemdService& service) {
     Step step = start_without_deploy_step(desired, service);
-    const ShellVariables variables{{"marker", fmt::format("{}/restarted-{}", desired.run.state_dir(), service.unit)},
+    const ShellVariables variables{{"marker", fmt::format("{}/restarted-{}", desired.run.state_dir(), service.unit_name)},
                                    {"phrase", std::string(errors::WillBeRestarted::kReason)}};
     step.check_script = make_host_script("common", "check_marker", variables);
     step.apply_script += make_host_script("common", "set_marker", variables);
@@ -210,7 +210,7 @@ Stages make_restart_stages(const DesiredState& desired, const std::vector<System
   });
   for (Stage& stage : stages) {
     stage.is_serial = true;
-    if (stage.name == "app") stage.run_last_condition = leader_check_script(desired.topology.app);
+    if (stage.name == "app") stage.is_last_host_script = leader_check_script(desired.topology.app);
   }
   return stages;
 }
@@ -228,7 +228,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
   const Topology& topology = desired.topology;
   Stages stages;
   Stages restore;  // run after the configuration and before the nodes start
-  if (desired.take_backup) stages.push_back(make_backup_stage(topology, desired.run, desired.retained_backup_runs));
+  if (desired.take_backup) stages.push_back(make_backup_stage(topology, desired.run, desired.retained_backup_run_numbers));
   if (desired.restore_from) {
     RestoreStages parts =
         make_restore_stages(topology, *desired.restore_from, desired.release, desired.run, desired.work_dir);
@@ -236,7 +236,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
     restore = std::move(parts.after_configure);
   }
   append_stages(stages, {make_install_stage(topology), make_release_install_stage(topology, desired.release)});
-  stages.push_back(make_external_servers_stage(topology, desired.secrets.local_files,
+  stages.push_back(make_external_server_check_stage(topology, desired.secrets.local_files,
                                                desired.release.install_dir() + "/bin/config-center"));
   stages.push_back(configure_stage(desired));
   // After the files are written, because an older release may not know the settings of a newer one.
@@ -259,11 +259,11 @@ Stages make_deployment_stages(const DesiredState& desired) {
     const bool nodes = stage.name == "app", primary = stage.name == "database";
     if (nodes && topology.cache)
       append_stages(stages, {make_cache_limits_stage(topology, desired.secrets, desired.run),
-                             make_cache_priority_stage(topology, desired.secrets)});
+                             make_cache_replica_priority_stage(topology, desired.secrets)});
     if (nodes && desired.restore_from) {
       append_stages(stages, std::exchange(restore, {}));  // all nodes are members of a new cluster, so none has to join
     } else if (nodes) {
-      stages.push_back(make_join_stage(topology));
+      stages.push_back(make_cluster_join_stage(topology));
     }
     const Site* site = find_site_by_host(topology, stage.steps.front().host);
     const bool observers = site != nullptr && stage.name == "app of " + site->name;
@@ -277,7 +277,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
       stages.push_back({.name = std::string(kDatabaseRolesStageName),
                         .steps = {make_database_roles_step(topology, desired.secrets)}});
   }
-  stages.push_back(make_leave_stage(topology));
+  stages.push_back(make_cluster_leave_stage(topology));
   stages.push_back(removed_services_stage(desired, true));
   return stages;
 }

@@ -21,12 +21,12 @@ struct DesiredState {
   DeploymentRun run;
   bool overwrite_manual_changes = false;
   bool take_backup = false;                              // back up the nodes' data first
-  std::vector<std::uint64_t> retained_backup_runs = {};  // the runs whose backups must not be deleted
+  std::vector<std::uint64_t> retained_backup_run_numbers = {};  // the runs whose backups must not be deleted
   // Restore the nodes' data from this backup before they start. `work_dir`: a temporary directory on the operator's
   // machine that must exist until the end.
   std::optional<RemoteBackup> restore_from = {};
   Path work_dir = {};
-  std::uint64_t last_restore_run = 0;  // From earlier runs; see deployment_history.h.
+  std::uint64_t last_restore_run_number = 0;  // From earlier runs; see deployment_history.h.
   bool wait_for_voters = true;  // Restart a healthy voter only while all others are healthy.
 };
 
@@ -39,7 +39,7 @@ inline constexpr std::string_view kRemovedServicesStageName = "no longer", kData
 Stages make_deployment_stages(const DesiredState& desired);
 
 // Removes the steps for hosts in skipped sites.
-Stages filter_skipped_sites(const Topology& topology, Stages stages);
+Stages remove_skipped_site_steps(const Topology& topology, Stages stages);
 
 // Start the inactive services; stop all in reverse order; restart them, one host after the other; or reload those that
 // can. These stages have no undo.

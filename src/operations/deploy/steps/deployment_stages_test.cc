@@ -100,7 +100,7 @@ TEST_F(LockTest, ReportsWhyItCannotBeStored) {
 TEST(Stages, BeginWithABackup) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
-  DesiredState desired{.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}};
+  DesiredState desired{.topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
   EXPECT_THAT(stage_names(desired), Not(Contains("backup")));
   desired.take_backup = true;
   EXPECT_EQ(stage_names(desired).front(), "backup");
@@ -132,7 +132,7 @@ TEST(Stages, StartRemovedServicesAgainIfALaterStepFails) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
   const Stages stages = make_deployment_stages(
-      {.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
+      {.topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}});
   const auto again = [&](std::string_view name) {
     const auto stage = std::ranges::find(stages, name, &Stage::name);
     return stage == stages.end() ? "there is no such stage" : stage->steps.front().post_undo_script;
@@ -147,7 +147,7 @@ TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
   topology.app.joined_hosts = {"app2", "app3"};
   const Secrets secrets = make_test_secrets();
   const Stages stages = make_deployment_stages(
-      {.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
+      {.topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}});
   const std::vector<Step>& joining = std::ranges::find(stages, "joining", &Stage::name)->steps;
   EXPECT_THAT(joining.front().undo_script,
               testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
@@ -162,7 +162,7 @@ TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
   const Stages stages = make_deployment_stages(
-      {.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
+      {.topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}});
   const Step& step = std::ranges::find(stages, "app, one after the other", &Stage::name)->steps.front();
   const std::string script = wait_for_other_voters_script(topology, step.host);
   EXPECT_THAT(step.apply_script, testing::StartsWith(script));
@@ -181,7 +181,7 @@ TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
             english_message(errors::OtherVotersNotChecked{.faults = "it is stalled"}));
   const ProcessResult refused = with_sick("2");
   EXPECT_FALSE(refused.succeeded());
-  EXPECT_THAT(to_english(parse_script_output(refused.stderr_text)),
+  EXPECT_THAT(to_english(script_output_to_message(refused.stderr_text)),
               testing::EndsWith(english_message(errors::OtherVotersNotInStep{.faults = "it is stalled"})));
 }
 
@@ -213,7 +213,7 @@ TEST_F(FailedUpgrade, KeepsTheNewReleaseOnNodesThatThePreviousOneCannotStart) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
   const Stages stages = make_deployment_stages(
-      {.topology = topology, .secrets = secrets, .release = installed_release("0.2.0-2"), .run = {.number = 7}});
+      {.topology = topology, .secrets = secrets, .release = make_installed_release("0.2.0-2"), .run = {.number = 7}});
   const Step& node = std::ranges::find(stages, "app, one after the other", &Stage::name)->steps.front();
   for (const char* release : {"0.1.0-1", "0.2.0-2"}) {
     ASSERT_TRUE(make_directories(directory.path() / "releases" / release / "bin"));
@@ -232,7 +232,7 @@ TEST_F(FailedUpgrade, KeepsTheNewReleaseOnNodesThatThePreviousOneCannotStart) {
   ASSERT_TRUE(undone) << undone.error().message;
   EXPECT_FALSE(undone->succeeded()) << "the operator must see it";
   EXPECT_THAT(undone->stderr_text, testing::HasSubstr("written by a newer version"));
-  EXPECT_THAT(to_english(parse_script_output(undone->stderr_text)), HasReason("previous_release_does_not_start"));
+  EXPECT_THAT(to_english(script_output_to_message(undone->stderr_text)), HasReason("previous_release_does_not_start"));
   EXPECT_EQ(std::filesystem::read_symlink(directory.path() / "current").string(), "releases/0.2.0-2");
   EXPECT_FALSE(read_file(state_dir / "started/config-center.service")) << "the next deployment restarts it";
 }
@@ -240,7 +240,7 @@ TEST_F(FailedUpgrade, KeepsTheNewReleaseOnNodesThatThePreviousOneCannotStart) {
 TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
-  DesiredState desired{.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}};
+  DesiredState desired{.topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
   EXPECT_LT(stage_index(stage_names(desired), "joining"), stage_index(stage_names(desired), "app"));
   desired.restore_from = RemoteBackup{.host = "app1",
                                       .remote_path = "/var/lib/config-center/before-deployments/1.ccbackup",

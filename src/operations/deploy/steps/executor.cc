@@ -28,7 +28,7 @@ struct StepRef {
   const Step* step;
 };
 
-StepResult make_step_result(const StepRef& planned, State state, ErrorValue message = "", milliseconds elapsed = {}) {
+StepResult make_step_result(const StepRef& planned, State state, MessageArg message = "", milliseconds elapsed = {}) {
   return {.stage_name = planned.stage->name,
           .host = planned.step->host,
           .step_name = planned.step->name,
@@ -78,7 +78,7 @@ Result<std::vector<StepResult>> check_steps(HostConnection& connection, const st
                                         status == "0"                                     ? State::unchanged
                                         : status == std::to_string(kExitManuallyModified) ? State::manually_modified
                                                                                           : State::planned,
-                                        parse_script_output(status == "0" ? "" : output)));
+                                        script_output_to_message(status == "0" ? "" : output)));
   }
   return outcomes;
 }
@@ -118,7 +118,7 @@ std::vector<StepRef> step_refs(const Stage& stage) {
 
 class StageExecutor {
  public:
-  StageExecutor(const HostPool& hosts, const std::function<bool()>& should_stop, const StepCallback& on_step)
+  StageExecutor(const HostContext& hosts, const std::function<bool()>& should_stop, const StepCallback& on_step)
       : hosts_(hosts), should_stop_(should_stop), on_step_(on_step) {}
 
   bool failed() const { return failed_; }
@@ -129,7 +129,7 @@ class StageExecutor {
     if (stage.has_host_local_checks)
       std::erase_if(hosts, [&](const HostSteps& host) { return is_up_to_date(stage, host.host, planned); });
     if (stage.is_serial) {
-      if (!stage.run_last_condition.empty()) move_matching_last(hosts, stage.run_last_condition);
+      if (!stage.is_last_host_script.empty()) move_matching_last(hosts, stage.is_last_host_script);
       for (const HostSteps& host : hosts)
         run_host(host);
     } else {
@@ -232,7 +232,7 @@ class StageExecutor {
     }
   }
 
-  Result<ErrorValue> run_action(HostConnection& connection, const Step& step) const {
+  Result<MessageArg> run_action(HostConnection& connection, const Step& step) const {
     const Deadline deadline(hosts_.clock, hosts_.clock.now() + step.timeout);
     if (step.upload) TRYV(connection.upload(step.upload->local_path, step.upload->remote_path, deadline));
     const std::string script = make_host_script(
@@ -247,7 +247,7 @@ class StageExecutor {
     TRY(const ProcessResult result, connection.run(wrap_as_root(script), deadline));
     if (result.succeeded()) return result.stdout_text;
     if (!trim(result.stderr_text).empty())
-      return fail(Code::unavailable, Error(errors::Other{.text = parse_script_output(result.stderr_text)}));
+      return fail(Code::unavailable, Error(errors::Other{.text = script_output_to_message(result.stderr_text)}));
     return fail(errors::ScriptFailed{.status = result.exit_code});
   }
 
@@ -258,13 +258,13 @@ class StageExecutor {
     const auto elapsed = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - started_at);
     if (undone)
       return record(
-          make_step_result(planned, State::undone, is_restart ? ErrorValue(errors::StepStartedAgain{}) : "", elapsed));
+          make_step_result(planned, State::undone, is_restart ? MessageArg(errors::StepStartedAgain{}) : "", elapsed));
     Error error = undone.error();
     if (is_restart) error = std::move(error).with_context(errors::NotStartedAgain{});
     record(make_step_result(planned, State::undo_failed, error, elapsed));
   }
 
-  const HostPool& hosts_;
+  const HostContext& hosts_;
   const std::function<bool()>& should_stop_;
   const StepCallback& on_step_;
   Mutex mutex_;
@@ -297,7 +297,7 @@ std::string_view to_string(State state) noexcept {
   std::unreachable();
 }
 
-Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages& stages) {
+Result<std::vector<StepResult>> plan_stages(const HostContext& hosts, const Stages& stages) {
   std::vector<StepRef> steps;
   for (const Stage& stage : stages)
     std::ranges::move(step_refs(stage), std::back_inserter(steps));
@@ -324,7 +324,7 @@ Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages&
   return outcomes;
 }
 
-Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stages, bool undo_on_failure,
+Result<ExecutionResult> execute_stages(const HostContext& hosts, const Stages& stages, bool undo_on_failure,
                                        const std::function<bool()>& should_stop, const StepCallback& on_step) {
   TRY(const std::vector<StepResult> found, plan_stages(hosts, stages));
   Result<> no_conflicts;

@@ -25,9 +25,9 @@ struct StepResult {
     undo_failed,  // undoing the step failed as well
   };
   std::string stage_name, host;
-  ErrorValue step_name = "";
+  MessageArg step_name = "";
   State state = State::unchanged;
-  ErrorValue message = "";  // The pending changes, the error, or the messages of a successful action.
+  MessageArg message = "";  // The pending changes, the error, or the messages of a successful action.
   std::chrono::milliseconds elapsed{};
 };
 std::string_view to_string(StepResult::State state) noexcept;
@@ -37,7 +37,7 @@ std::string_view to_string(StepResult::State state) noexcept;
 using ConnectionFactory = std::function<std::unique_ptr<HostConnection>(const Host& host)>;
 
 // The hosts to operate on. `topology` and `clock` must outlive the pool.
-struct HostPool {
+struct HostContext {
   const Topology& topology;
   ConnectionFactory connect;
   const Clock& clock;
@@ -49,7 +49,7 @@ using StepCallback = std::function<void(const StepResult&)>;
 
 // Runs only the checks, and returns for each step what execute_stages() would do. Blocks, and changes nothing. Fails if
 // any host cannot be checked, listing all such hosts.
-Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages& stages);
+Result<std::vector<StepResult>> plan_stages(const HostContext& hosts, const Stages& stages);
 
 struct ExecutionResult {
   std::vector<StepResult> step_results;  // In chronological order. Omits unchanged steps.
@@ -61,7 +61,7 @@ struct ExecutionResult {
 //
 // Step failures are reported in the ExecutionResult. An error means that nothing was changed: either planning failed,
 // or a file was modified by hand (conflict).
-Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stages, bool undo_on_failure,
+Result<ExecutionResult> execute_stages(const HostContext& hosts, const Stages& stages, bool undo_on_failure,
                                        const std::function<bool()>& should_stop, const StepCallback& on_step);
 
 }  // namespace cc::deploy

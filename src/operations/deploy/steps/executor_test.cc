@@ -32,7 +32,7 @@ class ExecutorTest : public testing::Test {
     return read_file(host_dir(host) / file).has_value();
   }
 
-  HostPool hosts() {
+  HostContext hosts() {
     return {.topology = topology,
             .connect =
                 [this](const Host& host) { return std::make_unique<FakeHost>(host_dir(host.name), host.name != away); },
@@ -75,7 +75,7 @@ class ExecutorTest : public testing::Test {
 };
 
 TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
-  HostPool some = hosts();
+  HostContext some = hosts();
   some.connect = [this](const Host& host) { return std::make_unique<FakeHost>(host_dir(host.name), host.name == "b"); };
   const auto found =
       plan_stages(some, {{.name = "files", .steps = {make("a", "new"), make("b", "new"), make("c", "new")}}});
@@ -227,7 +227,7 @@ TEST_F(ExecutorTest, RunsHostByHostWithAGivenHostLast) {
   const Stages stages{{.name = "rolling",
                        .steps = {make("a", "x"), make("b", "x"), make("c", "x")},
                        .is_serial = true,
-                       .run_last_condition = "[ -e leads ]\n"}};
+                       .is_last_host_script = "[ -e leads ]\n"}};
   EXPECT_TRUE(carry(stages).succeeded);
   EXPECT_THAT(reported, ElementsAre("b x begun", "b x done", "c x begun", "c x done", "a x begun", "a x done"));
 }

@@ -37,7 +37,7 @@ Step promote_step(const Topology& target) {
 
 Stage no_replicas_stage(const DatabaseSpec& database) {
   Stage stage{.name = "new hosts of the database"};
-  for (const std::string& host : server_hosts(database)) {
+  for (const std::string& host : database_hosts(database)) {
     stage.steps.push_back(
         {.host = host,
          .name = errors::StepNoReplica{},
@@ -79,7 +79,7 @@ Step dump_step(const DesiredState& target, const Topology& current, const Host& 
 
 }  // namespace
 
-Result<std::string> find_most_advanced_replica(const HostPool& hosts, const DatabaseSpec& database) {
+Result<std::string> find_most_advanced_replica(const HostContext& hosts, const DatabaseSpec& database) {
   std::string best;
   Error error = errors::NoReplicaReachable{};
   std::uint64_t highest = 0;
@@ -90,7 +90,7 @@ Result<std::string> find_most_advanced_replica(const HostPool& hosts, const Data
     const auto position =
         result && result->succeeded() ? parse_uint(trim(result->stdout_text), "position") : parse_uint("", "position");
     if (!position) {
-      const ErrorValue cause = result ? parse_script_output(result->stderr_text) : ErrorValue(result.error());
+      const MessageArg cause = result ? script_output_to_message(result->stderr_text) : MessageArg(result.error());
       error = std::move(error).with_advice(
           errors::AfterSemicolon{.text = errors::ErrorOfHost{.host = replica, .cause = cause}});
     } else if (best.empty() || *position > highest) {
@@ -102,11 +102,11 @@ Result<std::string> find_most_advanced_replica(const HostPool& hosts, const Data
   return fail(std::move(error));
 }
 
-Stages make_database_failover_stages(const DesiredState& target, const std::string& old_primary, bool primary_lost) {
+Stages make_database_failover_stages(const DesiredState& target_state, const std::string& old_primary, bool primary_lost) {
   Stages stages;
-  if (!primary_lost) stages.push_back({.name = "fence", .steps = {fence_step(target.topology, old_primary)}});
-  stages.push_back({.name = "promote", .steps = {promote_step(target.topology)}});
-  DesiredState desired = target;
+  if (!primary_lost) stages.push_back({.name = "fence", .steps = {fence_step(target_state.topology, old_primary)}});
+  stages.push_back({.name = "promote", .steps = {promote_step(target_state.topology)}});
+  DesiredState desired = target_state;
   desired.wait_for_voters = !primary_lost;  // The lost host may have run a voter.
   for (Stage& stage : make_deployment_stages(desired)) {
     if (primary_lost) std::erase_if(stage.steps, [&](const Step& step) { return step.host == old_primary; });
@@ -136,7 +136,7 @@ Stages make_database_cutover_stages(const DesiredState& desired) {
   return stages;
 }
 
-std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records) {
+std::string find_incomplete_failover_target(const std::vector<DeploymentRecord>& records) {
   for (const DeploymentRecord& record : std::views::reverse(records)) {
     const bool is_completed = !record.fingerprint.empty() || record.operation == "destroy";
     if (is_completed && record.outcome == "good") break;

@@ -12,16 +12,16 @@
 namespace cc::deploy {
 
 // The replica that has received the most WAL from the primary.
-Result<std::string> find_most_advanced_replica(const HostPool& hosts, const DatabaseSpec& database);
+Result<std::string> find_most_advanced_replica(const HostContext& hosts, const DatabaseSpec& database);
 
-// `target` has the new topology. The old primary is stopped first, so that there are never two; if it is lost, a later
+// `target_state` has the new topology. The old primary is stopped first, so that there are never two; if it is lost, a later
 // deployment reconfigures it. These stages must not be undone, because the old primary misses writes made after the
 // promotion.
-Stages make_database_failover_stages(const DesiredState& target, const std::string& old_primary, bool primary_lost);
+Stages make_database_failover_stages(const DesiredState& target_state, const std::string& old_primary, bool primary_lost);
 
 // Returns the host that a failed failover promoted to PostgreSQL primary without updating the topology, or "" if there
 // is none. `records` is the installation's history, oldest first.
-std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records);
+std::string find_incomplete_failover_target(const std::vector<DeploymentRecord>& records);
 
 // These two operations migrate the database to hosts that cannot be replicas because their major version differs. The
 // first makes the old primary read-only and copies its data. No node uses the copy yet, so it can be undone. The

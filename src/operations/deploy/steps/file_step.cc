@@ -54,7 +54,7 @@ Step make_file_step(const std::string& host, const RenderedFile& file, const Sec
                              {"drift_status", std::to_string(overwrite_manual_changes ? 1 : kExitManuallyModified)},
                              {"temp_file", temp_path},
                              {"validator", validator},
-                             {"writer", file.create_only ? find_owning_unit(file.path) : ""}};
+                             {"writer", file.create_only ? find_owning_systemd_unit(file.path) : ""}};
   return {.host = host,
           .name = errors::StepFile{.path = file.path},
           .check_script = file.create_only ? make_host_script("files", "check_created", paths)

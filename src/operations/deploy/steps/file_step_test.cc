@@ -48,7 +48,7 @@ class StepScripts : public testing::Test {
 
 TEST_F(StepScripts, ValidateAFileBeforeReplacingIt) {
   ASSERT_TRUE(write_file(settings(), "old\n"));
-  EXPECT_THAT(to_english(parse_script_output(
+  EXPECT_THAT(to_english(script_output_to_message(
                   run(step_for({.content = "bad\n", .validate_command = "grep good {}"}).apply_script).stderr_text)),
               HasReason("file_validation_failed"));
   EXPECT_EQ(read_file(settings()).value(), "old\n");
@@ -105,7 +105,7 @@ TEST_F(StepScripts, DoNotStopAServiceThatTheFailedStepHasNotChanged) {
   ASSERT_TRUE(write_file(bin / "systemctl", "#!/bin/sh\necho \"$@\" >>" + calls.string() + "\n", 0755));
   const std::string path = "PATH=" + bin.string() + ":$PATH\n";
   const SystemdService service{
-      .component = "load_balancer", .host = "a", .unit = "haproxy.service", .readiness_script = "true"};
+      .component = "load_balancer", .host = "a", .unit_name = "haproxy.service", .readiness_script = "true"};
   const Step step = make_ensure_running_step(service, {}, "", {});
   ASSERT_TRUE(write_file(state_dir(), ""));  // no directory can be created there, as on a full disk
   EXPECT_FALSE(succeeds(path + step.apply_script));
@@ -120,12 +120,12 @@ TEST(Script, QuotesWordsAndDocuments) {
 }
 
 TEST(Service, DependsOnItsFiles) {
-  EXPECT_EQ(find_owning_unit("/etc/haproxy/haproxy.cfg"), "haproxy.service");
-  EXPECT_EQ(find_owning_unit("/etc/systemd/system/haproxy.service.d/config-center.conf"), "haproxy.service");
-  EXPECT_EQ(find_owning_unit("/etc/prometheus/alertmanager.yml"), "prometheus-alertmanager.service");
-  EXPECT_EQ(find_owning_unit("/etc/prometheus/prometheus.yml"), "prometheus.service");
-  EXPECT_EQ(find_owning_unit("/etc/prometheus/targets/node.json"), "") << "read without a restart";
-  EXPECT_EQ(find_owning_unit("/usr/libexec/config-center/check_haproxy"), "");
+  EXPECT_EQ(find_owning_systemd_unit("/etc/haproxy/haproxy.cfg"), "haproxy.service");
+  EXPECT_EQ(find_owning_systemd_unit("/etc/systemd/system/haproxy.service.d/config-center.conf"), "haproxy.service");
+  EXPECT_EQ(find_owning_systemd_unit("/etc/prometheus/alertmanager.yml"), "prometheus-alertmanager.service");
+  EXPECT_EQ(find_owning_systemd_unit("/etc/prometheus/prometheus.yml"), "prometheus.service");
+  EXPECT_EQ(find_owning_systemd_unit("/etc/prometheus/targets/node.json"), "") << "read without a restart";
+  EXPECT_EQ(find_owning_systemd_unit("/usr/libexec/config-center/check_haproxy"), "");
 }
 
 }  // namespace

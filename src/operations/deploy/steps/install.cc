@@ -46,12 +46,12 @@ std::vector<std::string> required_packages(const Topology& topology, const Host&
     if (is_needed) packages.emplace_back(package);
   };
   if (const auto& database = topology.database) {
-    const bool is_needed = is_host_listed(host.name, server_hosts(*database));
+    const bool is_needed = is_host_listed(host.name, database_hosts(*database));
     add_if(is_needed, "postgresql");
     add_if(is_needed && topology.exporters, "prometheus-postgres-exporter");
   }
   if (const auto& cache = topology.cache) {
-    const bool is_needed = is_host_listed(host.name, server_hosts(*cache));
+    const bool is_needed = is_host_listed(host.name, cache_hosts(*cache));
     add_if(is_needed, "redis-server");
     add_if(is_needed && topology.exporters, "prometheus-redis-exporter");
     add_if(is_host_listed(host.name, cache->sentinels), "redis-sentinel");
@@ -71,7 +71,7 @@ std::vector<std::string> required_packages(const Topology& topology, const Host&
 Stage make_install_stage(const Topology& topology) {
   Stage stage{.name = "install", .has_host_local_checks = true};
   for (const Host& host : topology.hosts) {
-    if (!topology.packages_dir.empty()) stage.steps.push_back(make_local_repository_step(topology, host));
+    if (!topology.packages_dir.empty()) stage.steps.push_back(make_local_apt_repository_step(topology, host));
     if (!required_packages(topology, host).empty()) stage.steps.push_back(install_packages_step(topology, host));
     if (is_host_listed(host.name, all_node_hosts(topology))) stage.steps.push_back(create_user_step(topology, host));
   }

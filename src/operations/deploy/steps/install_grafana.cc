@@ -51,7 +51,7 @@ Step make_grafana_install_step(const Topology& topology) {
   return step;
 }
 
-std::string grafana_source_check_script(const Topology& topology) {
+std::string grafana_package_source_check_script(const Topology& topology) {
   if (topology.grafana->package.empty() && topology.packages_dir.empty())
     return make_host_script("grafana", "probe_grafana_repository", grafana_variables(topology));
   return make_host_script("grafana", "probe_grafana_file", grafana_file_variables(topology));

@@ -12,6 +12,6 @@ namespace cc::deploy {
 // Both require topology.grafana.
 Step make_grafana_install_step(const Topology& topology);
 // A script for Grafana's host that changes nothing. It fails with advice if the step could not get the package.
-std::string grafana_source_check_script(const Topology& topology);
+std::string grafana_package_source_check_script(const Topology& topology);
 
 }  // namespace cc::deploy

@@ -31,9 +31,9 @@ std::string packages_fingerprint(const Path& directory) {
 
 }  // namespace
 
-Step make_local_repository_step(const Topology& topology, const Host& host) {
+Step make_local_apt_repository_step(const Topology& topology, const Host& host) {
   const ShellVariables variables =
-      apt_shell_variables(topology) + ShellVariables{{"directory", std::string(kLocalRepositoryDir)},
+      apt_shell_variables(topology) + ShellVariables{{"directory", std::string(kLocalAptRepositoryDir)},
                                                      {"fingerprint", packages_fingerprint(topology.packages_dir)},
                                                      {"upload_file", std::string(kPackagesUploadPath)}};
   return {.host = host.name,
@@ -46,7 +46,7 @@ Step make_local_repository_step(const Topology& topology, const Host& host) {
 }
 
 ShellVariables apt_shell_variables(const Topology& topology) {
-  return {{"apt_sources", topology.packages_dir.empty() ? "" : fmt::format("{}/sources.list", kLocalRepositoryDir)}};
+  return {{"apt_sources", topology.packages_dir.empty() ? "" : fmt::format("{}/sources.list", kLocalAptRepositoryDir)}};
 }
 
 }  // namespace cc::deploy

@@ -12,9 +12,9 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kLocalRepositoryDir = "/var/lib/config-center-packages";  // on the hosts
+inline constexpr std::string_view kLocalAptRepositoryDir = "/var/lib/config-center-packages";  // on the hosts
 
-Step make_local_repository_step(const Topology& topology, const Host& host);
+Step make_local_apt_repository_step(const Topology& topology, const Host& host);
 
 // The variables that scripts/apt.sh needs. If the topology names package files, APT uses no other sources.
 ShellVariables apt_shell_variables(const Topology& topology);

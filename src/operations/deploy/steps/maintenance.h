@@ -28,7 +28,7 @@ Stage make_cleanup_stage(const Topology& topology);
 Stage make_apt_update_stage(const Topology& topology);
 // The pending security updates of the packages that run on a host, and of their dependencies. If the topology names
 // package files: all newer versions in them. Only a plan: it changes nothing.
-Stage make_pending_updates_stage(const Topology& topology, const Secrets& secrets);
+Stage make_update_check_stage(const Topology& topology, const Secrets& secrets);
 // Installs the updates on these hosts, one after the other. Before the next host, its services must be ready and the
 // health checks must succeed. Replicas are updated before primaries, and the leader is the last node.
 Stages make_rolling_update_stages(const Topology& topology, const Secrets& secrets,

@@ -38,7 +38,7 @@ HostProbe make_state_consistency_probe(const Topology& topology) {
           .script = make_host_script(
               "maintenance_databases", "compare_states",
               node_shell_variables() +
-                  ShellVariables{{"servers", servers}, {"warning_status", fmt::to_string(kExitWarning)}})};
+                  ShellVariables{{"servers", servers}, {"warning_status", fmt::to_string(kExitProbeWarning)}})};
 }
 
 Stage make_database_maintenance_stage(const Topology& topology, const DeploymentRun& run) {

@@ -35,7 +35,7 @@ TEST(Updates, UpdateReplicasBeforePrimariesAndWaitForEach) {
               ElementsAre("updates of lb1", "after lb1", "updates of monitor1", "after monitor1", "updates of db2",
                           "after db2", "updates of nodes", "after the nodes", "updates of db1", "after db1"));
   EXPECT_TRUE(stages[6].is_serial);
-  EXPECT_THAT(stages[6].run_last_condition, HasSubstr("\nis_leader </dev/null\n"));
+  EXPECT_THAT(stages[6].is_last_host_script, HasSubstr("\nis_leader </dev/null\n"));
   EXPECT_TRUE(std::ranges::any_of(stages[5].steps, [](const Step& step) {
     return to_english(step.name) == english_message(errors::CheckDatabaseReplication{});
   }));
@@ -77,7 +77,7 @@ class HostUpdates : public testing::Test {
 
   std::string due(const std::string& host = "lb1") {
     const Topology topology = make_full_topology();
-    Stage stage = make_pending_updates_stage(topology, make_test_secrets());
+    Stage stage = make_update_check_stage(topology, make_test_secrets());
     Step step = *std::ranges::find(stage.steps, host, &Step::host);
     step.check_script = "PATH=" + (directory.path() / "bin").string() + ":$PATH\n" + step.check_script;
     const auto planned =

@@ -25,7 +25,7 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
   std::string action = make_host_script("updates", "install_updates", variables);
   for (const SystemdService& service : list_services(topology, secrets)) {
     if (service.host == host.name)
-      action += make_host_script("updates", "restart_after_updates", {{"unit", service.unit}}) +
+      action += make_host_script("updates", "restart_after_updates", {{"unit", service.unit_name}}) +
                 readiness_wait_script(service);
   }
   return {.host = host.name,
@@ -56,8 +56,8 @@ UpdatePhase update_phase(const Topology& topology, const std::string& host) {
   const auto& cache = topology.cache;
   if ((database && database->primary == host) || (cache && cache->primary == host)) return UpdatePhase::primary;
   if (is_host_listed(host, topology.app.hosts)) return UpdatePhase::node;
-  if ((database && is_host_listed(host, server_hosts(*database))) ||
-      (cache && is_host_listed(host, server_hosts(*cache))))
+  if ((database && is_host_listed(host, database_hosts(*database))) ||
+      (cache && is_host_listed(host, cache_hosts(*cache))))
     return UpdatePhase::replica;
   if (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) return UpdatePhase::balancer;
   return UpdatePhase::other;
@@ -69,7 +69,7 @@ Stage make_apt_update_stage(const Topology& topology) {
   Stage stage{.name = "package lists"};
   for (const Host& host : topology.hosts) {
     if (!topology.packages_dir.empty()) {
-      stage.steps.push_back(make_local_repository_step(topology, host));
+      stage.steps.push_back(make_local_apt_repository_step(topology, host));
       continue;
     }
     stage.steps.push_back(
@@ -83,7 +83,7 @@ Stage make_apt_update_stage(const Topology& topology) {
   return stage;
 }
 
-Stage make_pending_updates_stage(const Topology& topology, const Secrets& secrets) {
+Stage make_update_check_stage(const Topology& topology, const Secrets& secrets) {
   Stage stage{.name = "updates"};
   for (const Host& host : topology.hosts) {
     if (is_host_listed(host.name, all_node_hosts(topology)) || !required_packages(topology, host).empty())
@@ -97,7 +97,7 @@ Stages make_rolling_update_stages(const Topology& topology, const Secrets& secre
   Stages stages;
   for (const UpdatePhase phase :
        {UpdatePhase::balancer, UpdatePhase::other, UpdatePhase::replica, UpdatePhase::node, UpdatePhase::primary}) {
-    Stage nodes{.name = "updates of nodes", .is_serial = true, .run_last_condition = leader_check_script(topology.app)};
+    Stage nodes{.name = "updates of nodes", .is_serial = true, .is_last_host_script = leader_check_script(topology.app)};
     for (const std::string& host : hosts) {
       if (update_phase(topology, host) != phase) continue;
       Step step = update_step(topology, secrets, topology.host(host));

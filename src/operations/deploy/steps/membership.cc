@@ -51,15 +51,15 @@ Stage make_named_join_stage(const Topology& topology, std::string name, const st
 
 }  // namespace
 
-Stage make_join_stage(const Topology& topology) {
+Stage make_cluster_join_stage(const Topology& topology) {
   return make_named_join_stage(topology, "joining", topology.app.joined_hosts);
 }
 
-Stage make_join_stage(const Topology& topology, const Site& site) {
+Stage make_cluster_join_stage(const Topology& topology, const Site& site) {
   return make_named_join_stage(topology, "joining of " + site.name, site.observers);
 }
 
-Stage make_leave_stage(const Topology& topology) {
+Stage make_cluster_leave_stage(const Topology& topology) {
   const AppSpec& app = topology.app;
   Stage stage{.name = "leaving"};
   for (const auto& [host, id] : app.removed_nodes) {

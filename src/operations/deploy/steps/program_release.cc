@@ -17,7 +17,7 @@
 namespace cc::deploy {
 namespace {
 
-std::unexpected<Error> invalid_package_error(const Path& file, const ErrorValue& reason) {
+std::unexpected<Error> invalid_package_error(const Path& file, const MessageArg& reason) {
   return fail(errors::NotOurPackage{.file = file.string(), .cause = reason});
 }
 
@@ -70,10 +70,10 @@ std::string ProgramRelease::install_dir() const {
 
 std::string ProgramRelease::min_libc_version() const {
   constexpr std::string_view kPrefix = "libc6 (>= ";
-  const auto found = dependencies.find(kPrefix);
+  const auto found = package_depends.find(kPrefix);
   if (found == std::string::npos) return "";
   const auto begin = found + kPrefix.size();
-  return dependencies.substr(begin, dependencies.find_first_not_of("0123456789.", begin) - begin);
+  return package_depends.substr(begin, package_depends.find_first_not_of("0123456789.", begin) - begin);
 }
 
 Result<ProgramRelease> inspect_package(const Path& package, const Deadline& deadline) {
@@ -85,13 +85,13 @@ Result<ProgramRelease> inspect_package(const Path& package, const Deadline& dead
   if (manifest.name != "config-center")
     return invalid_package_error(package, errors::PackageOfOtherProgram{.name = manifest.name});
   release.version = manifest.version;
-  release.dependencies = manifest.dependencies;
+  release.package_depends = manifest.dependencies;
   release.architecture = manifest.architecture;
   release.name = fmt::format("{}-{}", release.version, sha256_hex(bytes).substr(0, 12));
   return release;
 }
 
-ProgramRelease installed_release(const std::string& name) {
+ProgramRelease make_installed_release(const std::string& name) {
   return {.name = name, .version = name.substr(0, name.rfind('-'))};
 }
 
@@ -103,7 +103,7 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
                                                      {"release", release.name},
                                                      {"current_link", std::string(kCurrentReleaseLink)},
                                                      {"upload_file", remote_path},
-                                                     {"depends", release.dependencies}};
+                                                     {"depends", release.package_depends}};
   for (const std::string& host : all_node_hosts(topology)) {
     Step step{.host = host,
               .name = errors::StepRelease{.release = release.name},

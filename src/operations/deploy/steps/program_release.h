@@ -18,7 +18,7 @@ inline constexpr std::array<std::string_view, 2> kPackageSuffixes{".deb", ".tar.
 struct ProgramRelease {
   std::string name;  // The version and a hash of the package: "0.1.0-3f2a91bc04de".
   std::string version;       // "0.1.0"
-  std::string dependencies;  // the Depends field of the Debian package
+  std::string package_depends;  // the Depends field of the Debian package
   std::string architecture;  // "amd64"; empty if unknown
   Path package_path;  // A .deb or .tar.gz built by script/package; empty if already on the hosts.
   std::string_view package_suffix() const;  // the suffix of the package, one of kPackageSuffixes
@@ -29,7 +29,7 @@ struct ProgramRelease {
 // Returns invalid_argument with advice if the file is not a package of config-center.
 Result<ProgramRelease> inspect_package(const Path& package, const Deadline& deadline);
 // A release that an earlier run has installed on the hosts.
-ProgramRelease installed_release(const std::string& name);
+ProgramRelease make_installed_release(const std::string& name);
 
 Stage make_release_install_stage(const Topology& topology, const ProgramRelease& release);
 

@@ -46,12 +46,12 @@ std::string load_script_library(std::string_view file) {
 // The separators of ASCII, as `say` writes them: begin, reason, then a separator before each NAME=VALUE, end.
 constexpr char kPhraseStart = '\x1e', kPhraseSeparator = '\x1f', kPhraseEnd = '\x1d';
 
-ErrorValue parse_script_phrase(std::string_view text) {
+MessageArg parse_script_phrase(std::string_view text) {
   const std::vector<std::string_view> fields = split(text, kPhraseSeparator);
   boost::json::object values;
   for (const std::string_view field : fields | std::views::drop(1))
     values[field.substr(0, field.find('='))] = field.substr(field.find('=') + 1);
-  return restore_error(Code::unavailable, text.substr(0, text.find(kPhraseSeparator)), std::move(values));
+  return error_from_fields(Code::unavailable, text.substr(0, text.find(kPhraseSeparator)), std::move(values));
 }
 
 }  // namespace
@@ -82,15 +82,15 @@ std::string to_yes_no(bool value) {
   return value ? "yes" : "no";
 }
 
-std::string make_host_script(std::string_view file, std::string_view function, const ShellVariables& variables) {
-  std::string script = load_script_library(file);
+std::string make_host_script(std::string_view script_file, std::string_view function_name, const ShellVariables& variables) {
+  std::string script = load_script_library(script_file);
   for (const auto& [name, value] : variables)
     script += fmt::format("{}={}\n", name, shell_quote(value));
   // Redirect stdin, so that a command that prompts does not hang.
-  return fmt::format("{}{} </dev/null\n", script, function);
+  return fmt::format("{}{} </dev/null\n", script, function_name);
 }
 
-ErrorValue parse_script_output(std::string_view output) {
+MessageArg script_output_to_message(std::string_view output) {
   output = trim(output);
   if (!output.contains(kPhraseStart)) return output;
   Error message = errors::Other{.text = ""};
@@ -104,7 +104,7 @@ ErrorValue parse_script_output(std::string_view output) {
   return message;
 }
 
-ErrorValue extract_script_messages(std::string_view output) {
+MessageArg extract_script_messages(std::string_view output) {
   std::string phrases;
   for (std::size_t begin = output.find(kPhraseStart); begin != std::string_view::npos;) {
     const std::size_t end = output.find(kPhraseEnd, begin);
@@ -112,7 +112,7 @@ ErrorValue extract_script_messages(std::string_view output) {
     phrases.append(output.substr(begin, end + 1 - begin)).push_back('\n');
     begin = output.find(kPhraseStart, end);
   }
-  return parse_script_output(phrases);
+  return script_output_to_message(phrases);
 }
 
 std::string wrap_as_root(std::string_view script) {

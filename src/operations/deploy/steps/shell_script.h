@@ -25,16 +25,16 @@ ShellVariables operator+(ShellVariables first, const ShellVariables& second);
 
 std::string to_yes_no(bool value);
 
-// Returns a bash script that sets `variables` and calls `function` from operations/deploy/scripts/`file`.sh, with its
+// Returns a bash script that sets `variables` and calls `function_name` from operations/deploy/scripts/`script_file`.sh, with its
 // "source" lines inlined. The variables are not exported, so child processes do not see secrets in them. Each function
 // declares the variables that it needs with `: "${name?}"`. If the file does not exist, the script fails when run.
-std::string make_host_script(std::string_view file, std::string_view function, const ShellVariables& variables = {});
+std::string make_host_script(std::string_view script_file, std::string_view function_name, const ShellVariables& variables = {});
 
 // Trims a script's output and converts the parts written by `say` (scripts/common.sh) to localizable messages. Other
 // output is kept verbatim.
-ErrorValue parse_script_output(std::string_view output);
-// Like parse_script_output(), but keeps only the messages written by `say`.
-ErrorValue extract_script_messages(std::string_view output);
+MessageArg script_output_to_message(std::string_view output);
+// Like script_output_to_message(), but keeps only the messages written by `say`.
+MessageArg extract_script_messages(std::string_view output);
 
 // Returns a script that runs `script` with bash as root, using passwordless sudo if necessary, and exits at the first
 // failing command. In "postgresql/VERSION" and "postgresql@VERSION", VERSION is replaced with the version of the host's

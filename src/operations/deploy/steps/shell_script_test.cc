@@ -25,16 +25,16 @@ TEST_F(HostScript, PassesAnyTextAsAValue) {
 }
 
 TEST_F(HostScript, SaysPhrasesBetweenTheOutputOfPrograms) {
-  const ErrorValue message = parse_script_output(
+  const MessageArg message = script_output_to_message(
       run(make_host_script("common", "echo before; say file_validation_failed output=\"$text\"; echo after",
                            {{"text", "a=b\n%s"}}))
           .stdout_text);
-  EXPECT_EQ(format_message(message, ErrorLanguage::english), "before\nvalidation failed: a=b\n%s\nafter");
-  EXPECT_EQ(format_message(message, ErrorLanguage::chinese), "before\n校验失败：a=b\n%s\nafter");
+  EXPECT_EQ(format_message(message, MessageLanguage::english), "before\nvalidation failed: a=b\n%s\nafter");
+  EXPECT_EQ(format_message(message, MessageLanguage::chinese), "before\n校验失败：a=b\n%s\nafter");
 }
 
 TEST_F(HostScript, KeepsOutputThatOnlyLooksLikeAPhrase) {
-  EXPECT_EQ(format_message(parse_script_output(" a \x1e b\n"), ErrorLanguage::english), "a \x1e b");
+  EXPECT_EQ(format_message(script_output_to_message(" a \x1e b\n"), MessageLanguage::english), "a \x1e b");
 }
 
 TEST_F(HostScript, FailsWithoutItsFileItsFunctionOrAVariable) {
@@ -57,7 +57,7 @@ TEST_F(HostScript, OfMaintenanceOnlyWarnsIfThePasswordOfTheAdministratorIsRefuse
       run(make_host_script("maintenance_databases", ".() { CONFIG_CENTER_ADMIN_PASSWORD=any; }; compare_states",
                            {{"servers", "http://a"}, {"binary", "false"}, {"warning_status", "7"}}));
   EXPECT_EQ(result.exit_code, 7);
-  EXPECT_THAT(format_message(parse_script_output(result.stdout_text), ErrorLanguage::english),
+  EXPECT_THAT(format_message(script_output_to_message(result.stdout_text), MessageLanguage::english),
               testing::HasSubstr("security.local_passwords"));
 }
 

@@ -15,8 +15,8 @@
 namespace cc::deploy {
 
 // Step names and messages are localizable. The command line prints them in the user's language, and JSON in English.
-inline std::string to_english(const ErrorValue& text) {
-  return format_message(text, ErrorLanguage::english);
+inline std::string to_english(const MessageArg& text) {
+  return format_message(text, MessageLanguage::english);
 }
 
 // A local file that the step needs on the host. A directory is uploaded as a .tar.
@@ -61,7 +61,7 @@ struct Stage {
   bool is_serial = false;  // Handle one host at a time instead of all in parallel.
   // In a serial stage, hosts on which this optional script succeeds go last. Otherwise hosts follow the order of
   // `steps`.
-  std::string run_last_condition = {};
+  std::string is_last_host_script = {};
   // Runs locally once all steps are done, even if none had to run. An error fails the stage.
   std::function<Result<>()> on_complete = {};
   // Set if steps on other hosts cannot affect this stage's checks. A host that the plan found up to date is then not

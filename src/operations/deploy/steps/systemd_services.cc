@@ -25,24 +25,24 @@ constexpr std::string_view kBalancerUnit = "haproxy.service", kKeepalivedUnit = 
 
 // The service that reads a file, by the beginning of the file's path; the longest first.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kUnitByPathPrefix{{
-    {"/etc/default/prometheus-node-exporter", kNodeExporterUnit},
-    {"/etc/default/prometheus-postgres-exporter", kPostgresExporterUnit},
-    {"/etc/default/prometheus-redis-exporter", kRedisExporterUnit},
-    {"/etc/default/prometheus-alertmanager", kAlertmanagerUnit},
-    {"/etc/prometheus/alertmanager", kAlertmanagerUnit},
+    {"/etc/default/prometheus-node-exporter", kNodeExporterUnitName},
+    {"/etc/default/prometheus-postgres-exporter", kPostgresExporterUnitName},
+    {"/etc/default/prometheus-redis-exporter", kRedisExporterUnitName},
+    {"/etc/default/prometheus-alertmanager", kAlertmanagerUnitName},
+    {"/etc/prometheus/alertmanager", kAlertmanagerUnitName},
     {"/etc/prometheus/tls/", ""},  // read for each new connection
-    {"/etc/prometheus/", kPrometheusUnit},
-    {"/etc/default/prometheus", kPrometheusUnit},
-    {"/etc/grafana/", kGrafanaUnit},
-    {"/var/lib/grafana/", kGrafanaUnit},
+    {"/etc/prometheus/", kPrometheusUnitName},
+    {"/etc/default/prometheus", kPrometheusUnitName},
+    {"/etc/grafana/", kGrafanaUnitName},
+    {"/var/lib/grafana/", kGrafanaUnitName},
     {"/etc/haproxy/", kBalancerUnit},
     {"/etc/keepalived/", kKeepalivedUnit},
-    {"/etc/redis/redis.conf", kCacheUnit},
-    {"/etc/redis/tls/redis", kCacheUnit},
-    {"/etc/redis/tls/sentinel", kSentinelUnit},
-    {"/etc/redis/sentinel.conf", kSentinelUnit},
-    {"/etc/postgresql/", kDatabaseUnit},
-    {"/etc/config-center/", kNodeUnit},
+    {"/etc/redis/redis.conf", kCacheUnitName},
+    {"/etc/redis/tls/redis", kCacheUnitName},
+    {"/etc/redis/tls/sentinel", kSentinelUnitName},
+    {"/etc/redis/sentinel.conf", kSentinelUnitName},
+    {"/etc/postgresql/", kDatabaseUnitName},
+    {"/etc/config-center/", kNodeUnitName},
 }};
 
 std::string http_ready_script(std::string_view address, Port port, std::string_view path) {
@@ -54,16 +54,16 @@ std::string http_ready_script(std::string_view address, Port port, std::string_v
 // `login`: "USER:PASSWORD", only used with TLS.
 std::string endpoint_ready_script(const Topology& topology, const Host& host, Port port, std::string_view path,
                                   const std::string& login = "") {
-  if (!topology.security.tls.enabled) return http_ready_script(local_address(host), port, path);
+  if (!topology.security.tls.enabled) return http_ready_script(local_connect_address(host), port, path);
   return make_host_script(
       "readiness", "answers_https",
-      {{"endpoint", format_host_and_port(local_address(host), port)}, {"path", std::string(path)}, {"login", login}});
+      {{"endpoint", format_host_and_port(local_connect_address(host), port)}, {"path", std::string(path)}, {"login", login}});
 }
 
 std::string redis_ready_script(const Topology& topology, const Host& host, Port port, const Secrets& secrets) {
   return make_host_script(
       "readiness", "redis_is_ready",
-      redis_shell_variables(topology, secrets, port) + ShellVariables{{"address", local_address(host)}});
+      redis_shell_variables(topology, secrets, port) + ShellVariables{{"address", local_connect_address(host)}});
 }
 
 // A hash of the configuration of a service. The part after '-' covers only what the service reads at start: its unit,
@@ -72,7 +72,7 @@ std::string service_fingerprint(const SystemdService& service, const RenderedFil
   std::string all_inputs(release), startup_inputs(release);
   for (const RenderedFile& file : files) {
     // The program may have changed this file itself, so it is not part of the hash.
-    if (find_owning_unit(file.path) != service.unit || file.create_only) continue;
+    if (find_owning_systemd_unit(file.path) != service.unit_name || file.create_only) continue;
     const std::string entry = file.path + sha256_hex(file.content);
     all_inputs += entry;
     if (file.path.starts_with(kSystemdUnitDir) || file.path.starts_with(kDefaultsDir)) startup_inputs += entry;
@@ -81,14 +81,14 @@ std::string service_fingerprint(const SystemdService& service, const RenderedFil
 }
 
 ShellVariables service_variables(const SystemdService& service) {
-  return {{"unit", service.unit},
+  return {{"unit", service.unit_name},
           {"readiness_check", service.readiness_script},
           {"state_dir", std::string(kDeployStateDir)}};
 }
 
 }  // namespace
 
-std::string find_owning_unit(std::string_view path) {
+std::string find_owning_systemd_unit(std::string_view path) {
   if (path.starts_with(kSystemdUnitDir)) {
     const std::string_view name = path.substr(kSystemdUnitDir.size());
     return std::string(name.substr(0, name.find(".service"))) + ".service";
@@ -108,28 +108,28 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
     const Site* site = find_site_by_host(topology, host);
     services.push_back({.component = std::string(component),
                         .host = host,
-                        .unit = std::string(unit),
+                        .unit_name = std::string(unit),
                         .readiness_script = std::move(readiness_script),
                         .reload_support = reload_support,
                         .site = site != nullptr ? site->name : ""});
   };
   if (const auto& database = topology.database) {
-    for (const std::string& host : server_hosts(*database))
-      add("database", host, kDatabaseUnit,
+    for (const std::string& host : database_hosts(*database))
+      add("database", host, kDatabaseUnitName,
           make_host_script("readiness", "database_is_ready", {{"port", std::to_string(database->port)}}), partial);
   }
   if (const auto& cache = topology.cache) {
-    for (const std::string& host : server_hosts(*cache))
-      add("cache", host, kCacheUnit, redis_ready_script(topology, topology.host(host), cache->port, secrets));
+    for (const std::string& host : cache_hosts(*cache))
+      add("cache", host, kCacheUnitName, redis_ready_script(topology, topology.host(host), cache->port, secrets));
     for (const std::string& host : cache->sentinels)
-      add("sentinel", host, kSentinelUnit,
+      add("sentinel", host, kSentinelUnitName,
           redis_ready_script(topology, topology.host(host), cache->sentinel_port, secrets));
   }
   for (const Topology& site : split_topology_by_site(topology)) {
     for (const std::string& host : site.app.hosts) {
-      add("app", host, kNodeUnit,
+      add("app", host, kNodeUnitName,
           make_host_script("readiness", "node_is_ready",
-                           {{"unit", std::string(kNodeUnit)},
+                           {{"unit", std::string(kNodeUnitName)},
                             {"binary", std::string(kBinaryPath)},
                             {"port", std::to_string(topology.app.port)}}),
           partial);
@@ -145,26 +145,26 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
   }
   if (const auto& exporters = topology.exporters) {
     for (const Host& host : topology.hosts) {
-      add("exporters", host.name, kNodeExporterUnit,
+      add("exporters", host.name, kNodeExporterUnitName,
           endpoint_ready_script(topology, host, exporters->node_port, kDefaultMetricsPath));
-      if (topology.database && is_host_listed(host.name, server_hosts(*topology.database)))
-        add("exporters", host.name, kPostgresExporterUnit,
+      if (topology.database && is_host_listed(host.name, database_hosts(*topology.database)))
+        add("exporters", host.name, kPostgresExporterUnitName,
             endpoint_ready_script(topology, host, exporters->postgres_port, kDefaultMetricsPath));
-      if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache)))
-        add("exporters", host.name, kRedisExporterUnit,
+      if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache)))
+        add("exporters", host.name, kRedisExporterUnitName,
             endpoint_ready_script(topology, host, exporters->redis_port, kDefaultMetricsPath));
     }
   }
   const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring_password);
   if (const auto& alertmanager = topology.alertmanager)
-    add("alertmanager", alertmanager->host, kAlertmanagerUnit,
+    add("alertmanager", alertmanager->host, kAlertmanagerUnitName,
         endpoint_ready_script(topology, topology.host(alertmanager->host), alertmanager->port, "/-/ready", login),
         partial);
   if (const auto& prometheus = topology.prometheus)
-    add("prometheus", prometheus->host, kPrometheusUnit,
+    add("prometheus", prometheus->host, kPrometheusUnitName,
         endpoint_ready_script(topology, topology.host(prometheus->host), prometheus->port, "/-/ready", login), full);
   if (const auto& grafana = topology.grafana)
-    add("grafana", grafana->host, kGrafanaUnit,
+    add("grafana", grafana->host, kGrafanaUnitName,
         endpoint_ready_script(topology, topology.host(grafana->host), grafana->port, "/api/health"));
   return services;
 }
@@ -173,15 +173,15 @@ std::string readiness_wait_script(const SystemdService& service) {
   return make_host_script("services", "wait_until_ready", service_variables(service));
 }
 
-Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release,
+Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release_name,
                               const DeploymentRun& run) {
   const ShellVariables variables =
       service_variables(service) +
       ShellVariables{{"run_dir", run.state_dir()},
-                     {"desired_fingerprint", service_fingerprint(service, files, release)},
+                     {"desired_fingerprint", service_fingerprint(service, files, release_name)},
                      {"can_reload", to_yes_no(service.reload_support == SystemdService::ReloadSupport::full)}};
   return {.host = service.host,
-          .name = errors::StepService{.unit = service.unit},
+          .name = errors::StepService{.unit = service.unit_name},
           .check_script = make_host_script("services", "check_running", variables),
           .apply_script = make_host_script("services", "start_or_restart", variables),
           .undo_script = make_host_script("services", "stop_if_previously_inactive", variables),
@@ -193,7 +193,7 @@ std::optional<Step> make_reload_step(const SystemdService& service, const Deploy
   if (service.reload_support == SystemdService::ReloadSupport::none) return std::nullopt;
   const ShellVariables variables = service_variables(service) + ShellVariables{{"run_dir", run.state_dir()}};
   return Step{.host = service.host,
-              .name = errors::StepService{.unit = service.unit},
+              .name = errors::StepService{.unit = service.unit_name},
               .check_script = make_host_script("services", "check_reloaded", variables),
               .apply_script = make_host_script("services", "reload_service", variables),
               .undo_script = "",
@@ -203,7 +203,7 @@ std::optional<Step> make_reload_step(const SystemdService& service, const Deploy
 Step make_stop_step(const SystemdService& service) {
   const ShellVariables variables = service_variables(service);
   return {.host = service.host,
-          .name = errors::StepService{.unit = service.unit},
+          .name = errors::StepService{.unit = service.unit_name},
           .check_script = make_host_script("services", "check_stopped", variables),
           .apply_script = make_host_script("services", "stop_service", variables),
           .undo_script = make_host_script("services", "start_after_undo", variables),

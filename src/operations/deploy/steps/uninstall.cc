@@ -18,9 +18,9 @@ std::string delete_data_script(const Topology& topology, const Host& host) {
   };
   if (is_host_listed(host.name, all_node_hosts(topology)))
     script += make_host_script("removal", "remove_directory", {{"directory", topology.app.data_dir}});
-  if (topology.database && is_host_listed(host.name, server_hosts(*topology.database)))
+  if (topology.database && is_host_listed(host.name, database_hosts(*topology.database)))
     script += make_host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
-  if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) clear_directory("/var/lib/redis");
+  if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache))) clear_directory("/var/lib/redis");
   if (topology.prometheus && topology.prometheus->host == host.name) clear_directory("/var/lib/prometheus/metrics2");
   if (topology.alertmanager && topology.alertmanager->host == host.name)
     clear_directory("/var/lib/prometheus/alertmanager");
@@ -36,9 +36,9 @@ Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
     std::string action;
     if (is_host_listed(host.name, all_node_hosts(topology)))
       action += make_host_script("removal", "remove_program",
-                                 {{"node_unit", std::string(kNodeUnit)}, {"program_dir", std::string(kInstallDir)}});
+                                 {{"node_unit", std::string(kNodeUnitName)}, {"program_dir", std::string(kInstallDir)}});
     if (!topology.packages_dir.empty())
-      action += make_host_script("removal", "remove_directory", {{"directory", std::string(kLocalRepositoryDir)}});
+      action += make_host_script("removal", "remove_directory", {{"directory", std::string(kLocalAptRepositoryDir)}});
     action += make_host_script("removal", "restore_original_files", variables);
     if (!keep_data) action += delete_data_script(topology, host);
     action += make_host_script("removal", "purge_deployment_state", variables);

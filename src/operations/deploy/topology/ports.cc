@@ -37,9 +37,9 @@ std::vector<ProtocolPort> protocol_ports(const AppSpec& app) {
   const Port configured = port_setting(app, "protocols.nacos_grpc_port");
   const Port nacos = configured != 0 ? configured : nacos_grpc_port(app.port);
   std::vector<ProtocolPort> ports{
-      {.name = "nacos", .product = "Nacos", .is_grpc = true, .port = serves_nacos(app) ? nacos : Port{0}},
-      {.name = "apollo", .product = "Apollo", .port = port_setting(app, "protocols.apollo_port")},
-      {.name = "spring", .product = "Spring", .port = port_setting(app, "protocols.spring_port")}};
+      {.name = "nacos", .display_name = "Nacos", .is_grpc = true, .port = serves_nacos(app) ? nacos : Port{0}},
+      {.name = "apollo", .display_name = "Apollo", .port = port_setting(app, "protocols.apollo_port")},
+      {.name = "spring", .display_name = "Spring", .port = port_setting(app, "protocols.spring_port")}};
   std::erase_if(ports, [](const ProtocolPort& entry) { return entry.port == 0; });
   return ports;
 }
@@ -73,7 +73,7 @@ std::vector<FrontendPort> frontend_ports(const Topology& topology) {
 std::vector<PortAssignment> host_ports(const Topology& topology, std::string_view host) {
   if (const Site* site = find_site_by_host(topology, host)) return host_ports(site_topology(topology, *site), host);
   std::vector<PortAssignment> ports;
-  const auto add = [&](Port port, const ErrorValue& service, std::string_view yaml_path,
+  const auto add = [&](Port port, const MessageArg& service, std::string_view yaml_path,
                        bool is_client_facing = false) {
     const bool is_site_setting = !topology.app.site.empty() && yaml_path.starts_with("load_balancer.");
     ports.push_back(
@@ -86,7 +86,7 @@ std::vector<PortAssignment> host_ports(const Topology& topology, std::string_vie
   if (const AppSpec& app = topology.app; is_host_listed(host, app.hosts)) {
     add(app.port, errors::PortOfNode{}, "app.port", true);
     for (const ProtocolPort& entry : protocol_ports(app))
-      add(entry.port, errors::PortOfNodeProtocol{.product = entry.product}, "app.settings", true);
+      add(entry.port, errors::PortOfNodeProtocol{.product = entry.display_name}, "app.settings", true);
     add(app.raft_port, errors::PortOfRaft{}, "app.raft_port");
     add(app.metrics_port, errors::PortOfMetrics{}, "app.metrics_port");
   }
@@ -95,14 +95,14 @@ std::vector<PortAssignment> host_ports(const Topology& topology, std::string_vie
       add(balancer->tls_port, errors::PortOfBalancerTls{}, "load_balancer.tls_port", true);
     add(balancer->port, errors::PortOfBalancer{}, "load_balancer.port", true);
     for (const FrontendPort& entry : frontend_ports(topology))
-      add(entry.port, errors::PortOfBalancerProtocol{.product = entry.backend.product}, entry.yaml_path, true);
+      add(entry.port, errors::PortOfBalancerProtocol{.product = entry.backend.display_name}, entry.yaml_path, true);
     add(balancer->stats_port, errors::PortOfBalancerStatistics{}, "load_balancer.stats_port");
   }
   const auto& database = topology.database;
-  const bool has_database = database && is_host_listed(host, server_hosts(*database));
+  const bool has_database = database && is_host_listed(host, database_hosts(*database));
   if (has_database) add(database->port, "PostgreSQL", "database.port");
   const auto& cache = topology.cache;
-  const bool has_cache = cache && is_host_listed(host, server_hosts(*cache));
+  const bool has_cache = cache && is_host_listed(host, cache_hosts(*cache));
   if (has_cache) add(cache->port, "Redis", "cache.port");
   if (cache && is_host_listed(host, cache->sentinels)) add(cache->sentinel_port, "Sentinel", "cache.sentinel_port");
   if (const auto& prometheus = topology.prometheus; prometheus && host == prometheus->host)

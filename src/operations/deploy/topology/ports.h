@@ -18,7 +18,7 @@ inline constexpr std::array<std::string_view, 4> kProtocolPortSettings = {
 // A port on which the nodes serve the clients of one protocol, besides app.port.
 struct ProtocolPort {
   std::string_view name;     // "nacos", "apollo", "spring"
-  std::string_view product;  // "Nacos"
+  std::string_view display_name;  // "Nacos"
   bool is_grpc = false;
   Port port = 0;
 };
@@ -39,7 +39,7 @@ std::vector<FrontendPort> frontend_ports(const Topology& topology);
 
 struct PortAssignment {
   Port port = 0;
-  ErrorValue service_name;  // "the node's Raft"
+  MessageArg service_name;  // "the node's Raft"
   std::string yaml_path;    // in the topology: "components.app.raft_port"
   bool is_client_facing = false;
 };

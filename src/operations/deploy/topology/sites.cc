@@ -82,7 +82,7 @@ Topology site_topology(const Topology& topology, const Site& site) {
   return result;
 }
 
-Topology host_topology(const Topology& topology, std::string_view host) {
+Topology effective_topology(const Topology& topology, std::string_view host) {
   const Site* site = find_site_by_host(topology, host);
   return site != nullptr ? site_topology(topology, *site) : topology;
 }
@@ -96,7 +96,7 @@ std::vector<Topology> split_topology_by_site(const Topology& topology) {
 
 bool is_host_skipped(const Topology& topology, std::string_view host) {
   const Site* site = find_site_by_host(topology, host);
-  return site != nullptr && site->skipped;
+  return site != nullptr && site->is_skipped_in_run;
 }
 
 }  // namespace cc::deploy

@@ -25,12 +25,12 @@ std::vector<std::string> all_node_hosts(const Topology& topology);
 Topology site_topology(const Topology& topology, const Site& site);
 
 // Returns the site_topology() of the host's site, or `topology` itself for a host of the main site.
-Topology host_topology(const Topology& topology, std::string_view host);
+Topology effective_topology(const Topology& topology, std::string_view host);
 
 // Returns `topology` itself, which stands for the main site, followed by the site_topology() of each other site.
 std::vector<Topology> split_topology_by_site(const Topology& topology);
 
-// Returns whether the host belongs to a site with Site::skipped set.
+// Returns whether the host belongs to a site with Site::is_skipped_in_run set.
 bool is_host_skipped(const Topology& topology, std::string_view host);
 
 }  // namespace cc::deploy

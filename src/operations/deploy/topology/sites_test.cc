@@ -39,12 +39,12 @@ class Sites : public testing::Test {
     return get_file(render_host_files(topology, secrets, topology.host(host)), path).content;
   }
   Stages stages(std::uint64_t last_restore = 0) const {
-    return filter_skipped_sites(topology, make_deployment_stages({.topology = topology,
+    return remove_skipped_site_steps(topology, make_deployment_stages({.topology = topology,
                                                                   .secrets = secrets,
-                                                                  .release = installed_release("1.0.0-1"),
+                                                                  .release = make_installed_release("1.0.0-1"),
                                                                   .run = {},
                                                                   .take_backup = true,
-                                                                  .last_restore_run = last_restore}));
+                                                                  .last_restore_run_number = last_restore}));
   }
   static std::vector<std::string> stage_names(const Stages& all) {
     std::vector<std::string> names;
@@ -108,7 +108,7 @@ TEST_F(Sites, GetNoSecretsOrAccessThatOnlyALeaderNeeds) {
   topology.cache = CacheSpec{.primary = "monitor1"};
   topology.app.settings = {{"backup.storage.credentials", "keyOfTheBucket"}, {"notifications.mail.password", "ofMail"}};
   topology.security.tls.certificate_file = "main.pem";
-  secrets.certificates.user_provided["main.pem"] = {.certificate_pem = "(main)\n", .key_pem = "keyOfTheMainSite"};
+  secrets.certificates.user_provided_by_path["main.pem"] = {.certificate_pem = "(main)\n", .key_pem = "keyOfTheMainSite"};
   const auto all_text = [&](std::string_view host) {
     std::string text;
     for (const RenderedFile& file : render_host_files(topology, secrets, topology.host(host)))
@@ -142,8 +142,8 @@ TEST_F(Sites, HaveCertificatesThatNameOnlyTheirNodeAndTheirSite) {
   const TempDirectory directory = TempDirectory::create().value();
   topology.security.tls.names = {"config.example.org"};
   const Certificates all = ensure_certificates(directory.path(), topology, {}, SystemClock().wall_time()).value();
-  EXPECT_THAT(parse_certificate(all.raft_nodes.at("app2").certificate_pem)->alt_names, ElementsAre("2"));
-  EXPECT_THAT(parse_certificate(all.raft_nodes.at("sg1").certificate_pem)->alt_names, ElementsAre("4"));
+  EXPECT_THAT(parse_certificate(all.raft_by_host.at("app2").certificate_pem)->alt_names, ElementsAre("2"));
+  EXPECT_THAT(parse_certificate(all.raft_by_host.at("sg1").certificate_pem)->alt_names, ElementsAre("4"));
   EXPECT_FALSE(is_signed_by(all.by_host.at("sg1"), all.raft_ca_certificate));
   const std::vector<std::string> names = parse_certificate(all.by_host.at("sg1").certificate_pem)->alt_names;
   EXPECT_THAT(names, testing::IsSupersetOf({"config.sg.example.org", "10.1.0.10"}));
@@ -176,7 +176,7 @@ TEST_F(Sites, AreDeployedAfterTheVotersOneObserverAfterTheOther) {
 
 TEST_F(Sites, ThatAreLeftOutHaveNoStepsAndNotTheLock) {
   std::ranges::reverse(topology.hosts);
-  topology.sites.front().skipped = true;
+  topology.sites.front().is_skipped_in_run = true;
   for (const Stage& stage : stages(7)) {
     for (const Step& step : stage.steps)
       EXPECT_FALSE(step.host.starts_with("sg") || to_english(step.name).contains("sg1")) << to_english(step.name);
@@ -192,8 +192,8 @@ TEST_F(Sites, FollowARestoreThatWasNotUndone) {
     return record;
   };
   using enum StepResult::State;
-  EXPECT_EQ(last_restore_run({restore(1, {})}), 0u);
-  EXPECT_EQ(last_restore_run({restore(2, {done}), restore(3, {done, undone}), restore(4, {})}), 2u);
+  EXPECT_EQ(last_restore_run_number({restore(1, {})}), 0u);
+  EXPECT_EQ(last_restore_run_number({restore(2, {done}), restore(3, {done, undone}), restore(4, {})}), 2u);
   EXPECT_THAT(stage_names(stages(2)), Contains("data of singapore"));
 }
 

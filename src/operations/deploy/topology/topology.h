@@ -127,7 +127,7 @@ struct Site {
   std::vector<std::string> tls_names;
   std::string certificate_file, key_file;
 
-  bool skipped = false;  // Set at run time if the current operation must not touch the site.
+  bool is_skipped_in_run = false;  // Set at run time if the current operation must not touch the site.
 };
 
 // --- sections ---
@@ -296,9 +296,9 @@ std::map<std::string, std::string> configured_node_settings(const AppSpec& app, 
 bool has_external_database(const Topology& topology);
 bool has_external_cache(const Topology& topology);
 
-// Parses and validates topology.yaml. Fails with invalid_argument, listing each error with `file` and its line number:
+// Parses and validates topology.yaml. Fails with invalid_argument, listing each error with `file_name` and its line number:
 // invalid YAML, unknown keys (with a suggestion), invalid values, unknown hosts, ports or directories used twice, and
 // invalid host counts.
-Result<Topology> parse_topology(std::string_view text, std::string_view file);
+Result<Topology> parse_topology(std::string_view text, std::string_view file_name);
 
 }  // namespace cc::deploy

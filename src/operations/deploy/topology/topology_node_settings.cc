@@ -32,7 +32,7 @@ void read_as_settings(YamlFieldReader& fields, std::string_view section, std::in
   for (const std::string_view key : keys) {
     const std::string name = fmt::format("{}.{}", section, key);
     SettingsMap found;
-    fields.read_settings(key, name, found);
+    fields.read_flattened(key, name, found);
     join_credentials(found);
     for (const auto& entry : found) {
       if (entry.first != name) {
@@ -74,7 +74,7 @@ void read_external_cache(YamlFieldReader& fields, SettingsMap& settings) {
 }  // namespace
 
 void read_node_settings(YamlFieldReader& fields, std::string_view name, std::map<std::string, std::string>& out) {
-  fields.read_settings(name, "", out);
+  fields.read_flattened(name, "", out);
   if (out.erase("") > 0) fields.add_error(name, errors::FieldNotMapping{});
   join_credentials(out);
 }
@@ -96,7 +96,7 @@ void read_backup_section(YamlFieldReader& fields, AppSpec& app) {
                            "ca_file", "timeout"});
 }
 
-void read_external_section(YamlFieldReader& fields, Topology& topology) {
+void read_external_servers_section(YamlFieldReader& fields, Topology& topology) {
   SettingsMap& settings = topology.app.settings;
   if (fields.read_section("database", [&](YamlFieldReader& nested) { read_external_database(nested, settings); }) &&
       topology.database)

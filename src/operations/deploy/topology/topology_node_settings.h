@@ -15,6 +15,6 @@ void read_node_settings(YamlFieldReader& fields, std::string_view name, std::map
 
 // These add to app.settings, so the section `components` must be read first.
 void read_backup_section(YamlFieldReader& fields, AppSpec& app);
-void read_external_section(YamlFieldReader& fields, Topology& topology);
+void read_external_servers_section(YamlFieldReader& fields, Topology& topology);
 
 }  // namespace cc::deploy

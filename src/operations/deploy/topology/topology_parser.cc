@@ -267,7 +267,7 @@ void read_all_sections(YamlFieldReader& root, Topology& topology) {
   root.read_map("sites", [&](const std::string& name, YamlFieldReader& fields) {
     read_site(fields, topology.sites.emplace_back(Site{.name = name}));
   });
-  root.read_section("external", [&](YamlFieldReader& fields) { read_external_section(fields, topology); });
+  root.read_section("external", [&](YamlFieldReader& fields) { read_external_servers_section(fields, topology); });
   root.read("packages", topology.packages_dir);
   root.read_section("requirements", [&](YamlFieldReader& fields) { read_requirements(fields, topology.requirements); });
   root.read_section("monitoring",
@@ -319,10 +319,10 @@ bool has_external_cache(const Topology& topology) {
          (is_configured(topology.app, "cache.host") || is_configured(topology.app, "cache.sentinels"));
 }
 
-Result<Topology> parse_topology(std::string_view text, std::string_view file) {
+Result<Topology> parse_topology(std::string_view text, std::string_view file_name) {
   Topology topology;
-  YamlErrorCollector yaml_errors(file);
-  TRYV(YamlFieldReader::read_document(text, yaml_errors, {.type_error = errors::TopologyWithoutSections{}},
+  YamlErrorCollector yaml_errors(file_name);
+  TRYV(YamlFieldReader::read_document(text, yaml_errors, {.wrong_type_message = errors::TopologyWithoutSections{}},
                                       [&](YamlFieldReader& root) { read_all_sections(root, topology); }));
   validate_topology(topology, yaml_errors);
   TRYV(yaml_errors.to_result());

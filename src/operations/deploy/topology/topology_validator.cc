@@ -58,7 +58,7 @@ class TopologyValidator {
 
  private:
   // Adds an error, unless reading this value has already failed.
-  void add_error(std::string_view path, const ErrorValue& problem) {
+  void add_error(std::string_view path, const MessageArg& problem) {
     if (parse_errors_.has_error_at(path)) return;
     errors_.add_field_error(path, problem);
   }
@@ -170,7 +170,7 @@ class TopologyValidator {
       std::erase_if(releases, [&](const DebianRelease& release) {
         const std::string_view version = is_postgresql ? release.postgresql_version : release.redis_version;
         offered.push_back(fmt::format("{} (Debian {})", version, release.version));
-        return !dependency.version.overlaps_series(version);
+        return !dependency.version.allows_version_prefix(version);
       });
       if (!releases.empty()) continue;
       return add_error("requirements.software.dependencies",
@@ -204,7 +204,7 @@ class TopologyValidator {
           add_error("components.database.settings", errors::TopologyComputedSetting{.setting = reserved});
       }
       std::map<std::string, std::string> slots;
-      for (const std::string& name : server_hosts(*database)) {
+      for (const std::string& name : database_hosts(*database)) {
         const auto [other, is_new] = slots.emplace(replication_slot_name(name), name);
         if (!is_new) add_error("components.database", errors::TopologySameSlot{.first = other->second, .second = name});
       }
@@ -288,9 +288,9 @@ class TopologyValidator {
     const Topology& topology = topology_;
     return is_host_listed(host, topology.app.hosts) ||
            (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) ||
-           (topology.database && is_host_listed(host, server_hosts(*topology.database))) ||
+           (topology.database && is_host_listed(host, database_hosts(*topology.database))) ||
            (topology.cache &&
-            (is_host_listed(host, server_hosts(*topology.cache)) || is_host_listed(host, topology.cache->sentinels))) ||
+            (is_host_listed(host, cache_hosts(*topology.cache)) || is_host_listed(host, topology.cache->sentinels))) ||
            (topology.prometheus && topology.prometheus->host == host) ||
            (topology.alertmanager && topology.alertmanager->host == host) ||
            (topology.grafana && topology.grafana->host == host);
@@ -337,7 +337,7 @@ class TopologyValidator {
 
   void check_ports() {
     for (const Host& host : topology_.hosts) {
-      std::map<Port, ErrorValue> taken;
+      std::map<Port, MessageArg> taken;
       const std::vector<PortAssignment> assignments = host_ports(topology_, host.name);
       for (const PortAssignment& assignment : assignments) {
         const auto [other, is_new] = taken.emplace(assignment.port, assignment.service_name);

@@ -90,10 +90,10 @@ bool VersionRange::contains(std::string_view version) const {
   });
 }
 
-bool VersionRange::overlaps_series(std::string_view series) const {
+bool VersionRange::allows_version_prefix(std::string_view version_prefix) const {
   // If any version of the series matches, so does its first version or one at a bound of the range.
-  const auto prefix = parse_version_parts(series);
-  return contains(series) || std::ranges::any_of(conditions_, [&](const Condition& condition) {
+  const auto prefix = parse_version_parts(version_prefix);
+  return contains(version_prefix) || std::ranges::any_of(conditions_, [&](const Condition& condition) {
            auto next = condition.version;
            ++next.back();
            const auto is_allowed = [&](const auto& version) {

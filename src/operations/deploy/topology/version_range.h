@@ -20,7 +20,7 @@ class VersionRange {
   // epoch ("7:"), and everything from the first character that is neither digit nor dot.
   bool contains(std::string_view version) const;
   // Whether it contains a version that begins with these numbers: ">=15.4" allows "15".
-  bool overlaps_series(std::string_view series) const;
+  bool allows_version_prefix(std::string_view version_prefix) const;
   bool is_unconstrained() const { return conditions_.empty(); }
   const std::string& to_string() const { return text_; }
 

@@ -48,17 +48,17 @@ SignerCandidates find_signer_candidates(const service::ServiceContext& services,
   // all anonymous clients. If a login is required anyway, the rejection must not reveal whether the application has
   // keys.
   const std::string_view effective_application = equals_ignore_case(application, kNoAppIdPlaceholder)
-                                                     ? services.user_directory->policy().shared_application
+                                                     ? services.user_directory->auth_policy().shared_application
                                                      : application;
   const bool allows_anonymous = services.user_directory->allows_anonymous_read(environment, effective_application) ||
-                                (keys.empty() && services.user_directory->policy().allow_anonymous_read);
+                                (keys.empty() && services.user_directory->auth_policy().allow_anonymous_read);
   if (!request.header("Authorization").starts_with(kSignatureScheme))
     return {.keys = {}, .allows_anonymous = allows_anonymous};
   std::ranges::copy(services.user_directory->find_signing_keys(environment, "", now), std::back_inserter(keys));
   if (keys.size() > kMaxInlineKeyAttempts) {
     std::ranges::stable_partition(keys, [](const AccessKey* key) { return !key->delegated; });
     std::ranges::stable_partition(
-        keys, [&](const AccessKey* key) { return services.sessions.has_signed_session(*key, request.remote_address); });
+        keys, [&](const AccessKey* key) { return services.sessions.has_access_key_session(*key, request.remote_address); });
   }
   return {.keys = std::move(keys), .allows_anonymous = allows_anonymous};
 }
@@ -66,10 +66,10 @@ SignerCandidates find_signer_candidates(const service::ServiceContext& services,
 const AccessKey* find_signer(const http::Request& request, std::span<const AccessKey* const> keys, Timestamp now) {
   if (keys.empty()) return nullptr;
   const std::string_view authorization = request.header("Authorization");
-  const auto targets = candidate_signed_targets(request, request.route_pattern.starts_with("/apollo/{") ? 2 : 0);
+  const auto targets = candidate_signed_uris(request, request.route_pattern.starts_with("/apollo/{") ? 2 : 0);
   return identity::find_signing_key({.timestamp = request.header("Timestamp"),
                                      .signature = authorization.substr(authorization.rfind(':') + 1),
-                                     .targets = targets},
+                                     .candidate_request_targets = targets},
                                     keys, now);
 }
 
@@ -80,7 +80,7 @@ Result<service::SessionPtr> open_signer_session(service::ServiceContext& service
   if (signer != nullptr) {
     session = services.sessions.get_or_create(services.user_directory, *signer, request.remote_address, now);
   } else if (allows_anonymous) {
-    TRY(session, open_session(services, request, {}, now));
+    TRY(session, authenticate_session(services, request, {}, now));
   }
   if (!session || !*session) {
     TRYV(services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now()));
@@ -106,7 +106,7 @@ InstanceIdentity identify_apollo_instance(const http::Request& request, const id
 
 }  // namespace
 
-std::optional<Result<service::SessionPtr>> try_authenticate_fast(service::ServiceContext& services,
+std::optional<Result<service::SessionPtr>> try_authenticate_with_likely_keys(service::ServiceContext& services,
                                                                  const http::Request& request,
                                                                  std::string_view environment,
                                                                  std::string_view application) {
@@ -131,7 +131,7 @@ Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceCon
   const SignerCandidates candidates = find_signer_candidates(services, request, environment, application, now);
   const service::RequestContext ctx = make_unauthenticated_context(services, request);
   const AccessKey* signer = nullptr;
-  CO_TRYV(co_await service::run_worker_job(services, ctx, service::WorkKind::read, [&](const Deadline&) {
+  CO_TRYV(co_await service::run_worker_job(services, ctx, service::WorkKind::config_read, [&](const Deadline&) {
     signer = find_signer(request, candidates.keys, now);
   }));
   co_return open_signer_session(services, request, signer, candidates.allows_anonymous, environment,
@@ -145,7 +145,7 @@ Result<service::RequestContext> authorize_client(service::ServiceContext& servic
   TRY(ctx.caller, session->resolve_caller(services.user_directory, services.clock.wall_time()));
   ctx.session = std::move(session);
   if (equals_ignore_case(application, kNoAppIdPlaceholder))
-    application = services.user_directory->policy().shared_application;
+    application = services.user_directory->auth_policy().shared_application;
   ctx.instance = identify_apollo_instance(request, *ctx.caller, application);
   TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
   TRYV(validate_name(application, "application", services.limits.max_name_bytes));
@@ -166,7 +166,7 @@ InstanceIdentity identify_polling_instance(const http::Request& request, Instanc
 
 bool can_read_shared_application(const service::ServiceContext& services, const identity::Caller& caller,
                                  std::string_view environment) {
-  const std::string& shared = services.user_directory->policy().shared_application;
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
   return !shared.empty() && caller.has_permission(Permission::read, environment, shared);
 }
 

@@ -38,19 +38,19 @@ bool append_next_spelling(std::string& out, std::string_view text, std::string_v
 }  // namespace
 
 // Skips in turn to the next key and to the next spelling.
-std::vector<std::string> find_case_variants(const view::ConfigView& view, std::string_view prefix,
+std::vector<std::string> find_case_variants(const view::ConfigView& view, std::string_view address_prefix,
                                             std::string_view text) {
   constexpr std::size_t kMaxSpellings = 8, kMaxSearches = 256;
   std::vector<std::string> found;
   std::string from;
-  from.reserve(prefix.size() + text.size());
-  append_first_spelling(from.append(prefix), text);
+  from.reserve(address_prefix.size() + text.size());
+  append_first_spelling(from.append(address_prefix), text);
   for (std::size_t searches = 0; searches < kMaxSearches && found.size() < kMaxSpellings; ++searches) {
     const std::string_view address = view.lower_bound_address(from);
-    if (!address.starts_with(prefix)) break;
-    const std::string_view candidate = address.substr(prefix.size(), text.size());
+    if (!address.starts_with(address_prefix)) break;
+    const std::string_view candidate = address.substr(address_prefix.size(), text.size());
     if (equals_ignore_case(candidate, text)) found.emplace_back(candidate);
-    from.resize(prefix.size());
+    from.resize(address_prefix.size());
     if (!append_next_spelling(from, text, candidate)) break;
   }
   return found;

@@ -36,12 +36,12 @@ bool has_release_key(ResponseForm form) {
 
 // The namespace that a path names.
 struct NamespaceSelection {
-  SearchScope scope;
+  NamespaceSearchScope scope;
   NamespaceName name;
   NamespaceReleases published;
   std::string release_key;  // of `published`
 };
-using NamespaceCache = service::SelectionCache<NamespaceSelection>;
+using NamespaceCache = service::ReleaseSelectionCache<NamespaceSelection>;
 
 NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, NamespaceCache& selections,
                                      const service::RequestContext& ctx, const http::Request& request,
@@ -55,7 +55,7 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
   };
   const std::uint64_t changes =
       count_changes(application) +
-      (include_shared ? count_changes(services.user_directory->policy().shared_application) : 0);
+      (include_shared ? count_changes(services.user_directory->auth_policy().shared_application) : 0);
   const std::string name = fmt::format(FMT_COMPILE("{}{}?{}"), int{include_shared}, request.path(), data_center);
   if (NamespaceCache::Ptr cached = selections.find(name, changes); cached && cached->scope.application == application)
     return cached;
@@ -66,10 +66,10 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
   selected->published = find_namespace_releases(services, selected->scope, selected->name, include_shared);
   const auto& [own, shared] = selected->published;
   selected->release_key = make_release_key(own, shared);
-  std::size_t bytes = sizeof(NamespaceSelection) + (1 + selected->name.config_names.size()) * name.size();
+  std::size_t bytes = sizeof(NamespaceSelection) + (1 + selected->name.candidate_config_names.size()) * name.size();
   for (const ReleasePtr& release : {own, shared})
     bytes += release ? sizeof(Release) + release->content.size() : 0;
-  selections.put(name, changes, selected, bytes, ctx.owner());
+  selections.put(name, changes, selected, bytes, ctx.quota_owner());
   return selected;
 }
 
@@ -78,7 +78,7 @@ void record_reads(service::ServiceContext& services, const http::Request& reques
                   const NamespaceReleases& found) {
   for (const ReleasePtr* const release : {&found.application_release, &found.shared_release}) {
     if (!*release || !service::should_record_instance_read(
-                         services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
+                         services, service::get_requester_id(ctx), service::hash_instance(ctx.instance),
                          (*release)->address_text, (*release)->revision, services.clock.wall_time()))
       continue;
     service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
@@ -111,8 +111,8 @@ service::ResponseCacheKey make_cache_key(const BodyInputs& inputs) {
   if (has_release_key(inputs.form))
     key.add_parameter(inputs.application).add_parameter(inputs.cluster).add_parameter(inputs.name);
   key.add_parameter(inputs.is_text ? "text" : "")
-      .add_source(inputs.served.application_release.get())
-      .add_source(inputs.served.shared_release.get());
+      .add_release(inputs.served.application_release.get())
+      .add_release(inputs.served.shared_release.get());
   return key;
 }
 
@@ -122,7 +122,7 @@ Task<Result<std::vector<service::FlatConfigPtr>>> load_parsed_configs(service::S
                                                                       const BodyInputs& inputs) {
   std::vector<service::FlatConfigPtr> configs;
   if (inputs.is_text) co_return configs;
-  for (const ReleasePtr& release : to_merge_order(inputs.served)) {
+  for (const ReleasePtr& release : releases_in_merge_order(inputs.served)) {
     CO_TRY(service::FlatConfigPtr config, co_await services.flat_config_cache.get_or_parse(services, ctx, release));
     configs.push_back(std::move(config));
   }
@@ -161,7 +161,7 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   if (request.path_params.at(3).ends_with('/')) request.path_params.at(3).pop_back();
   const std::string respelled = find_application_ignoring_case(services, environment, app_id);
   const std::string& resolved_application = respelled.empty() ? app_id : respelled;
-  auto opened = try_authenticate_fast(services, request, environment, resolved_application);
+  auto opened = try_authenticate_with_likely_keys(services, request, environment, resolved_application);
   if (!opened) opened = co_await authenticate_with_all_keys(services, request, environment, resolved_application);
   CO_TRY(const service::SessionPtr session, *std::move(opened));
   const std::string& application =
@@ -181,12 +181,12 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   const NamespaceReleases found = resolve_gray_releases(selected->published, ctx.instance);
   if (!found) {
     co_return fail(Code::not_found,
-                   fmt::format("No config {} in {}/{}, cluster {} or default", selected->name.config_names.front(),
+                   fmt::format("No config {} in {}/{}, cluster {} or default", selected->name.candidate_config_names.front(),
                                environment, application, selected->scope.clusters.front()));
   }
   NamespaceReleases served;
-  CO_TRY(served.application_release, service::reveal_or_deny(services, ctx, found.application_release));
-  CO_TRY(served.shared_release, service::reveal_or_deny(services, ctx, found.shared_release));
+  CO_TRY(served.application_release, service::reveal_secrets_or_deny(services, ctx, found.application_release));
+  CO_TRY(served.shared_release, service::reveal_secrets_or_deny(services, ctx, found.shared_release));
   record_reads(services, request, ctx, found);
   services.read_counts->add(environment);
   if (form == ResponseForm::raw && !selected->name.is_text) form = ResponseForm::properties;
@@ -209,12 +209,12 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
       .served = std::move(served),
       .release_key = release_key};
   http::Response response(200);
-  mark_untrusted_content(response, media_type(form == ResponseForm::properties ? Format::text : Format::json));
+  add_untrusted_content_headers(response, media_type(form == ResponseForm::properties ? ConfigFormat::text : ConfigFormat::json));
   if (form == ResponseForm::incremental && !inputs.is_text) {
     const std::string client_release_key = request.query_param("releaseKey").value_or("");
     const std::string members = fmt::format(R"({},"releaseKey":"{}")", format_namespace_members(inputs), release_key);
     std::optional<CachedBodySpec> changes = co_await build_incremental_body(services, inputs.served,
-                                                                            {.owner = ctx.owner(),
+                                                                            {.quota_owner = ctx.quota_owner(),
                                                                              .instance = ctx.instance,
                                                                              .release_key = client_release_key,
                                                                              .common_json_members = members});
@@ -230,7 +230,7 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
     cost = std::max<std::uint64_t>(cost, config->memory_bytes / 2);
   co_return co_await make_cached_response(
       services, request, std::move(response),
-      {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = cost, .build_body = [&] {
+      {.cache_key = std::move(key), .quota_owner = ctx.quota_owner(), .estimated_bytes = cost, .build_body = [&] {
          return render_body(ctx, inputs, configs);
        }});
 }
@@ -239,7 +239,7 @@ Task<http::Response> handle_read(service::ServiceContext& services, NamespaceCac
                                  ResponseForm form) {
   auto response = co_await read_namespace(services, selections, request, form);
   if (!response) response = spring_error_response(services, response.error(), request);
-  mark_if_stale(services, *response);
+  mark_response_if_stale(services, *response);
   co_return *std::move(response);
 }
 

@@ -62,7 +62,7 @@ std::vector<BaseCandidate> base_candidates(const std::vector<std::string_view>& 
       candidates.push_back(
           {.part = part,
            .fingerprint = fields[2],
-           .query = {.address = served_releases[config]->address, .release_number = *version, .predicate = matches}});
+           .query = {.address = served_releases[config]->address, .release_number = *version, .matches_client_content = matches}});
   }
   return candidates;
 }
@@ -85,7 +85,7 @@ std::vector<BaseCandidate> resolve_bases_in_view(const service::ServiceContext& 
 service::ResponseCacheKey make_comparison_key(const std::vector<BaseCandidate>& candidates,
                                               const NamespaceReleases& served_releases) {
   service::ResponseCacheKey key("apollo comparison");
-  key.add_source(served_releases.application_release.get()).add_source(served_releases.shared_release.get());
+  key.add_release(served_releases.application_release.get()).add_release(served_releases.shared_release.get());
   // A base in the view can be a gray release, which other instances must not find.
   for (const BaseCandidate& candidate : candidates)
     key.add_parameter(std::to_string(candidate.part))
@@ -110,8 +110,8 @@ std::vector<ReleasePtr> find_bases(const service::SharedDependencies& node,
 Result<FlatKeyValues> merge_namespace_keys(const std::vector<ReleasePtr>& releases) {
   FlatKeyValues keys;
   for (const ReleasePtr& release : std::views::reverse(releases)) {
-    TRY(const FlatDocuments documents, flatten_config(release->format, service::content_if_public(*release)));
-    merge_keys(keys, documents, service::kDefaultProfiles);
+    TRY(const FlatDocuments documents, flatten_config(release->format, service::content_unless_secret(*release)));
+    merge_documents_into(keys, documents, service::kDefaultSpringProfiles);
   }
   return keys;
 }
@@ -152,7 +152,7 @@ std::string make_incremental_release_key(const NamespaceReleases& served_release
   std::string key;
   for (const ReleasePtr& release : existing_releases(served_releases)) {
     // A hash of a secret would be in the logs of proxies.
-    if (release->secret || release->is_revealed)
+    if (release->is_secret || release->is_revealed)
       return make_release_key(served_releases.application_release, served_releases.shared_release);
     key += fmt::format("{}r{}-v{}-{}", key.empty() ? "" : "+", release->revision, release->number,
                        content_fingerprint(*release));
@@ -162,11 +162,11 @@ std::string make_incremental_release_key(const NamespaceReleases& served_release
 
 Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
                                                            const NamespaceReleases& served_releases,
-                                                           const IncrementalRequest& request) {
+                                                           const IncrementalSyncRequest& request) {
   const std::vector<ReleasePtr> releases = existing_releases(served_releases);
   std::size_t size = 0;
   for (const ReleasePtr& release : releases) {
-    if (!service::allows_delta(services, *release)) co_return std::nullopt;
+    if (!service::can_send_as_delta(services, *release)) co_return std::nullopt;
     size += release->content.size();
   }
   if (size < service::kMinDeltaContentBytes || request.release_key.size() > kMaxReleaseKeyLength)
@@ -182,18 +182,18 @@ Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceConte
     return compare_namespaces(bases, releases);
   };
   const auto cached =
-      co_await service::get_or_build_response(services, request.owner, key, service::kLargeResponseBytes, build);
+      co_await service::get_or_build_response(services, request.quota_owner, key, service::kLargeResponseThresholdBytes, build);
   if (!cached || (*cached)->bytes.empty()) co_return std::nullopt;
 
   CachedBodySpec body{
       .cache_key = service::ResponseCacheKey("apollo changes"),
-      .owner = request.owner,
+      .quota_owner = request.quota_owner,
       .estimated_bytes = (*cached)->bytes.size(),
       .build_body = [common_json_members = std::string(request.common_json_members), changes = *cached] {
         return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",
                            common_json_members, changes->bytes);
       }};
-  body.cache_key.add_parameter(request.common_json_members).add_sources(key);
+  body.cache_key.add_parameter(request.common_json_members).append_key(key);
   co_return body;
 }
 

@@ -18,8 +18,8 @@ namespace cc::api::apollo {
 // receives.
 std::string make_incremental_release_key(const NamespaceReleases& served_releases);
 
-struct IncrementalRequest {
-  identity::Owner owner;  // whose quota the request uses
+struct IncrementalSyncRequest {
+  identity::QuotaOwner quota_owner;  // whose quota the request uses
   const InstanceIdentity& instance;
   std::string_view release_key;  // as sent by the client
   std::string_view common_json_members;  // present in every response: "appId":"shop",…
@@ -30,6 +30,6 @@ struct IncrementalRequest {
 // Requires that the caller may read `served_releases`, and that the namespace consists of keys rather than a text.
 Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
                                                            const NamespaceReleases& served_releases,
-                                                           const IncrementalRequest& request);
+                                                           const IncrementalSyncRequest& request);
 
 }  // namespace cc::api::apollo

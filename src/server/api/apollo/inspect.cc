@@ -16,42 +16,42 @@ FlatKeyValues merge_text_namespace(const service::PropertySources& sources) {
   for (const service::PropertySource& source : std::views::reverse(sources))
     unconditional.push_back({.keys = source.document->keys});
   FlatKeyValues keys;
-  merge_keys(keys, unconditional, service::kDefaultProfiles);
+  merge_documents_into(keys, unconditional, service::kDefaultSpringProfiles);
   return keys;
 }
 
 }  // namespace
 
-Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services,
+Task<Result<service::ClientPropertySources>> select_namespace_sources(service::ServiceContext& services,
                                                               const service::RequestContext& ctx,
                                                               const contract::ExplainKeyRequest& request) {
-  const SearchScope scope =
+  const NamespaceSearchScope scope =
       make_search_scope(request.environment, request.application, request.cluster, request.data_center);
   const NamespaceName name = NamespaceName::parse(request.apollo_namespace);
   const bool include_shared = can_read_shared_application(services, *ctx.caller, request.environment);
   const NamespaceReleases served =
       resolve_gray_releases(find_namespace_releases(services, scope, name, include_shared), ctx.instance);
 
-  service::ClientSources found;
+  service::ClientPropertySources found;
   found.has_hidden_shared_configs =
-      !include_shared && !services.user_directory->policy().shared_application.empty() &&
+      !include_shared && !services.user_directory->auth_policy().shared_application.empty() &&
       !(served.application_release && name.is_text) &&
-      source_applications(services, scope, name, true) != source_applications(services, scope, name, false);
+      applications_to_search(services, scope, name, true) != applications_to_search(services, scope, name, false);
   std::vector<service::FlatConfigPtr> configs;
-  for (const ReleasePtr& release : to_merge_order(served)) {
+  for (const ReleasePtr& release : releases_in_merge_order(served)) {
     CO_TRY(service::FlatConfigPtr config, co_await service::load_config_for_display(services, ctx, release));
     configs.push_back(std::move(config));
   }
   for (const service::FlatConfigPtr& config : std::views::reverse(configs)) {
     for (const FlatDocument& document : std::views::reverse(config->documents)) {
-      if (name.is_text || should_merge_document(document, service::kDefaultProfiles))
+      if (name.is_text || should_merge_document(document, service::kDefaultSpringProfiles))
         found.sources.push_back({.config = config, .document = &document, .name = config->release->address_text});
     }
   }
   if (name.is_text) {
-    found.merge_keys = [sources = found.sources] { return merge_text_namespace(sources); };
+    found.merge_properties = [sources = found.sources] { return merge_text_namespace(sources); };
   } else {
-    found.merge_keys = [parsed = std::move(configs)] { return merge_items(parsed); };
+    found.merge_properties = [parsed = std::move(configs)] { return merge_items(parsed); };
   }
   co_return found;
 }

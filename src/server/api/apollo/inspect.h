@@ -5,8 +5,8 @@
 
 namespace cc::api::apollo {
 
-// Implements service::ClientSourceSelector. Requires that the caller may read the application.
-Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services,
+// Implements service::PropertySourceSelector. Requires that the caller may read the application.
+Task<Result<service::ClientPropertySources>> select_namespace_sources(service::ServiceContext& services,
                                                               const service::RequestContext& ctx,
                                                               const contract::ExplainKeyRequest& request);
 

@@ -32,9 +32,9 @@ Result<std::string> edit_text(const NamespaceContent& content, const ItemChange&
     return copy_keys(content.format, text, text, {&removed, 1});
   }
   // Unlike set_config_value(), it also replaces a key that has several lines.
-  if (exists && content.format == Format::properties)
+  if (exists && content.format == ConfigFormat::properties)
     return set_document_value(content.format, text, 0, change.key, change.value);
-  return set_config_value(content.format, text, change.key, change.value, /*may_add=*/true);
+  return set_config_value(content.format, text, change.key, change.value, /*add_if_missing=*/true);
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ Result<FlatKeyValues> extract_items(const NamespaceContent& content) {
     return fail(std::move(valid).error().with_context("the draft is not valid; correct or discard it"));
   TRY(const FlatDocuments documents, flatten_config(content.format, *content.text));
   FlatKeyValues items;
-  merge_keys(items, documents, service::kDefaultProfiles);
+  merge_documents_into(items, documents, service::kDefaultSpringProfiles);
   return items;
 }
 

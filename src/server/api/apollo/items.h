@@ -13,7 +13,7 @@ namespace cc::api::apollo {
 
 struct NamespaceContent {
   bool is_text = false;  // NamespaceName::is_text: the only item is `content`
-  Format format = Format::properties;
+  ConfigFormat format = ConfigFormat::properties;
   std::optional<std::string> text;  // absent: there is neither a config nor a draft
 };
 

@@ -19,12 +19,12 @@ namespace {
 NamespaceLocation make_location(const view::ConfigView& view, std::string_view prefix, std::string_view spelling,
                                 const NamespaceName& name) {
   NamespaceLocation location;
-  std::string& address = location.address_stem;
-  address.reserve(prefix.size() + name.config_names.front().size());
+  std::string& address = location.address_prefix;
+  address.reserve(prefix.size() + name.candidate_config_names.front().size());
   const std::size_t size = address.append(prefix).append(spelling).size();
-  for (std::size_t i = 0; i < name.config_names.size(); ++i) {
-    location.releases[i] = view.find_packed(address.append(name.config_names[i], name.name.size()));
-    if (location.releases[i] != nullptr && location.releases[i]->is_from_apollo()) location.is_from_apollo = true;
+  for (std::size_t i = 0; i < name.candidate_config_names.size(); ++i) {
+    location.releases[i] = view.find_packed(address.append(name.candidate_config_names[i], name.name.size()));
+    if (location.releases[i] != nullptr && location.releases[i]->is_from_apollo()) location.is_imported_from_apollo = true;
     address.resize(size);
   }
   return location;
@@ -33,7 +33,7 @@ NamespaceLocation make_location(const view::ConfigView& view, std::string_view p
 // `prefix`: of one cluster. Returns whether the namespace is published in the client's spelling.
 bool add_locations(const view::ConfigView& view, std::string_view prefix, const NamespaceName& name,
                    std::vector<NamespaceLocation>& locations) {
-  if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published() != nullptr) return true;
+  if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published_release() != nullptr) return true;
   for (std::string& spelling : find_case_variants(view, prefix, name.is_text ? name.name : name.name + '.')) {
     spelling.resize(name.name.size());
     if (spelling != name.name) locations.push_back(make_location(view, prefix, spelling, name));
@@ -43,16 +43,16 @@ bool add_locations(const view::ConfigView& view, std::string_view prefix, const 
 
 // In Apollo, `application` and `application.yml` are two namespaces.
 void separate_imported(std::vector<NamespaceLocation>& locations) {
-  if (std::ranges::none_of(locations, &NamespaceLocation::is_from_apollo)) return;
+  if (std::ranges::none_of(locations, &NamespaceLocation::is_imported_from_apollo)) return;
   for (NamespaceLocation& location : locations) {
     location.releases = {location.releases.front()};
-    location.is_from_apollo = true;
+    location.is_imported_from_apollo = true;
   }
 }
 
 }  // namespace
 
-SearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
+NamespaceSearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
                               std::string_view data_center) {
   const std::array<std::string_view, 2> named{cluster == service::kDefaultCluster ? std::string_view() : cluster,
                                               data_center};
@@ -61,11 +61,11 @@ SearchScope make_search_scope(std::string_view environment, std::string_view app
           .clusters = service::cluster_search_order(named)};
 }
 
-std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope,
+std::vector<std::string> applications_to_search(const service::ServiceContext& services, const NamespaceSearchScope& scope,
                                              const NamespaceName& name, bool include_shared) {
   std::vector<std::string> applications;
   if (!equals_ignore_case(scope.application, kNoAppIdPlaceholder)) applications.push_back(scope.application);
-  const std::string& shared = services.user_directory->policy().shared_application;
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
   if (include_shared && shared != scope.application && !equals_ignore_case(name.name, "application"))
     applications.push_back(shared);
   return applications;
@@ -88,14 +88,14 @@ bool can_read_application(const service::ServiceContext& services, const service
   return caller && (*caller)->has_permission(Permission::read, environment, application);
 }
 
-const view::PackedRelease* NamespaceLocation::first_published() const {
+const view::PackedRelease* NamespaceLocation::first_published_release() const {
   for (const view::PackedRelease* const release : releases) {
-    if (release != nullptr && !release->deleted()) return release;
+    if (release != nullptr && !release->is_deleted()) return release;
   }
   return nullptr;
 }
 
-std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope,
+std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const NamespaceSearchScope& scope,
                                                         std::string_view application, const NamespaceName& name) {
   std::vector<NamespaceLocation> locations;
   locations.reserve(scope.clusters.size());
@@ -113,10 +113,10 @@ std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& 
 }
 
 std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
-                                                            const SearchScope& scope, const NamespaceName& name,
+                                                            const NamespaceSearchScope& scope, const NamespaceName& name,
                                                             bool include_shared) {
   std::vector<NamespaceLocation> locations;
-  for (const std::string& application : source_applications(services, scope, name, include_shared)) {
+  for (const std::string& application : applications_to_search(services, scope, name, include_shared)) {
     std::vector<NamespaceLocation> more = find_namespace_locations(services.view, scope, application, name);
     if (locations.empty()) {
       locations = std::move(more);
@@ -131,7 +131,7 @@ std::vector<const view::PackedRelease*> select_served_releases(const std::vector
                                                                const NamespaceName& name) {
   std::vector<const view::PackedRelease*> served;
   for (const NamespaceLocation& location : locations) {
-    const view::PackedRelease* const release = location.first_published();
+    const view::PackedRelease* const release = location.first_published_release();
     if (release == nullptr) continue;
     if (served.empty() || split_config_address(served.back()->address()).application !=
                               split_config_address(release->address()).application)
@@ -141,7 +141,7 @@ std::vector<const view::PackedRelease*> select_served_releases(const std::vector
   return served;
 }
 
-NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope,
+NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const NamespaceSearchScope& scope,
                                           const NamespaceName& name, bool include_shared) {
   NamespaceReleases found;
   // A name with '/' must not lead to another application.
@@ -154,21 +154,21 @@ NamespaceReleases find_namespace_releases(const service::ServiceContext& service
   return found;
 }
 
-bool has_gray_releases(const NamespaceReleases& published) {
-  return (published.application_release && published.application_release->gray_releases) ||
-         (published.shared_release && published.shared_release->gray_releases);
+bool has_gray_releases(const NamespaceReleases& releases) {
+  return (releases.application_release && releases.application_release->gray_releases) ||
+         (releases.shared_release && releases.shared_release->gray_releases);
 }
 
-NamespaceReleases resolve_gray_releases(const NamespaceReleases& published, const InstanceIdentity& instance) {
+NamespaceReleases resolve_gray_releases(const NamespaceReleases& main_releases, const InstanceIdentity& instance) {
   const auto resolve = [&](const ReleasePtr& release) {
     return release && release->gray_releases ? release->gray_releases->select_release(release, instance) : release;
   };
-  return {.application_release = resolve(published.application_release),
-          .shared_release = resolve(published.shared_release)};
+  return {.application_release = resolve(main_releases.application_release),
+          .shared_release = resolve(main_releases.shared_release)};
 }
 
-std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source) {
-  std::vector<ReleasePtr> releases{source.shared_release, source.application_release};
+std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespace_releases) {
+  std::vector<ReleasePtr> releases{namespace_releases.shared_release, namespace_releases.application_release};
   std::erase(releases, nullptr);
   return releases;
 }
@@ -176,7 +176,7 @@ std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source) {
 FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs) {
   FlatKeyValues keys;
   for (const service::FlatConfigPtr& config : configs)
-    merge_keys(keys, config->documents, service::kDefaultProfiles);
+    merge_documents_into(keys, config->documents, service::kDefaultSpringProfiles);
   return keys;
 }
 

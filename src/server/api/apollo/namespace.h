@@ -16,12 +16,12 @@ namespace cc::api::apollo {
 inline constexpr std::string_view kNoAppIdPlaceholder = "ApolloNoAppIdPlaceHolder";
 
 // The environment, applications and clusters in which the namespaces of a client are searched.
-struct SearchScope {
+struct NamespaceSearchScope {
   std::string environment, application;
   std::vector<std::string>
       clusters;  // the requested cluster unless it is `default`, that of its data center, `default`
 };
-SearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
+NamespaceSearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
                               std::string_view data_center);
 
 // Returns the application's actual name if `app_id` matches it only case-insensitively, and "" otherwise.
@@ -33,19 +33,19 @@ bool can_read_application(const service::ServiceContext& services, const service
 
 // A cluster that may have a namespace, in one spelling of both names. Valid until the view changes.
 struct NamespaceLocation {
-  std::string address_stem;  // the config address, minus any extension that the client did not specify
+  std::string address_prefix;  // the config address, minus any extension that the client did not specify
   // The release or tombstone for each of NamespaceName::config_names, or null if it is missing or ignored.
-  std::array<const view::PackedRelease*, NamespaceName::kMaxConfigs> releases{};
-  bool is_from_apollo = false;  // in any cluster; if set, only the first of `config_names` is used
+  std::array<const view::PackedRelease*, NamespaceName::kMaxCandidateConfigs> releases{};
+  bool is_imported_from_apollo = false;  // in any cluster; if set, only the first of `config_names` is used
 
-  const view::PackedRelease* first_published() const;  // null if there is none
+  const view::PackedRelease* first_published_release() const;  // null if there is none
 };
 // Returns the locations in order of precedence: by cluster, with the client's spelling (always included) first.
-std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope,
+std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const NamespaceSearchScope& scope,
                                                         std::string_view application, const NamespaceName& name);
 // Returns the locations in the client's application, followed by those in the shared application.
 std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
-                                                            const SearchScope& scope, const NamespaceName& name,
+                                                            const NamespaceSearchScope& scope, const NamespaceName& name,
                                                             bool include_shared);
 // Returns the configs that form the namespace: the first published one of each application.
 std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
@@ -61,20 +61,20 @@ struct NamespaceReleases {
   }
 };
 // Returns the published configs of a namespace. Set `include_shared` if the caller may read the shared application.
-NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope,
+NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const NamespaceSearchScope& scope,
                                           const NamespaceName& name, bool include_shared);
 
-bool has_gray_releases(const NamespaceReleases& published);
+bool has_gray_releases(const NamespaceReleases& releases);
 // Replaces each published release by the gray release that selects `instance`, if there is one.
-NamespaceReleases resolve_gray_releases(const NamespaceReleases& published, const InstanceIdentity& instance);
+NamespaceReleases resolve_gray_releases(const NamespaceReleases& main_releases, const InstanceIdentity& instance);
 
 // Returns the non-null releases, the shared one first.
-std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source);
-// Merges the keys of a key-value namespace. `configs` must be ordered by to_merge_order().
+std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespace_releases);
+// Merges the keys of a key-value namespace. `configs` must be ordered by releases_in_merge_order().
 FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs);
 
 // The applications whose configs form the namespace: the client's own, then the shared one.
-std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope,
+std::vector<std::string> applications_to_search(const service::ServiceContext& services, const NamespaceSearchScope& scope,
                                              const NamespaceName& name, bool include_shared);
 
 }  // namespace cc::api::apollo

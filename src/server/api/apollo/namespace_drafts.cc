@@ -44,7 +44,7 @@ ConfigAddress make_config_address(const NamespaceAddress& address, std::string n
 std::optional<NamespaceName> config_to_namespace(std::string_view config) {
   for (const std::string_view name : {config, config.substr(0, config.rfind('.'))}) {
     NamespaceName candidate = NamespaceName::parse(name);
-    if (std::ranges::find(candidate.config_names, config) != candidate.config_names.end()) return candidate;
+    if (std::ranges::find(candidate.candidate_config_names, config) != candidate.candidate_config_names.end()) return candidate;
   }
   return std::nullopt;
 }
@@ -63,22 +63,22 @@ std::vector<std::string> clusters_with_configs(const view::ConfigView& view, con
 
 bool is_public_namespace(const service::ServiceContext& services, const service::RequestContext& ctx,
                          const NamespaceAddress& address) {
-  if (address.application == services.user_directory->policy().shared_application) return true;
-  const SearchScope scope = make_search_scope(address.environment, kNoAppIdPlaceholder, address.cluster, {});
+  if (address.application == services.user_directory->auth_policy().shared_application) return true;
+  const NamespaceSearchScope scope = make_search_scope(address.environment, kNoAppIdPlaceholder, address.cluster, {});
   const bool include_shared = can_read_shared_application(services, *ctx.caller, address.environment);
   return std::ranges::any_of(find_all_namespace_locations(services, scope, address.name, include_shared),
-                             &NamespaceLocation::first_published);
+                             &NamespaceLocation::first_published_release);
 }
 
 // The pipeline of its owner would otherwise make an override, and reach no other application.
 Result<> check_is_linked(const service::ServiceContext& services, const NamespaceAddress& address) {
-  const std::string& shared = services.user_directory->policy().shared_application;
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
   if (!address.is_public || address.exists_in_application || address.application == shared) return {};
   return fail(Code::invalid_argument,
               fmt::format("{0} is a public namespace, and {1} does not override it. To change it for all applications, "
                           "use the appId {2}; to begin an override, publish {3} with config-center publish",
                           address.name.name, address.application, shared,
-                          make_config_address(address, address.name.config_names.front()).to_string()));
+                          make_config_address(address, address.name.candidate_config_names.front()).to_string()));
 }
 
 bool is_draft_conflict(const Error& error) {
@@ -120,7 +120,7 @@ Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceCont
                                application));
   }
   CO_TRY(const auto existing,
-         co_await service::query_state(services, ctx, service::WorkKind::query,
+         co_await service::query_state(services, ctx, service::WorkKind::sql_query,
                                        [](const state::Queries& queries) { return queries.list_environments(); }));
   for (std::string& candidate : names) {
     if (std::ranges::find(existing, candidate, &Environment::name) != existing.end()) co_return std::move(candidate);
@@ -148,50 +148,50 @@ Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext
   NamespaceAddress address = std::move(requested);
   CO_TRYV(validate_name(address.cluster, "cluster", services.limits.max_name_bytes));
   const auto clusters = co_await service::query_state(
-      services, ctx, service::WorkKind::query,
+      services, ctx, service::WorkKind::sql_query,
       [&](const state::Queries& queries) { return queries.list_clusters(address.environment, address.application); });
   if (!clusters && clusters.error().code != Code::not_found) co_return fail(clusters.error());
   if (clusters) {
-    auto it = std::ranges::find(*clusters, address.cluster, &Cluster::name);
+    auto it = std::ranges::find(*clusters, address.cluster, &ConfigCluster::name);
     if (it == clusters->end())
       it = std::ranges::find_if(
-          *clusters, [&](const Cluster& candidate) { return equals_ignore_case(candidate.name, address.cluster); });
+          *clusters, [&](const ConfigCluster& candidate) { return equals_ignore_case(candidate.name, address.cluster); });
     address.cluster_exists = it != clusters->end();
     if (address.cluster_exists) address.cluster = it->name;
   }
-  if (address.name.config_names.empty()) co_return address;
+  if (address.name.candidate_config_names.empty()) co_return address;
 
-  SearchScope all_clusters{.environment = address.environment,
+  NamespaceSearchScope all_clusters{.environment = address.environment,
                            .application = address.application,
                            .clusters = clusters_with_configs(services.view, address)};
   all_clusters.clusters.insert(all_clusters.clusters.begin(), address.cluster);
   const std::vector<NamespaceLocation> locations =
       find_namespace_locations(services.view, all_clusters, address.application, address.name);
-  const auto first = std::ranges::find_if(locations, &NamespaceLocation::first_published);
-  if (first != locations.end()) address.name.set_name_case(split_config_address(first->address_stem).name);
-  if (locations.front().is_from_apollo) address.name.config_names.resize(1);
+  const auto first = std::ranges::find_if(locations, &NamespaceLocation::first_published_release);
+  if (first != locations.end()) address.name.use_case_variant(split_config_address(first->address_prefix).name);
+  if (locations.front().is_imported_from_apollo) address.name.candidate_config_names.resize(1);
   address.exists_in_application = first != locations.end() || address.name.name == "application";
   address.is_public = is_public_namespace(services, ctx, address);
   co_return address;
 }
 
 ReleasePtr find_published_release(const service::ServiceContext& services, const NamespaceAddress& address) {
-  const SearchScope scope{
+  const NamespaceSearchScope scope{
       .environment = address.environment, .application = address.application, .clusters = {address.cluster}};
   const ReleasePtr found =
       find_namespace_releases(services, scope, address.name, /*include_shared=*/false).application_release;
-  return found && found->address.cluster == address.cluster ? service::with_encrypted_values(found) : nullptr;
+  return found && found->address.cluster == address.cluster ? service::without_decrypted_values(found) : nullptr;
 }
 
 Task<Result<ConfigAddress>> resolve_config_address(service::ServiceContext& services,
                                                    const service::RequestContext& ctx,
                                                    const NamespaceAddress& address) {
-  const ConfigAddress first = make_config_address(address, address.name.config_names.front());
+  const ConfigAddress first = make_config_address(address, address.name.candidate_config_names.front());
   CO_TRYV(validate(first));
   if (const ReleasePtr published = find_published_release(services, address)) co_return published->address;
-  co_return co_await service::query_state(services, ctx, service::WorkKind::query,
+  co_return co_await service::query_state(services, ctx, service::WorkKind::sql_query,
                                           [&](const state::Queries& queries) -> Result<ConfigAddress> {
-                                            for (const std::string& name : address.name.config_names) {
+                                            for (const std::string& name : address.name.candidate_config_names) {
                                               ConfigAddress config_address = make_config_address(address, name);
                                               const auto draft = queries.get_draft(config_address);
                                               if (draft) return config_address;
@@ -222,8 +222,8 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
   }
   if (draft.error().code != Code::not_found) co_return fail(std::move(draft).error());
   CO_TRY(const ReleasePtr published,
-         service::reveal_or_deny(services, ctx,
-                                 service::with_encrypted_values(services.view.find(config_address.to_string()))));
+         service::reveal_secrets_or_deny(services, ctx,
+                                 service::without_decrypted_values(services.view.find(config_address.to_string()))));
   if (!published || published->deleted) co_return found;
   found.content.format = published->format;
   found.content.text = service::reveal_content(ctx, *published);
@@ -240,7 +240,7 @@ Task<Result<>> save_item(service::ServiceContext& services, const service::Reque
   for (int attempt = 1;; ++attempt) {
     const auto saved = co_await try_save_item(services, ctx, address, change);
     if (saved || !is_draft_conflict(saved.error()) || attempt == kMaxAttempts) co_return saved;
-    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.strong = true}));
+    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   }
 }
 
@@ -256,10 +256,10 @@ Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services,
       co_return fail(Code::not_found,
                      fmt::format("there is no config {}: create an item first", config_address.to_string()));
     change =
-        co_await service::publish(services, ctx,
+        co_await service::publish_config(services, ctx,
                                   {.address = config_address,
-                                   .content = exists ? service::read_for_validation(ctx, *published) : std::string(),
-                                   .format = exists ? published->format : Format::properties,
+                                   .content = exists ? service::read_content_for_validation(ctx, *published) : std::string(),
+                                   .format = exists ? published->format : ConfigFormat::properties,
                                    .comment = std::move(comment),
                                    .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
                                    .force = true,
@@ -283,20 +283,20 @@ Task<Result<>> roll_back_release(service::ServiceContext& services, const servic
   if (changes.size() > 1) co_return reject("was published together with other configs");
   if (config_address.environment != environment || change.release.deleted)
     co_return reject("is no release of this environment");
-  if (change.previous_release == 0) co_return reject("is the first of its namespace");
+  if (change.previous_release_number == 0) co_return reject("is the first of its namespace");
   // Apollo would go further back. The release before this one is the one that was rolled back.
   if (change.release.rolled_back_from) co_return reject("is a rollback itself");
-  CO_TRYV(co_await service::roll_back_config(services, ctx, config_address, change.previous_release, "",
+  CO_TRYV(co_await service::roll_back_config(services, ctx, config_address, change.previous_release_number, "",
                                              service::ExpectedRevision(revision)));
   co_return Result<>{};
 }
 
 Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::ServiceContext& services,
                                                                     const service::RequestContext& ctx,
-                                                                    const NamespaceAddress& cluster) {
+                                                                    const NamespaceAddress& cluster_address) {
   constexpr std::size_t kMaxConfigs = 1000;
   const state::ConfigFilter filter{
-      .environment = cluster.environment, .application = cluster.application, .cluster = cluster.cluster};
+      .environment = cluster_address.environment, .application = cluster_address.application, .cluster = cluster_address.cluster};
   CO_TRY(const auto configs, co_await service::list_configs(services, ctx, filter, {.limit = kMaxConfigs}));
   CO_TRY(const auto drafts, co_await service::list_drafts(services, ctx, filter, {.limit = kMaxConfigs}));
   if (!configs.next_cursor.empty() || !drafts.next_cursor.empty()) {
@@ -312,9 +312,9 @@ Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::Ser
     add(config.address_text);
   for (const Draft& draft : drafts.items)
     add(draft.address);
-  if (cluster.cluster_exists) {
+  if (cluster_address.cluster_exists) {
     constexpr std::size_t kMaxInApplication = 10 * kMaxConfigs;
-    const std::string prefix = fmt::format("{}/{}/", cluster.environment, cluster.application);
+    const std::string prefix = fmt::format("{}/{}/", cluster_address.environment, cluster_address.application);
     for (const view::PackedReleasePtr& release : services.view.list_by_prefix(prefix, {}, kMaxInApplication)) {
       if (by_name.size() < kMaxConfigs) add(release->address());
       if (release->is_from_apollo()) by_name.try_emplace("application", NamespaceName::parse("application"));
@@ -323,11 +323,11 @@ Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::Ser
   std::vector<NamespaceAddress> addresses;
   addresses.reserve(by_name.size());
   for (auto& [name, candidate] : by_name) {
-    NamespaceAddress& address = addresses.emplace_back(cluster);
+    NamespaceAddress& address = addresses.emplace_back(cluster_address);
     address.name = std::move(candidate);
     // The others are listed under their own names.
     if (!address.name.is_text)
-      std::erase_if(address.name.config_names, [](const std::string& config) {
+      std::erase_if(address.name.candidate_config_names, [](const std::string& config) {
         return !config.ends_with(".properties") && !config.ends_with(".toml");
       });
     address.exists_in_application = true;

@@ -85,6 +85,6 @@ Task<Result<>> roll_back_release(service::ServiceContext& services, const servic
 // Returns the namespaces that have a config or a draft in this cluster, or a config in another one, sorted by name.
 Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::ServiceContext& services,
                                                                     const service::RequestContext& ctx,
-                                                                    const NamespaceAddress& cluster);
+                                                                    const NamespaceAddress& cluster_address);
 
 }  // namespace cc::api::apollo

@@ -43,7 +43,7 @@ Revision latest_revision(const NamespaceLocation& location, const InstanceIdenti
 
 // Captures: the environment, and the application if it is spelled otherwise than in appId. That is decided once, when
 // the permissions are checked.
-SearchScope poll_scope(const http::Request& request) {
+NamespaceSearchScope poll_scope(const http::Request& request) {
   return make_search_scope(
       request.path_params.at(0),
       request.path_params.size() > 1 ? request.path_params[1] : request.query_param("appId").value_or(""),
@@ -64,7 +64,7 @@ std::optional<http::Response> build_notifications(const service::ServiceContext&
   json::array notifications;
   const auto watched = parse_watched_namespaces(request);
   if (!watched) return std::nullopt;
-  const SearchScope scope = poll_scope(request);
+  const NamespaceSearchScope scope = poll_scope(request);
   for (const WatchedNamespace& entry : *watched) {
     const Revision seen = last_seen_revision(entry, services.view.revision());
     Revision latest = 0;
@@ -75,13 +75,13 @@ std::optional<http::Response> build_notifications(const service::ServiceContext&
       const Revision revision = latest_revision(location, instance);
       if (revision == 0) continue;
       latest = std::max(latest, revision);
-      is_published = is_published || location.first_published() != nullptr;
-      const ConfigAddressParts parts = split_config_address(location.address_stem);
+      is_published = is_published || location.first_published_release() != nullptr;
+      const ConfigAddressParts parts = split_config_address(location.address_prefix);
       details[fmt::format("{}+{}+{}", parts.application, parts.cluster, entry.name.name)] = revision;
     }
     if ((latest <= seen && !(renotify && is_published)) || (seen == 0 && !is_published)) continue;
     // The release may be newer than what the client has read. With an older ID its next poll is answered, too.
-    const Revision id = entry.ignores_first_response && latest > 1 ? latest - 1 : std::max(latest, seen);
+    const Revision id = entry.client_ignores_first_response && latest > 1 ? latest - 1 : std::max(latest, seen);
     notifications.push_back({{"namespaceName", entry.name.name},
                              {"notificationId", id},
                              {"messages", json::object{{"details", std::move(details)}}}});
@@ -98,7 +98,7 @@ struct Poll {
   std::vector<view::WatchKey> watch_keys;
   bool include_shared = false;
   Revision latest_id = 0;  // of the client
-  service::InstanceWait instance_wait{};
+  service::InstanceWaitGuard instance_wait{};
   bool is_java = false;
   SteadyTime deadline{};
 };
@@ -116,11 +116,11 @@ void record_poll(service::ServiceContext& services, const http::Request& request
   const bool is_notification = poll.instance.visibility != InstanceIdentity::GrayVisibility::any;
   for (const PolledConfig& entry : configs)
     poll.instance_wait.track(services, requester, entry.address,
-                             {.known_revision = entry.after, .is_notification = is_notification});
+                             {.known_revision = entry.after, .is_revision_from_notification = is_notification});
   poll.is_java = is_java_client(request);
 }
 
-Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& request, SearchScope scope,
+Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& request, NamespaceSearchScope scope,
                           Result<service::SessionPtr> session) {
   Poll poll;
   TRY(poll.session, std::move(session));
@@ -144,8 +144,8 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
     for (const view::PackedRelease* const release : select_served_releases(locations, entry.name))
       configs.push_back({.address = std::string(release->address()), .after = entry.notification_id});
     for (NamespaceLocation& location : locations) {
-      if (!entry.name.is_text) location.address_stem += '.';
-      poll.watch_keys.push_back({.address = std::move(location.address_stem),
+      if (!entry.name.is_text) location.address_prefix += '.';
+      poll.watch_keys.push_back({.address = std::move(location.address_prefix),
                                  .is_prefix = !entry.name.is_text,
                                  .after_revision = last_seen_revision(entry, latest)});
     }
@@ -158,8 +158,8 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
 // Since when the client may have missed a read; nothing if it has not.
 std::optional<Timestamp> unread_since(const service::ServiceContext& services, service::Watch& watch, bool is_java) {
   if (watch.instance().visibility == InstanceIdentity::GrayVisibility::any) return std::nullopt;
-  const std::optional<Timestamp> since = watch.instance_wait().notification_unread_since(is_java);
-  return since && services.clock.wall_time() - *since < service::kRenotifyWindow ? since : std::nullopt;
+  const std::optional<Timestamp> since = watch.wait_guard().notification_unread_since(is_java);
+  return since && services.clock.wall_time() - *since < service::kApolloRenotifyWindow ? since : std::nullopt;
 }
 
 [[gnu::noinline]] SteadyTime first_wake_time(const service::ServiceContext& services, service::Watch& watch,
@@ -176,7 +176,7 @@ std::optional<Timestamp> unread_since(const service::ServiceContext& services, s
                                                                   bool include_shared, bool is_java, SteadyTime& wake,
                                                                   SteadyTime deadline) {
   if (watch.error()) return make_ready_task(spring_error_response(services, *watch.error(), request));
-  if (watch.is_stopping()) return make_ready_task(http::Response(304));
+  if (watch.is_server_stopping()) return make_ready_task(http::Response(304));
   const bool is_due = services.clock.now() >= wake;
   const bool renotify = is_due && unread_since(services, watch, is_java);
   if (auto notifications = build_notifications(services, request, include_shared, watch.instance(), renotify))
@@ -185,7 +185,7 @@ std::optional<Timestamp> unread_since(const service::ServiceContext& services, s
   // The time is up, or the change was to another config whose name has the same prefix.
   const auto changes = watch.collect_changes(1);
   if (changes.releases.empty()) return make_ready_task(http::Response(304));
-  watch.advance_to(changes.revision);
+  watch.advance_to(changes.resume_revision);
   return std::nullopt;
 }
 
@@ -195,7 +195,7 @@ Task<http::Response> wait_for_notifications(service::ServiceContext& services, h
                        std::move(poll.instance_wait));
   const SteadyTime deadline = watch.clamp_deadline(poll.deadline);
   for (SteadyTime wake = first_wake_time(services, watch, poll.is_java, deadline);;) {
-    while (watch.prepare_wait(wake))
+    while (watch.arm_if_unchanged(wake))
       co_await watch.async_wait();
     if (auto response = try_respond(services, request, watch, poll.include_shared, poll.is_java, wake, deadline))
       co_return co_await *std::move(response);
@@ -226,17 +226,17 @@ Task<http::Response> start_poll(service::ServiceContext& services, http::Request
 }
 
 Task<http::Response> search_signer_and_poll(service::ServiceContext& services, http::Request& request) {
-  const SearchScope scope = poll_scope(request);
+  const NamespaceSearchScope scope = poll_scope(request);
   auto session = co_await authenticate_with_all_keys(services, request, scope.environment, scope.application);
   co_return co_await start_poll(services, request, prepare_poll(services, request, scope, std::move(session)));
 }
 
 Task<http::Response> poll_notifications(service::ServiceContext& services, http::Request& request) {
-  SearchScope scope = poll_scope(request);
+  NamespaceSearchScope scope = poll_scope(request);
   if (std::string respelled = find_application_ignoring_case(services, scope.environment, scope.application);
       !respelled.empty())
     scope.application = request.path_params.emplace_back(std::move(respelled));
-  auto session = try_authenticate_fast(services, request, scope.environment, scope.application);
+  auto session = try_authenticate_with_likely_keys(services, request, scope.environment, scope.application);
   if (!session) return search_signer_and_poll(services, request);
   return start_poll(services, request, prepare_poll(services, request, std::move(scope), *std::move(session)));
 }

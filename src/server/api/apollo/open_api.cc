@@ -125,7 +125,7 @@ OpenApiResult release_json(const OpenApiRequest& request, ReleasePtr release) {
   out["id"] = release->revision;
   out["name"] = comment.substr(0, end_of_title);
   out["comment"] = trim(comment.substr(end_of_title));
-  if (!service::is_masked(*release)) {
+  if (!service::is_content_masked(*release)) {
     const NamespaceContent content{.is_text = request.address.name.is_text,
                                    .format = release->format,
                                    .text = service::reveal_content(request.ctx, *release)};
@@ -263,7 +263,7 @@ OpenApiResult create_release(OpenApiRequest& request) {
 }
 
 OpenApiResult get_latest_release(OpenApiRequest& request) {
-  CO_TRY(const ReleasePtr release, service::reveal_or_deny(request.services, request.ctx,
+  CO_TRY(const ReleasePtr release, service::reveal_secrets_or_deny(request.services, request.ctx,
                                                            find_published_release(request.services, request.address)));
   if (!release) co_return json::value();
   co_return co_await release_json(request, release);
@@ -291,7 +291,7 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
   std::optional<service::FreshnessProof> current;
   if (!is_read_request(http)) {
     CO_TRY(current, co_await service::ensure_fresh_state(
-                        services, {.authorization = authorization, .client_ip = http.remote_address}));
+                        services, {.authorization_header = authorization, .client_ip = http.remote_address}));
   }
   CO_TRY(service::RequestContext ctx, authenticate(services, http, authorization));
   if (current) current->attach_to(ctx);
@@ -319,7 +319,7 @@ Task<http::Response> handle_open_api(service::ServiceContext& services, const Op
                                      const http::Request& http) {
   auto response = co_await serve_open_api(services, route, http);
   if (!response) co_return spring_error_response(services, response.error(), http);
-  if (is_read_request(http)) mark_if_stale(services, *response);
+  if (is_read_request(http)) mark_response_if_stale(services, *response);
   co_return *std::move(response);
 }
 

@@ -19,7 +19,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view kProperties = ".properties";
-constexpr std::array<std::string_view, NamespaceName::kMaxConfigs> kKeyedExtensions{".properties", ".yaml", ".yml",
+constexpr std::array<std::string_view, NamespaceName::kMaxCandidateConfigs> kKeyedExtensions{".properties", ".yaml", ".yml",
                                                                                     ".json", ".toml"};
 constexpr std::array<std::string_view, 5> kTextExtensions{".yaml", ".yml", ".json", ".xml", ".txt"};
 constexpr JsonLimits kQueryLimits{.max_bytes = 256u << 10, .max_values = 4000};
@@ -46,17 +46,17 @@ NamespaceName NamespaceName::parse(std::string_view name) {
   out.is_text =
       std::ranges::any_of(kTextExtensions, [&](std::string_view end) { return ends_with_ignoring_case(name, end); });
   if (out.is_text) {
-    out.config_names.push_back(out.name);
+    out.candidate_config_names.push_back(out.name);
   } else {
     for (const std::string_view end : kKeyedExtensions)
-      out.config_names.push_back(out.name + std::string(end));
+      out.candidate_config_names.push_back(out.name + std::string(end));
   }
   return out;
 }
 
-void NamespaceName::set_name_case(std::string_view cased_name) {
+void NamespaceName::use_case_variant(std::string_view cased_name) {
   name = cased_name;
-  for (std::string& config : config_names)
+  for (std::string& config : candidate_config_names)
     config.replace(0, name.size(), name);
 }
 
@@ -82,7 +82,7 @@ Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Reque
     const json::value* id = item.get_object().if_contains("notificationId");
     watched.push_back({.name = NamespaceName::parse(name->get_string()),
                        .notification_id = parse_notification_id(id),
-                       .ignores_first_response = id != nullptr && *id == json::value(0)});
+                       .client_ignores_first_response = id != nullptr && *id == json::value(0)});
   }
   if (watched.empty()) return invalid_error();
   return watched;
@@ -121,10 +121,10 @@ Revision client_known_revision(const http::Request& request) {
   return known;
 }
 
-std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segment_count) {
+std::vector<std::string> candidate_signed_uris(const http::Request& request, int base_path_segment_count) {
   std::vector<std::string> targets{request.target};
   std::size_t start = 0;  // after the path of the meta server
-  for (int segment = 0; segment < base_segment_count; ++segment)
+  for (int segment = 0; segment < base_path_segment_count; ++segment)
     start = std::min(request.target.find('/', start + 1), request.target.size());
   if (std::string_view(request.target).substr(start).starts_with("//")) ++start;
   if (start != 0) targets.push_back(request.target.substr(start));

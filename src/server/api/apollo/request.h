@@ -14,14 +14,14 @@ namespace cc::api::apollo {
 
 // A parsed namespace name, such as "application", "TEST.common" or "rules.yaml".
 struct NamespaceName {
-  static constexpr std::size_t kMaxConfigs = 5;
+  static constexpr std::size_t kMaxCandidateConfigs = 5;
 
   std::string name;                       // as sent by the client, without .properties
   bool is_text = false;                   // rules.yaml, x.json …: a single text. Otherwise keys
-  std::vector<std::string> config_names;  // possible names of the config, in order of preference
+  std::vector<std::string> candidate_config_names;  // possible names of the config, in order of preference
 
   static NamespaceName parse(std::string_view name);
-  void set_name_case(std::string_view cased_name);  // may differ from `name` only in case
+  void use_case_variant(std::string_view cased_name);  // may differ from `name` only in case
 };
 
 // One namespace of a long poll.
@@ -29,7 +29,7 @@ struct WatchedNamespace {
   NamespaceName name;
   Revision notification_id = 0;  // 0 if the client has none
   // ctrip-apollo starts with ID 0 instead of -1, and does not reread the namespace after the first response.
-  bool ignores_first_response = false;
+  bool client_ignores_first_response = false;
 };
 // Parses ?notifications=[{"namespaceName":"application","notificationId":-1}], or ?namespace=&notificationId= from old
 // clients.
@@ -46,8 +46,8 @@ bool is_java_client(const http::Request& request);  // by its User-Agent
 Revision client_known_revision(const http::Request& request);
 
 // The request targets that the client may have signed: the target as sent; without the path of the meta server; with
-// the path of a proxy; with the escapes of the path decoded. `base_segment_count`: the number of path segments that
+// the path of a proxy; with the escapes of the path decoded. `base_path_segment_count`: the number of path segments that
 // belong to the meta server's address.
-std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segment_count);
+std::vector<std::string> candidate_signed_uris(const http::Request& request, int base_path_segment_count);
 
 }  // namespace cc::api::apollo

@@ -23,11 +23,11 @@ TEST(ApolloNamespace, SelectsKeysOrOneText) {
   const auto keys = NamespaceName::parse("TEST.common.PROPERTIES");
   EXPECT_EQ(keys.name, "TEST.common");
   EXPECT_FALSE(keys.is_text);
-  EXPECT_THAT(keys.config_names, ElementsAre("TEST.common.properties", "TEST.common.yaml", "TEST.common.yml",
+  EXPECT_THAT(keys.candidate_config_names, ElementsAre("TEST.common.properties", "TEST.common.yaml", "TEST.common.yml",
                                              "TEST.common.json", "TEST.common.toml"));
   const auto text = NamespaceName::parse("rules.Yaml");
   EXPECT_TRUE(text.is_text);
-  EXPECT_THAT(text.config_names, ElementsAre("rules.Yaml"));
+  EXPECT_THAT(text.candidate_config_names, ElementsAre("rules.Yaml"));
   EXPECT_FALSE(NamespaceName::parse(".yaml").is_text);
 }
 
@@ -71,12 +71,12 @@ TEST(ApolloKnownRevision, ReadsTheLastRevisionOfTheClient) {
 }
 
 TEST(ApolloSignature, AcceptsSeveralFormsOfTheTarget) {
-  EXPECT_THAT(candidate_signed_targets(request_for("/apollo/prod/configs/a/b/%E4%B8%AD?x=%20"), 2),
+  EXPECT_THAT(candidate_signed_uris(request_for("/apollo/prod/configs/a/b/%E4%B8%AD?x=%20"), 2),
               ElementsAre("/apollo/prod/configs/a/b/%E4%B8%AD?x=%20", "/configs/a/b/%E4%B8%AD?x=%20",
                           "/apollo/prod/configs/a/b/中?x=%20", "/configs/a/b/中?x=%20"));
-  EXPECT_THAT(candidate_signed_targets(request_for("/apollo/prod//configs/a"), 2),
+  EXPECT_THAT(candidate_signed_uris(request_for("/apollo/prod//configs/a"), 2),
               ElementsAre("/apollo/prod//configs/a", "/configs/a"));
-  EXPECT_THAT(candidate_signed_targets(request_for("/configs/a/b/c"), 0), ElementsAre("/configs/a/b/c"));
+  EXPECT_THAT(candidate_signed_uris(request_for("/configs/a/b/c"), 0), ElementsAre("/configs/a/b/c"));
 }
 
 }  // namespace

@@ -14,11 +14,11 @@ struct EmbeddedFile {
   std::string_view digest;        // hash of the content, for ETag
 };
 
-enum class Bundle : std::uint8_t { console, documentation };
+enum class AssetBundle : std::uint8_t { console, documentation };
 
 // Returns the files passed to register_embedded_files(), if any. They are never destroyed.
-std::span<const EmbeddedFile> embedded_files(Bundle bundle) noexcept;
+std::span<const EmbeddedFile> embedded_files(AssetBundle bundle) noexcept;
 // Called before main(). Returns true, so that the initialiser of a constant can call it.
-bool register_embedded_files(Bundle bundle, std::span<const EmbeddedFile> files) noexcept;
+bool register_embedded_files(AssetBundle bundle, std::span<const EmbeddedFile> files) noexcept;
 
 }  // namespace cc::api::console

@@ -4,7 +4,7 @@
 namespace cc::api::consul {
 
 struct Options {
-  bool allow_empty = false;  // an empty value may replace another, also without ?empty=true
+  bool allow_empty_values = false;  // an empty value may replace another, also without ?empty=true
 };
 
 }  // namespace cc::api::consul

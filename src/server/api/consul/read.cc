@@ -40,10 +40,10 @@ std::string value_json(const http::Request& request, const Release& release, boo
 Task<http::Response> cached_value_response(service::ServiceContext& services, http::Request& request,
                                            ReleasePtr release, bool pretty) {
   CachedBodySpec body{.cache_key = service::ResponseCacheKey(pretty ? "consul pretty value" : "consul value"),
-                      .owner = application_owner(release->address),
+                      .quota_owner = application_quota_owner(release->address),
                       .estimated_bytes = release->content.size(),
                       .build_body = [&] { return value_json(request, *release, pretty); }};
-  body.cache_key.add_source(release.get());
+  body.cache_key.add_release(release.get());
   auto response = co_await make_cached_response(services, request, make_read_response(services, 200, release->revision),
                                                 std::move(body));
   co_return response ? *std::move(response) : error_response(response.error());
@@ -56,7 +56,7 @@ Task<http::Response> value_response(service::ServiceContext& services, http::Req
     response.add_header_lines(kSandboxHeaderLine).set_release_body(std::move(release));
     return make_ready_task(std::move(response));
   }
-  if (release->content.size() > service::kMaxUncachedResponseBytes)
+  if (release->content.size() > service::kCacheBypassThresholdBytes)
     return cached_value_response(services, request, std::move(release), read_options.pretty);
   return make_ready_task(make_read_response(services, 200, release->revision)
                              .set_body(value_json(request, *release, read_options.pretty)));
@@ -68,7 +68,7 @@ Result<> authorize_read(service::ServiceContext& services, const service::Reques
   if (const auto address = ConfigAddress::parse(text); address)
     return service::authorize(services, ctx, Permission::read, AuditAction::config_read, *address);
   const ConfigAddressParts scope = split_config_address(text);
-  return service::authorize_anywhere(services, ctx, Permission::read, AuditAction::config_read, scope.environment,
+  return service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_read, scope.environment,
                                      scope.application);
 }
 
@@ -80,18 +80,18 @@ Task<http::Response> respond_single(service::ServiceContext& services, const ser
     return make_ready_task(error_response(allowed.error()));
   ReleasePtr release = services.view.find(key, ctx.instance);
   if (!release || release->deleted) return make_ready_task(make_read_response(services, 404, index));
-  auto revealed = service::reveal_or_deny(services, ctx, std::move(release));
+  auto revealed = service::reveal_secrets_or_deny(services, ctx, std::move(release));
   if (!revealed) return make_ready_task(error_response(revealed.error()));
   services.read_counts->add((*revealed)->address.environment);
   record_instance_read(services, request, ctx, **revealed, kProtocol.name,
-                       request.is_long_polling() ? ReadKind::conditional : ReadKind::infer_from_header);
+                       request.is_long_polling() ? ConditionalReadMode::conditional : ConditionalReadMode::infer_from_header);
   return value_response(services, request, read_options, *std::move(revealed));
 }
 
-Task<Result<http::Chunk>> next_pairs(service::ServiceContext& services, identity::Owner owner,
+Task<Result<http::Chunk>> next_pairs(service::ServiceContext& services, identity::QuotaOwner owner,
                                      std::shared_ptr<KvPairStream> pairs) {
   Result<http::Chunk> chunk;
-  co_await services.workers.run(service::WorkKind::read, std::move(owner), [&] {
+  co_await services.workers.run(service::WorkKind::config_read, std::move(owner), [&] {
     try {
       chunk = pairs->next();
     } catch (const std::bad_alloc&) {
@@ -102,9 +102,9 @@ Task<Result<http::Chunk>> next_pairs(service::ServiceContext& services, identity
 }
 
 // A result that is too large for the cache is streamed to each client.
-Task<Result<http::Response>> stream_pairs(service::ServiceContext& services, identity::Owner owner,
+Task<Result<http::Response>> stream_pairs(service::ServiceContext& services, identity::QuotaOwner owner,
                                           http::Request& request, http::Response response,
-                                          service::ListedReleases releases, std::uint64_t max_content_bytes,
+                                          service::ListedReleasesPtr releases, std::uint64_t max_content_bytes,
                                           bool pretty) {
   // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
   CO_TRYV(request.reserve_response_memory(http::Chunk::kTargetBytes + max_content_bytes / 3 * (pretty ? 12 : 4)));
@@ -133,16 +133,16 @@ std::string listing_json(const http::Request& request, const std::vector<view::P
 void record_prefix_read(service::ServiceContext& services, const service::RequestContext& ctx,
                         const http::Request& request, const service::ConfigListing& listing) {
   const std::string_view prefix = requested_key(request);
-  if (!service::should_record_instance_read(services, service::get_reader_id(ctx), ctx.instance.ring_position, prefix,
+  if (!service::should_record_instance_read(services, service::get_requester_id(ctx), ctx.instance.ring_position, prefix,
                                             services.view.prefix_generation(prefix), services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
-  requester.reads_directories = true;
-  if (listing.config_count <= service::kMaxConfigsPerDirectory) {
+  requester.reads_consul_directories = true;
+  if (listing.config_count <= service::kMaxTrackedConfigsPerPrefix) {
     service::record_instance_reads(services, requester, service::list_tracked_configs(services, *ctx.caller, prefix),
                                    !request.is_long_polling());
   } else {
-    const std::size_t count = std::min(listing.gray_addresses.size(), service::kMaxConfigsPerDirectory);
+    const std::size_t count = std::min(listing.gray_addresses.size(), service::kMaxTrackedConfigsPerPrefix);
     service::record_instance_reads(services, requester, std::span(listing.gray_addresses).first(count),
                                    !request.is_long_polling());
   }
@@ -151,12 +151,12 @@ void record_prefix_read(service::ServiceContext& services, const service::Reques
 Task<http::Response> respond_listing(service::ServiceContext& services, service::RequestContext ctx,
                                      http::Request& request, ReadOptions read_options, Revision index) {
   const std::string_view prefix = requested_key(request);
-  const service::ConfigListingPtr listing = service::get_listing(services, ctx, prefix);
+  const service::ConfigListingPtr listing = service::get_config_listing(services, ctx, prefix);
   if (!read_options.keys_only && listing->content_bytes > services.limits.max_transfer_bytes) {
     co_return error_response(
         {Code::exhausted,
          fmt::format("There are {} below this prefix, and a response has at most {}: use a longer prefix",
-                     format_size(listing->content_bytes), format_size(services.limits.max_transfer_bytes)),
+                     format_byte_size(listing->content_bytes), format_byte_size(services.limits.max_transfer_bytes)),
          boost::json::serialize(boost::json::object{{"limit_bytes", services.limits.max_transfer_bytes}})});
   }
   const bool is_empty = listing->config_count == 0 && !(read_options.keys_only && prefix.empty());
@@ -171,20 +171,20 @@ Task<http::Response> respond_listing(service::ServiceContext& services, service:
   service::ResponseCacheKey key(read_options.keys_only ? "consul keys" : "consul values");
   key.add_parameter(read_options.pretty ? "pretty" : "")
       .add_parameter(read_options.keys_only ? read_options.separator : "")
-      .add_sources(listing->cache_key);
+      .append_key(listing->cache_key);
   if (try_set_cached_body(services, request, key, response)) co_return response;
-  const service::ListedReleases releases = service::get_listed_releases(services, ctx, prefix, *listing);
-  const std::uint64_t bytes = listing->config_count * service::kResponseBytesPerItem +
+  const service::ListedReleasesPtr releases = service::get_listed_releases(services, ctx, prefix, *listing);
+  const std::uint64_t bytes = listing->config_count * service::kEstimatedResponseBytesPerItem +
                               (read_options.keys_only ? 0 : listing->content_bytes / 3 * 4);
   Result<http::Response> result;
   if (read_options.keys_only || bytes < services.response_cache.max_entry_bytes() / 2) {
     result = co_await make_cached_response(
         services, request, std::move(response),
-        {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = bytes, .build_body = [&] {
+        {.cache_key = std::move(key), .quota_owner = ctx.quota_owner(), .estimated_bytes = bytes, .build_body = [&] {
            return listing_json(request, *releases, prefix, read_options);
          }});
   } else {
-    result = co_await stream_pairs(services, ctx.owner(), request, std::move(response), releases,
+    result = co_await stream_pairs(services, ctx.quota_owner(), request, std::move(response), releases,
                                    listing->max_content_bytes, read_options.pretty);
   }
   co_return result ? *std::move(result) : error_response(result.error());
@@ -226,13 +226,13 @@ std::vector<view::WatchKey> make_watch_keys(const ServedQueryTracker& served_que
 }
 
 // A client that lists only the names of keys gets no content.
-service::InstanceWait make_instance_wait(service::ServiceContext& services, const service::RequestContext& ctx,
+service::InstanceWaitGuard make_instance_wait(service::ServiceContext& services, const service::RequestContext& ctx,
                                          const http::Request& request, Revision index) {
-  service::InstanceWait wait;
+  service::InstanceWaitGuard wait;
   const ReadOptions read_options = parse_read_options(request);
   if (read_options.keys_only) return wait;
   service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
-  requester.reads_directories = read_options.is_listing();
+  requester.reads_consul_directories = read_options.is_listing();
   const view::WatchKey watch_key{
       .address = std::string(requested_key(request)), .is_prefix = read_options.is_listing(), .after_revision = index};
   wait.track(services, requester, std::span(&watch_key, 1), service::PollRequest::Kind::long_poll);
@@ -254,12 +254,12 @@ Task<http::Response> respond_now(service::ServiceContext& services, http::Reques
 Task<http::Response> wait_and_respond(service::ServiceContext& services, ServedQueryTracker& served_queries,
                                       ServedQueryTracker::QueryId query, http::Request& request,
                                       service::SessionPtr session, InstanceIdentity instance,
-                                      std::vector<view::WatchKey> watch_keys, service::InstanceWait wait,
+                                      std::vector<view::WatchKey> watch_keys, service::InstanceWaitGuard wait,
                                       SteadyTime deadline) {
   const Revision seen = watch_keys.front().after_revision;
   service::Watch watch(services, session, std::move(instance), std::move(watch_keys), std::move(wait));
   deadline = watch.clamp_deadline(deadline);
-  while (watch.prepare_wait(deadline))
+  while (watch.arm_if_unchanged(deadline))
     co_await watch.async_wait();
   if (watch.error()) co_return error_response(*watch.error());
   if (seen <= services.view.revision()) {
@@ -296,7 +296,7 @@ Task<http::Response> respond_or_wait(service::ServiceContext& services, ServedQu
   }
   const ServedQueryTracker::QueryId query = ServedQueryTracker::compute_id(request);
   std::vector<view::WatchKey> watch_keys = make_watch_keys(served_queries, request, blocking.index);
-  service::InstanceWait wait = make_instance_wait(services, ctx, request, blocking.index);
+  service::InstanceWaitGuard wait = make_instance_wait(services, ctx, request, blocking.index);
   // record_instance_read() needs these headers at the end.
   const SteadyTime deadline =
       request.start_long_poll(services.clock.now() + blocking.wait_time, {"User-Agent", "X-Config-Instance"});
@@ -309,7 +309,7 @@ Task<http::Response> catch_up_and_respond(service::ServiceContext& services, Ser
   {
     const std::string authorization = extract_authorization(request);
     auto refreshed =
-        co_await await_read_consistency(services, std::move(ctx), request, authorization, {.strong = true});
+        co_await await_read_consistency(services, std::move(ctx), request, authorization, {.linearizable = true});
     if (!refreshed) co_return error_response(refreshed.error());
     ctx = *std::move(refreshed);
   }
@@ -324,7 +324,7 @@ bool is_slow_read(service::ServiceContext& services, const ServedQueryTracker& s
   // Each new separator needs the keys to be listed again.
   constexpr std::size_t kFewKeys = 128;
   const bool is_usual = read_options.separator.empty() || read_options.separator == "/";
-  if (!is_usual && service::get_listing(services, ctx, requested_key(request))->config_count > kFewKeys) return true;
+  if (!is_usual && service::get_config_listing(services, ctx, requested_key(request))->config_count > kFewKeys) return true;
   return blocking.index != 0 &&
          !services.view.is_cheap_to_scan(make_watch_keys(served_queries, request, blocking.index));
 }

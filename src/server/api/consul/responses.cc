@@ -13,9 +13,9 @@
 
 namespace cc::api::consul {
 
-KvPair make_kv_pair(const std::any& secret_access, const Release& release) {
+KvPair make_kv_pair(const std::any& secret_access_log, const Release& release) {
   return {.key = release.address_text,
-          .value = service::content_if_revealed(secret_access, release),
+          .value = service::content_if_revealed(secret_access_log, release),
           .flags = release.consul_flags,
           .create_index = release.create_revision,
           .modify_index = release.revision};
@@ -52,12 +52,12 @@ http::Chunk KvPairStream::next() {
     const ReleasePtr release = std::exchange(releases_[next_index_++], nullptr)->unpack();
     if (pretty_) {
       std::string json = "[";
-      append_kv_pair(json, make_kv_pair(secret_access_, *release));
+      append_kv_pair(json, make_kv_pair(secret_access_log_, *release));
       const std::string text = indent_json(json += ']');
       // without the brackets, and without the newline before the closing one
       chunk.bytes.append(text, 1, text.size() - 3);
     } else {
-      append_kv_pair(chunk.bytes, make_kv_pair(secret_access_, *release));
+      append_kv_pair(chunk.bytes, make_kv_pair(secret_access_log_, *release));
     }
   }
   chunk.is_last = next_index_ == releases_.size();
@@ -117,7 +117,7 @@ http::Response make_read_response(const service::ServiceContext& services, unsig
   http::Response response(status);
   response.add_header("Content-Type", content_type)
       .add_header("X-Consul-Index", fmt::format_int(index).str())
-      .add_header("X-Consul-KnownLeader", services.cluster->is_stale() ? "false" : "true")
+      .add_header("X-Consul-KnownLeader", services.raft_cluster->is_local_node_stale() ? "false" : "true")
       .add_header("X-Consul-LastContact", "0");
   return response;
 }

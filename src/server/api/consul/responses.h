@@ -23,20 +23,20 @@ struct KvPair {
   std::uint64_t flags = 0;
   Revision create_index = 0, modify_index = 0;
 };
-// `secret_access` must belong to the request that revealed the release.
-KvPair make_kv_pair(const std::any& secret_access, const Release& release);
+// `secret_access_log` must belong to the request that revealed the release.
+KvPair make_kv_pair(const std::any& secret_access_log, const Release& release);
 void append_kv_pair(std::string& json, const KvPair& pair);
 void append_json_string(std::string& json, std::string_view text);
 
 // Streams the pairs as a JSON array at the client's pace. With `pretty`, the output matches indent_json().
 class KvPairStream {
  public:
-  KvPairStream(const std::any& secret_access, std::vector<view::PackedReleasePtr> releases, bool pretty)
-      : secret_access_(secret_access), releases_(std::move(releases)), pretty_(pretty) {}
+  KvPairStream(const std::any& secret_access_log, std::vector<view::PackedReleasePtr> releases, bool pretty)
+      : secret_access_log_(secret_access_log), releases_(std::move(releases)), pretty_(pretty) {}
   http::Chunk next();
 
  private:
-  const std::any& secret_access_;
+  const std::any& secret_access_log_;
   std::vector<view::PackedReleasePtr> releases_;
   std::size_t next_index_ = 0;
   bool pretty_;

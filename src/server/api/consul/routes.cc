@@ -32,7 +32,7 @@ Task<http::Response> handle_write(service::ServiceContext& services, Options opt
                                   http::Request& request) {
   const std::string authorization = extract_authorization(request);
   const auto current = co_await service::ensure_fresh_state(
-      services, {.authorization = authorization, .client_ip = request.remote_address});
+      services, {.authorization_header = authorization, .client_ip = request.remote_address});
   if (!current) co_return error_response(current.error());
   if (auto rejection = reject_unknown_datacenter(services, request)) co_return *std::move(rejection);
   auto ctx = authenticate(services, request, authorization);
@@ -76,21 +76,21 @@ constexpr std::string_view kServer = "127.0.0.1:8300";
 constexpr const char* kConsulVersion = "1.1.0";
 
 json::value leader_json(const service::ServiceContext& services) {
-  return json::string(services.cluster->status().stale ? std::string_view() : kServer);
+  return json::string(services.raft_cluster->status().stale ? std::string_view() : kServer);
 }
 json::value peers_json(const service::ServiceContext&) {
   return json::array{kServer};
 }
 json::value agent_json(const service::ServiceContext& services) {
   return {{"Config",
-           {{"Datacenter", services.mappings->datacenters().front()},
+           {{"Datacenter", services.mappings->consul_datacenters().front()},
             {"NodeName", "config-center"},
             {"Server", true},
             {"Version", kConsulVersion}}},
           {"Member", {{"Name", "config-center"}, {"Addr", "127.0.0.1"}, {"Status", 1}}}};
 }
 json::value datacenters_json(const service::ServiceContext& services) {
-  return json::value_from(services.mappings->datacenters());
+  return json::value_from(services.mappings->consul_datacenters());
 }
 json::value services_json(const service::ServiceContext&) {
   return json::object{};
@@ -155,7 +155,7 @@ constexpr Protocol kProtocol{
     .name = "consul",
     .add_routes =
         [](http::Router& router, service::ServiceContext& services, const ProtocolOptions& options) {
-          add_routes(router, services, {.allow_empty = options.consul_allow_empty});
+          add_routes(router, services, {.allow_empty_values = options.consul_allow_empty});
         },
     .uses_custom_auth = is_kv_path,
     .extract_credential = [](service::ServiceContext&,

@@ -120,7 +120,7 @@ TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller)
           .flags = release->consul_flags,
           .create_index = release->create_revision,
           .modify_index = release->revision,
-          .is_secret = release->secret,
+          .is_secret = release->is_secret,
           .is_gray = !release->gray_name.empty(),
           .release = visible,
           .etag = visible->etag};
@@ -135,10 +135,10 @@ Planner::Entry Planner::find(const std::string& key) const {
 
 // Without the changes of the previous operations.
 Result<std::vector<view::PackedReleasePtr>> Planner::list_published(const std::string& prefix) {
-  if (tree_config_count_ >= kMaxTreeConfigs) {
+  if (tree_config_count_ >= kMaxTreeKeysPerTxn) {
     return fail(Code::exhausted,
                 fmt::format("the previous operations cover {} keys, and the limit is {}: use several transactions",
-                            tree_config_count_, kMaxTreeConfigs));
+                            tree_config_count_, kMaxTreeKeysPerTxn));
   }
   track_read(prefix, true);
   std::vector<view::PackedReleasePtr> releases = service::list_readable_configs(view_, caller_, prefix);
@@ -172,14 +172,14 @@ Result<> Planner::add_result(TxnResult result, bool with_value) {
     result.value.reset();
   } else if (result.release) {
     result.value = {result.release, &service::reveal_content(ctx_, *result.release)};
-    plan.has_secrets = plan.has_secrets || result.release->requires_reveal();
+    plan.has_secrets = plan.has_secrets || result.release->requires_reveal_permission();
   }
   if (result.value) plan.value_bytes += result.value->size();
   if (result.packed_release) plan.value_bytes += result.packed_release->content_size();
   if (plan.value_bytes > max_bytes_) {
     return fail(Code::exhausted,
                 fmt::format("the operations read more than {}, the limit of a response: use fewer operations",
-                            format_size(max_bytes_)));
+                            format_byte_size(max_bytes_)));
   }
   plan.results.push_back(std::move(result));
   return {};
@@ -201,7 +201,7 @@ Result<> Planner::get_tree(const TxnOperation& operation) {
   const auto first = static_cast<std::ptrdiff_t>(plan.results.size());
   for (view::PackedReleasePtr& release : releases) {
     if (changed_.contains(release->address())) continue;
-    if (!release->secret() && !release->has_encrypted_values() && release->gray_releases() == nullptr) {
+    if (!release->is_secret() && !release->has_encrypted_values() && release->gray_releases() == nullptr) {
       const Revision modified = release->revision();
       TRYV(add_result({.modify_index = modified, .packed_release = std::move(release)}, true));
       continue;
@@ -251,7 +251,7 @@ Result<> Planner::set(const TxnOperation& operation) {
   TxnResult updated{.key = operation.key,
                     .value = std::make_shared<const std::string>(operation.value),
                     .flags = operation.flags,
-                    .is_written = true};
+                    .is_written_by_txn = true};
   changed_[operation.key] = updated;
   addresses_.emplace(operation.key, std::move(address));
   return add_result(std::move(updated), false);
@@ -311,7 +311,7 @@ TxnPlan Planner::take() {
     write.is_deletion = !entry;
     if (!entry) continue;
     if (entry->value) write.content = *entry->value;
-    write.flags = entry->flags;
+    write.consul_flags = entry->flags;
   }
   return std::move(plan);
 }
@@ -337,9 +337,9 @@ Result<std::vector<TxnOperation>> parse_operations(std::string_view body) {
 }
 
 TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view,
-                         const service::RequestContext& ctx, std::uint64_t max_bytes,
+                         const service::RequestContext& ctx, std::uint64_t max_value_bytes,
                          const InstanceIdentity& instance) {
-  Planner planner(view, ctx, max_bytes, instance);
+  Planner planner(view, ctx, max_value_bytes, instance);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto done = planner.run(operations[i]); !done)
       planner.plan.failures.push_back({.operation_index = i, .message = std::move(done).error().message});
@@ -367,13 +367,13 @@ std::string render_results_json(const std::vector<TxnResult>& results) {
   return out += R"(],"Errors":null})";
 }
 
-service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan,
+service::ResponseCacheKey txn_response_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan,
                                             const view::ConfigView& view) {
   service::ResponseCacheKey key("consul transaction");
   for (const TxnOperation& operation : operations)
     key.add_parameter(operation.verb).add_parameter(operation.key);
   if (plan.has_secrets) key.mark_secret();
-  key.add_version(view.load_count());
+  key.add_version(view.load_generation());
   for (const TxnResult& result : plan.results) {
     if (result.is_gray) key.add_parameter(result.etag);
     key.add_version(result.packed_release ? result.packed_release->address() : std::string_view(result.key))

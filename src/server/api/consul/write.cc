@@ -51,7 +51,7 @@ Task<Result<http::Response>> write_single(service::ServiceContext& services, con
 }
 
 bool allows_empty(Options options, const http::Request& request) {
-  return options.allow_empty || request.query_param("empty") == "true";
+  return options.allow_empty_values || request.query_param("empty") == "true";
 }
 
 // A directory, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create
@@ -59,7 +59,7 @@ bool allows_empty(Options options, const http::Request& request) {
 Result<> authorize_prefix_write(service::ServiceContext& services, const service::RequestContext& ctx,
                                 Permission permission, AuditAction action, std::string_view text) {
   const ConfigAddressParts scope = split_config_address(text);
-  return service::authorize_anywhere(services, ctx, permission, action, scope.environment, scope.application);
+  return service::authorize_in_any_scope(services, ctx, permission, action, scope.environment, scope.application);
 }
 
 struct TxnOutcome {
@@ -84,11 +84,11 @@ void audit_plan(service::ServiceContext& services, const service::RequestContext
 // The sender of a transaction that only reads is an instance. As for a directory, the number of its configs is limited.
 void record_transaction_read(service::ServiceContext& services, const service::RequestContext& ctx,
                              const http::Request& request, const TxnPlan& plan) {
-  const bool is_large = plan.results.size() > service::kMaxConfigsPerDirectory;
+  const bool is_large = plan.results.size() > service::kMaxTrackedConfigsPerPrefix;
   std::vector<std::string> keys;
   for (const TxnResult& result : plan.results) {
     if ((result.value || result.packed_release) && (result.is_gray || !is_large) &&
-        keys.size() < service::kMaxConfigsPerDirectory)
+        keys.size() < service::kMaxTrackedConfigsPerPrefix)
       keys.emplace_back(result.packed_release ? result.packed_release->address() : std::string_view(result.key));
   }
   service::record_instance_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys,
@@ -101,10 +101,10 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
                                              service::RequestContext ctx, http::Request& request,
                                              const std::vector<TxnOperation>& operations) {
   // Each role that may change configs may also read them.
-  CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::config_read));
+  CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_read));
   for (int attempt = 1;; ++attempt) {
     const bool has_latest_data = attempt == 1 && ctx.freshness && ctx.freshness->is_leader_confirmed();
-    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.strong = !has_latest_data}));
+    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.linearizable = !has_latest_data}));
     TxnOutcome outcome{
         .plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes, ctx.instance),
         .change = std::nullopt};
@@ -142,13 +142,13 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
 void fill_commit_indexes(const service::ServiceContext& services, const service::PublishResult& change,
                          std::vector<TxnResult>& results) {
   for (TxnResult& result : results) {
-    if (!result.is_written) continue;
+    if (!result.is_written_by_txn) continue;
     const auto published = std::ranges::find(change.published, result.key, &service::PublishedConfig::address);
     if (published == change.published.end()) continue;  // deleted by a later operation
     result.modify_index = published->revision;
     const view::PackedRelease* const release = services.view.find_packed(result.key);
-    const bool exists = release != nullptr && !release->deleted();
-    result.create_index = exists ? std::min(release->created_revision(), result.modify_index) : result.modify_index;
+    const bool exists = release != nullptr && !release->is_deleted();
+    result.create_index = exists ? std::min(release->create_revision(), result.modify_index) : result.modify_index;
   }
 }
 
@@ -175,7 +175,7 @@ Task<Result<http::Response>> handle_put(service::ServiceContext& services, Optio
   service::WriteOperation write;
   CO_TRY(write.address, ConfigAddress::parse(key));
   write.content = std::move(request.body);
-  write.flags = flags.value_or(0);
+  write.consul_flags = flags.value_or(0);
   write.allow_empty = allows_empty(options, request);
   if (index) write.expected_revision = service::ExpectedRevision(*index);
   co_return co_await write_single(services, ctx, std::move(write));
@@ -222,18 +222,18 @@ Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Optio
   http::Response response =
       outcome.change ? http::Response::json(200, "") : make_read_response(services, 200, services.view.revision());
   if (outcome.change) add_gray_releases_header(response, *outcome.change);
-  const std::uint64_t bytes = outcome.plan.value_bytes + outcome.plan.results.size() * service::kResponseBytesPerItem;
-  if (!outcome.change && bytes > service::kMaxUncachedResponseBytes) {
+  const std::uint64_t bytes = outcome.plan.value_bytes + outcome.plan.results.size() * service::kEstimatedResponseBytesPerItem;
+  if (!outcome.change && bytes > service::kCacheBypassThresholdBytes) {
     request.response_reservation.release();  // a shared body is not counted for each request
     co_return co_await make_cached_response(services, request, std::move(response),
-                                            {.cache_key = results_cache_key(*operations, outcome.plan, services.view),
-                                             .owner = ctx.owner(),
+                                            {.cache_key = txn_response_cache_key(*operations, outcome.plan, services.view),
+                                             .quota_owner = ctx.quota_owner(),
                                              .estimated_bytes = bytes,
                                              .build_body = [&] { return render_results_json(outcome.plan.results); }});
   }
   const auto build = [&] { response.set_body(render_results_json(std::exchange(outcome.plan.results, {}))); };
-  if (bytes >= service::kLargeResponseBytes) {
-    co_await services.workers.run(service::WorkKind::read, ctx.owner(), build);  // a commit must not end in a timeout
+  if (bytes >= service::kLargeResponseThresholdBytes) {
+    co_await services.workers.run(service::WorkKind::config_read, ctx.quota_owner(), build);  // a commit must not end in a timeout
   } else {
     build();
   }

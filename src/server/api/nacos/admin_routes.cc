@@ -33,7 +33,7 @@ json::object summary_json(const ConfigId& address, const Release& release) {
                        {"type", config_type(release)},
                        {"modifyTime", release.published_at.time_since_epoch().count()}};
   // The checksum of a short secret reveals it.
-  if (!release.secret && !release.revealed_copy) summary["md5"] = release.md5;
+  if (!release.is_secret && !release.revealed_copy) summary["md5"] = release.md5;
   return summary;
 }
 
@@ -54,7 +54,7 @@ Task<Result<http::Response>> get_detail(HttpExchange& exchange) {
   http::Response response = release
                                 ? data_response(detail_json(exchange.ctx, exchange.parameters.config_id(), *release))
                                 : not_found_response(kConfigNotFoundMessage);
-  mark_if_stale(exchange.services, response);
+  mark_response_if_stale(exchange.services, response);
   co_return response;
 }
 
@@ -87,14 +87,14 @@ Result<ConfigSelector> parse_selection(const HttpExchange& exchange) {
 // In order of key.
 Task<Result<std::vector<ListedConfig>>> list_matching_configs(HttpExchange& exchange) {
   CO_TRY(const ConfigSelector selection, parse_selection(exchange));
-  CO_TRYV(service::authorize_anywhere(exchange.services, exchange.ctx, Permission::read, AuditAction::config_list,
+  CO_TRYV(service::authorize_in_any_scope(exchange.services, exchange.ctx, Permission::read, AuditAction::config_list,
                                       selection.environment(), selection.application()));
   const identity::Caller& caller = *exchange.ctx.caller;
   const std::string type = exchange.parameters.get("type");
   const std::vector<std::string_view> types = split(type, ',');
   std::vector<ListedConfig> found;
   for (const view::PackedReleasePtr& release :
-       service::list_readable_configs(exchange.services.view, caller, selection.prefix())) {
+       service::list_readable_configs(exchange.services.view, caller, selection.address_prefix())) {
     if (!is_visible_to(caller, *release)) continue;
     if (!type.empty() && std::ranges::find(types, config_type(*release->unpack())) == types.end()) continue;
     for (ConfigId& address : selection.matching_ids(release->address()))
@@ -199,7 +199,7 @@ Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
   const bool is_v1 = version == ApiVersion::v1;
   if (beta == gray_releases.end() || !release)
     co_return is_v1 ? beta_response_v1("query beta ok", nullptr) : not_found_response("Config is not in beta.");
-  CO_TRY(release, service::reveal_or_deny(services, ctx, service::inherit_secret_flag(services, std::move(release))));
+  CO_TRY(release, service::reveal_secrets_or_deny(services, ctx, service::inherit_secret_flag(services, std::move(release))));
   json::object data = beta_json(ctx, version, parameters.config_id(), *release, beta->rule);
   co_return is_v1 ? beta_response_v1("query beta ok", std::move(data)) : data_response(std::move(data));
 }

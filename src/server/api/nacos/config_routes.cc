@@ -38,21 +38,21 @@ Task<Result<http::Response>> get_config(HttpExchange& exchange) {
   ctx.instance = identify_http_instance(request, *ctx.caller);
   CO_TRY(ReleasePtr release, read_nacos_config(services, ctx, address));
   if (release)
-    record_instance_read(services, request, ctx, *release, kProtocol.name, ReadKind::infer_from_header,
+    record_instance_read(services, request, ctx, *release, kProtocol.name, ConditionalReadMode::infer_from_header,
                          parameters.config_id().to_requested_names());
   http::Response response;
-  if (release && version != ApiVersion::v1 && release->content.size() > service::kMaxUncachedResponseBytes) {
+  if (release && version != ApiVersion::v1 && release->content.size() > service::kCacheBypassThresholdBytes) {
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey(version == ApiVersion::v2 ? "nacos v2" : "nacos v3"),
-        .owner = ctx.owner(),
+        .quota_owner = ctx.quota_owner(),
         .estimated_bytes = release->content.size(),
         .build_body = [&] { return std::string(config_response(exchange.ctx, exchange.version, release).body()); }};
-    body.cache_key.add_source(release.get());
+    body.cache_key.add_release(release.get());
     CO_TRY(response, co_await make_cached_response(services, request, http::Response::json(200, {}), std::move(body)));
   } else {
     response = config_response(ctx, version, std::move(release));
   }
-  mark_if_stale(services, response);
+  mark_response_if_stale(services, response);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
   if (!service::is_fully_propagated(services)) co_await service::await_config_propagated(services, address);
   co_return response;
@@ -72,7 +72,7 @@ Task<Result<http::Response>> handle_post_config(HttpExchange& exchange) {
   const auto published = co_await publish_config(exchange.services, exchange.ctx, address,
                                                  {.data_id = parameters.get("dataId"),
                                                   .content = parameters.get("content"),
-                                                  .type = parameters.get("type"),
+                                                  .content_type = parameters.get("type"),
                                                   .expected_md5 = expected,
                                                   .description = parameters.get("desc"),
                                                   .beta_ips = parameters.header_or_parameter("betaIps"),
@@ -132,7 +132,7 @@ constexpr Protocol kProtocol{.name = "nacos",
                                // Clients of Nacos 1 send the token after the content. Until it arrives, the request
                                // counts for the last user who logged in from that address.
                                std::string authorization = peek_authorization(request);
-                               if (authorization.empty() && services.lockout.is_known_network(request.remote_address))
+                               if (authorization.empty() && services.lockout.has_previous_login_from_network(request.remote_address))
                                  return std::nullopt;
                                return authorization;
                              }};

@@ -12,7 +12,7 @@
 namespace cc::api::nacos {
 namespace {
 
-Result<> check_name_pattern(std::string pattern, MappingKind kind) {
+Result<> check_name_pattern(std::string pattern, NameMappingKind kind) {
   constexpr std::size_t kMaxLength = 256;
   const std::string quoted_pattern = quote_for_message(pattern);
   std::ranges::replace(pattern, '*', 'x');
@@ -25,12 +25,12 @@ Result<> check_name_pattern(std::string pattern, MappingKind kind) {
 }  // namespace
 
 bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release) {
-  if (release.deleted() || (release.secret() && caller.kind == identity::Caller::Kind::anonymous)) return false;
+  if (release.is_deleted() || (release.is_secret() && caller.kind == identity::Caller::Kind::anonymous)) return false;
   const ConfigAddressParts scope = split_config_address(release.address());
   return caller.has_permission(Permission::read, scope.environment, scope.application);
 }
 
-ConfigSelector::NameMatcher::NameMatcher(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings)
+ConfigSelector::NameMatcher::NameMatcher(std::string pattern, NameMappingKind kind, const std::vector<NameMappingEntry>& mappings)
     : pattern_(std::move(pattern)), kind_(kind) {
   for (const auto& [entry_kind, name, native_name] : mappings) {
     const auto part = parse_nacos_group_pattern(entry_kind, name);
@@ -54,38 +54,38 @@ std::vector<std::string> ConfigSelector::NameMatcher::matching_names(
   return names;
 }
 
-Result<ConfigSelector> ConfigSelector::create(const service::ServiceContext& services, const ConfigId& patterns) {
-  TRYV(check_name_pattern(patterns.group, MappingKind::nacos_group));
-  TRYV(check_name_pattern(patterns.data_id, MappingKind::nacos_data_id));
+Result<ConfigSelector> ConfigSelector::create(const service::ServiceContext& services, const ConfigId& id_pattern) {
+  TRYV(check_name_pattern(id_pattern.group, NameMappingKind::nacos_group));
+  TRYV(check_name_pattern(id_pattern.data_id, NameMappingKind::nacos_data_id));
   const std::string any = "any";
   TRY(const ConfigAddress sample_address,
       NameMapping(services).resolve(
-          {.tenant = patterns.tenant, .group = patterns.group.contains('*') ? any : patterns.group, .data_id = any}));
-  return ConfigSelector(services.mappings, services.mappings->list(), patterns, sample_address);
+          {.tenant = id_pattern.tenant, .group = id_pattern.group.contains('*') ? any : id_pattern.group, .data_id = any}));
+  return ConfigSelector(services.mappings, services.mappings->list(), id_pattern, sample_address);
 }
 
-ConfigSelector::ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries,
+ConfigSelector::ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<NameMappingEntry>& entries,
                                const ConfigId& patterns, const ConfigAddress& sample_address)
     : mappings_(std::move(mappings)),
       tenant_(patterns.tenant),
       environment_(sample_address.environment),
-      application_(patterns.group.contains('*') || mappings_->has_group_patterns(patterns.group)
+      application_(patterns.group.contains('*') || mappings_->has_nacos_group_patterns(patterns.group)
                        ? ""
                        : sample_address.application),
-      groups_(patterns.group, MappingKind::nacos_group, entries),
-      data_ids_(patterns.data_id, MappingKind::nacos_data_id, entries) {}
+      groups_(patterns.group, NameMappingKind::nacos_group, entries),
+      data_ids_(patterns.data_id, NameMappingKind::nacos_data_id, entries) {}
 
-std::string ConfigSelector::prefix() const {
+std::string ConfigSelector::address_prefix() const {
   if (application_.empty()) return environment_ + '/';
   return fmt::format("{}/{}/{}/", environment_, application_, service::kDefaultCluster);
 }
 
-std::vector<ConfigId> ConfigSelector::matching_ids(std::string_view address) const {
+std::vector<ConfigId> ConfigSelector::matching_ids(std::string_view config_address) const {
   std::vector<ConfigId> ids;
-  const ConfigAddressParts parts = split_config_address(address);
+  const ConfigAddressParts parts = split_config_address(config_address);
   if (parts.environment != environment_ || parts.cluster != service::kDefaultCluster) return ids;
   const auto has_name = [&](std::string_view data_id) {
-    return mappings_->resolve(MappingKind::nacos_data_id, data_id) == parts.name;
+    return mappings_->resolve(NameMappingKind::nacos_data_id, data_id) == parts.name;
   };
   for (const std::string& data_id : data_ids_.matching_names(parts.name, has_name)) {
     const auto has_application = [&](std::string_view group) {

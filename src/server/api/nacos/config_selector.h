@@ -23,27 +23,27 @@ bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& re
 
 class ConfigSelector {
  public:
-  // `patterns` holds a namespace and the patterns for group and dataId. The selector keeps using the mappings that are
+  // `id_pattern` holds a namespace and the patterns for group and dataId. The selector keeps using the mappings that are
   // current now. Fails with invalid_argument for an invalid namespace, or a pattern that no name can match.
-  static Result<ConfigSelector> create(const service::ServiceContext& services, const ConfigId& patterns);
+  static Result<ConfigSelector> create(const service::ServiceContext& services, const ConfigId& id_pattern);
 
   const std::string& environment() const { return environment_; }
   // The only application that it can select; "" if there are several.
   const std::string& application() const { return application_; }
   // Returns the address prefix shared by all selected configs.
-  std::string prefix() const;
+  std::string address_prefix() const;
   // The memory of the mappings that it keeps, as WatchMemoryBudget counts it.
   std::size_t memory_bytes() const { return groups_.memory_bytes() + data_ids_.memory_bytes(); }
 
   // Returns the matching IDs under which clients reach the config, or none if it is not selected. Its native group and
   // name are used only if no mapped one matches, so that an application sees the names that it had in Nacos.
-  std::vector<ConfigId> matching_ids(std::string_view address) const;
+  std::vector<ConfigId> matching_ids(std::string_view config_address) const;
 
  private:
   // Matches either groups or dataIds.
   class NameMatcher {
    public:
-    NameMatcher(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);
+    NameMatcher(std::string pattern, NameMappingKind kind, const std::vector<NameMappingEntry>& mappings);
     // `resolves_to_config`: whether a client that sends a name gets the config.
     std::vector<std::string> matching_names(std::string_view native_name,
                                             const std::function<bool(std::string_view)>& resolves_to_config) const;
@@ -51,12 +51,12 @@ class ConfigSelector {
 
    private:
     std::string pattern_;
-    MappingKind kind_;
+    NameMappingKind kind_;
     // The entries of the mapping whose name in Nacos matches.
     std::map<std::string, std::set<std::string>, std::less<>> aliases_by_native_name_;
     std::size_t memory_bytes_ = 0;
   };
-  ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries,
+  ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<NameMappingEntry>& entries,
                  const ConfigId& patterns, const ConfigAddress& sample_address);
 
   std::shared_ptr<const NameMappings> mappings_;

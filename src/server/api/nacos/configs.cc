@@ -63,24 +63,24 @@ Result<GrayRule> parse_beta_rule(std::string_view addresses) {
 
 // Nacos does not validate content, so a new config that is invalid in the format of its type is stored as text. An
 // existing config keeps its format, and its content is validated as usual, unless the writer chose another type.
-Format choose_format(const Release* existing, const std::string& name, const std::string& type,
+ConfigFormat choose_format(const Release* existing, const std::string& name, const std::string& type,
                      std::string_view content) {
   const std::string_view default_type = "text";
-  const Format requested = detect_nacos_format(type.empty() ? std::string(default_type) : type, name, content);
+  const ConfigFormat requested = detect_nacos_format(type.empty() ? std::string(default_type) : type, name, content);
   const bool is_valid = validate_syntax(requested, content).has_value();
-  if (existing == nullptr || existing->deleted || existing->format == Format::text)
-    return is_valid ? requested : Format::text;
+  if (existing == nullptr || existing->deleted || existing->format == ConfigFormat::text)
+    return is_valid ? requested : ConfigFormat::text;
   return is_valid && type != default_type && parse_format(type) ? requested : existing->format;
 }
 
-Task<Result<Format>> find_format(service::ServiceContext& services, const service::RequestContext& ctx,
+Task<Result<ConfigFormat>> find_format(service::ServiceContext& services, const service::RequestContext& ctx,
                                  const ConfigAddress& address, const PublishRequest& request) {
-  if (!request.encrypted_data_key.empty()) co_return Format::text;
+  if (!request.encrypted_data_key.empty()) co_return ConfigFormat::text;
   const ReleasePtr existing = services.view.find(address.to_string());
-  const auto find = [&] { return choose_format(existing.get(), address.name, request.type, request.content); };
-  if (!service::needs_worker_thread(request.content)) co_return find();
+  const auto find = [&] { return choose_format(existing.get(), address.name, request.content_type, request.content); };
+  if (!service::should_parse_on_worker(request.content)) co_return find();
   co_return co_await service::run_on_worker(services, ctx, service::select_parse_work_kind(request.content),
-                                            [&](const Deadline&) -> Result<Format> { return find(); });
+                                            [&](const Deadline&) -> Result<ConfigFormat> { return find(); });
 }
 
 // The expected state of the config, as a revision.
@@ -89,13 +89,13 @@ Task<Result<std::optional<service::ExpectedRevision>>> resolve_expected_revision
                                                                                  const ConfigAddress& address,
                                                                                  const std::string& md5) {
   if (md5.empty()) co_return std::nullopt;
-  if (!services.cluster->is_single_node())
-    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.strong = true}));
+  if (!services.raft_cluster->is_single_node())
+    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   const ReleasePtr existing = services.view.find(address.to_string());
   if (!existing || existing->deleted) co_return service::ExpectedRevision(0);
-  if (existing->secret)
+  if (existing->is_secret)
     CO_TRYV(service::authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));
-  CO_TRY(const ReleasePtr revealed, service::reveal_or_deny(services, ctx, existing));
+  CO_TRY(const ReleasePtr revealed, service::reveal_secrets_or_deny(services, ctx, existing));
   if (revealed->md5 != md5) {
     co_return fail(Code::conflict,
                    fmt::format("{} has changed: casMd5 is not the MD5 of what is published now", address.to_string()));
@@ -112,7 +112,7 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
     co_return fail(Code::invalid_argument,
                    "encryptedDataKey is not supported for a beta release: publish the content for all clients");
   CO_TRY(GrayRule rule, parse_beta_rule(request.beta_ips));
-  CO_TRY(const Format format, co_await find_format(services, ctx, address, request));
+  CO_TRY(const ConfigFormat format, co_await find_format(services, ctx, address, request));
   CO_TRYV(co_await service::put_gray_release(services, ctx,
                                              {.address = address,
                                               .name = std::string(kBetaReleaseName),
@@ -131,7 +131,7 @@ std::optional<bool> infer_secret_flag(const service::ServiceContext& services, c
                                       std::string_view data_id) {
   if (!is_encrypted_in_nacos(data_id)) return std::nullopt;
   const view::PackedRelease* const existing = services.view.find_packed(address.to_string());
-  return existing == nullptr || existing->deleted() ? std::optional(true) : std::nullopt;
+  return existing == nullptr || existing->is_deleted() ? std::optional(true) : std::nullopt;
 }
 
 // For compatibility: in Nacos namespaces need not be created first. False when it exists, or the caller may not create
@@ -155,7 +155,7 @@ Result<ReleasePtr> read_nacos_config(service::ServiceContext& services, const se
   ReleasePtr release = services.view.find(address.to_string(), ctx.instance);
   if (!release || release->deleted) return nullptr;
   services.read_counts->add(release->address.environment);
-  return service::reveal_or_deny(services, ctx, std::move(release));
+  return service::reveal_secrets_or_deny(services, ctx, std::move(release));
 }
 
 std::optional<std::string> find_content_md5(const service::ServiceContext& services, const service::RequestContext& ctx,
@@ -163,11 +163,11 @@ std::optional<std::string> find_content_md5(const service::ServiceContext& servi
   if (!ctx.caller->has_permission(Permission::read, address.environment, address.application)) return std::nullopt;
   const ReleasePtr release = services.view.find(address.to_string(), instance);
   if (!release || release->deleted) return "";
-  if (!release->secret && !release->revealed_copy) return release->md5;
+  if (!release->is_secret && !release->revealed_copy) return release->md5;
   // The comparison with the client's checksum confirms a guess.
-  if (service::try_reveal_secret(ctx, release->address_text, release->number))
+  if (service::authorize_secret_reveal(ctx, release->address_text, release->number))
     return (release->revealed_copy ? release->revealed_copy : release)->md5;
-  return release->secret ? std::nullopt : std::optional(release->md5);
+  return release->is_secret ? std::nullopt : std::optional(release->md5);
 }
 
 Task<Result<service::PublishResult>> publish_config(service::ServiceContext& services,
@@ -177,7 +177,7 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
   CO_TRYV(service::authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
   if (!request.beta_ips.empty()) co_return co_await publish_beta(services, ctx, address, std::move(request));
   CO_TRY(const auto expected, co_await resolve_expected_revision(services, ctx, address, request.expected_md5));
-  CO_TRY(const Format format, co_await find_format(services, ctx, address, request));
+  CO_TRY(const ConfigFormat format, co_await find_format(services, ctx, address, request));
   service::PublishRequest release{.address = address,
                                   .content = std::move(request.content),
                                   .format = format,
@@ -185,11 +185,11 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
                                   .comment = std::move(request.description),
                                   .expected_revision = expected,
                                   .via_compat_protocol = true,
-                                  .declared_type = is_nacos_config_type(request.type) ? request.type : "text",
+                                  .declared_type = is_nacos_config_type(request.content_type) ? request.content_type : "text",
                                   .encrypted_data_key = std::move(request.encrypted_data_key)};
-  auto published = co_await service::publish(services, ctx, release);
+  auto published = co_await service::publish_config(services, ctx, release);
   if (!published && published.error().code == Code::not_found && co_await create_environment(services, ctx, address))
-    published = co_await service::publish(services, ctx, std::move(release));
+    published = co_await service::publish_config(services, ctx, std::move(release));
   co_return published;
 }
 
@@ -198,7 +198,7 @@ Task<Result<>> remove_config(service::ServiceContext& services, const service::R
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
   transaction.writes.push_back(
-      {.address = address, .is_deletion = true, .content = {}, .format = {}, .flags = {}, .expected_revision = {}});
+      {.address = address, .is_deletion = true, .content = {}, .format = {}, .consul_flags = {}, .expected_revision = {}});
   CO_TRYV(co_await service::commit_transaction(services, ctx, std::move(transaction)));
   co_return Result<>{};
 }
@@ -213,8 +213,8 @@ Result<> reject_unsupported_parameters(const std::function<std::string(std::stri
 
 std::string_view config_type(const Release& release) {
   const std::string_view declared = release.declared_type;
-  if (!declared.empty() && declared != kApolloDeclaredType) return declared;
-  return to_string(release.format == Format::env ? Format::text : release.format);
+  if (!declared.empty() && declared != kApolloNamespaceConfigType) return declared;
+  return to_string(release.format == ConfigFormat::env ? ConfigFormat::text : release.format);
 }
 
 }  // namespace cc::api::nacos

@@ -32,7 +32,7 @@ std::optional<std::string> find_content_md5(const service::ServiceContext& servi
 struct PublishRequest {
   std::string data_id;  // as sent
   std::string content;
-  std::string type;                  // "yaml"; clients also send "text" when the user chose no type
+  std::string content_type;                  // "yaml"; clients also send "text" when the user chose no type
   std::string expected_md5;          // MD5 of the expected published content; empty: any
   std::string description;           // becomes the comment
   std::string beta_ips;              // "10.0.0.7,10.0.0.8": only these clients get the content; empty: all
@@ -60,7 +60,7 @@ inline Revision infer_client_revision(const service::ServiceContext& services, s
                                       std::string_view client_md5) {
   return client_md5.empty()         ? 0
          : server_md5 == client_md5 ? services.view.revision()
-                                    : service::PollRequest::kOutdatedRevision;
+                                    : service::PollRequest::kStaleRevisionSentinel;
 }
 
 }  // namespace cc::api::nacos

@@ -79,7 +79,7 @@ Task<Result<std::string>> LoginCache::log_in(service::RequestContext ctx, Creden
     ~UncountedGuess() {
       if (lockout != nullptr) lockout->record_failure(user, address);
     }
-    identity::Lockout* lockout;
+    identity::LoginLockout* lockout;
     std::string_view user, address;
   };
   UncountedGuess guess{

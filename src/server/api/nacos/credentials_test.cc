@@ -23,9 +23,9 @@ TEST(NacosLoginCache, CountsAWrongGuessThatIsNeverHashed) {
   ASSERT_TRUE(node.run(log_in("password of ann")));
 
   const auto busy = std::make_shared<std::latch>(1);
-  const auto partial_message = std::make_shared<std::latch>(service::WorkerPools::kPasswordThreads);
-  for (std::size_t i = 0; i < service::WorkerPools::kPasswordThreads; ++i) {
-    asio::post(services.workers.pool(service::WorkKind::password), [busy, partial_message] {
+  const auto partial_message = std::make_shared<std::latch>(service::WorkerPools::kPasswordHashThreads);
+  for (std::size_t i = 0; i < service::WorkerPools::kPasswordHashThreads; ++i) {
+    asio::post(services.workers.pool(service::WorkKind::password_hash), [busy, partial_message] {
       partial_message->count_down();
       busy->wait();
     });

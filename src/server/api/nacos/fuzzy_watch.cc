@@ -65,7 +65,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
         peer_(peer),
         session_(std::move(session)),
         selection_(std::move(selection)),
-        watch_key_{.address = selection_.prefix(), .is_prefix = true, .after_revision = services.view.revision()} {}
+        watch_key_{.address = selection_.address_prefix(), .is_prefix = true, .after_revision = services.view.revision()} {}
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
@@ -135,7 +135,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
     }
     watch_key_.after_revision = std::max(watch_key_.after_revision, std::min(changes.revision, propagated));
     if (watch_key_.after_revision < services_.view.revision()) return schedule_push();
-    services_.view.wait_for_change(waiter_, {&watch_key_, 1}, [this] { schedule_push(); });
+    services_.view.add_change_waiter(waiter_, {&watch_key_, 1}, [this] { schedule_push(); });
   }
 
  private:
@@ -160,7 +160,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
   }
 
   Result<> reserve(std::size_t bytes) {
-    const identity::Owner owner = session_->owner();
+    const identity::QuotaOwner owner = session_->quota_owner();
     TRYV(memory_.check_capacity(owner, bytes));
     memory_.grow(owner, bytes);
     return {};
@@ -192,7 +192,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
     members["headers"] = json::object();
     members["requestId"] = std::to_string(++pushes_);
     members["module"] = "config";
-    push_failed_ = !peer_.send(encode_payload(type, json::serialize(members)));
+    push_failed_ = !peer_.send(encode_grpc_payload(type, json::serialize(members)));
     if (push_failed_) peer_.close();
   }
 
@@ -211,11 +211,11 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
 Task<Result<std::optional<FuzzyWatchSet::LimitError>>> FuzzyWatchSet::watch(const service::RequestContext& ctx,
 
                                                                             FuzzyWatchRequest request,
-                                                                            bool is_up_to_date) {
-  cancel(request.pattern);
+                                                                            bool node_is_up_to_date) {
+  unwatch(request.pattern);
   CO_TRY(const ConfigId patterns, parse_fuzzy_pattern(request.pattern));
   CO_TRY(ConfigSelector selection, ConfigSelector::create(services_, patterns));
-  CO_TRYV(service::authorize_anywhere(services_, ctx, Permission::read, AuditAction::config_watch,
+  CO_TRYV(service::authorize_in_any_scope(services_, ctx, Permission::read, AuditAction::config_watch,
                                       selection.environment(), selection.application()));
   const auto watch = std::make_shared<Watch>(services_, peer_, ctx.session, std::move(selection));
   CO_TRY(const bool is_complete, co_await watch->load(ctx.caller));
@@ -227,7 +227,7 @@ Task<Result<std::optional<FuzzyWatchSet::LimitError>>> FuzzyWatchSet::watch(cons
     co_return LimitError{.code = ErrorCode::too_many_patterns,
                          .message = fmt::format("A client may watch {} patterns", kMaxPatterns)};
   }
-  CO_TRYV(watch->synchronize(request, is_up_to_date));
+  CO_TRYV(watch->synchronize(request, node_is_up_to_date));
   watches_.insert_or_assign(std::move(request.pattern), watch);
   watch->push_changes();
   co_return std::nullopt;

@@ -39,10 +39,10 @@ class FuzzyWatchSet {
     std::string message;
   };
   // Starts or replaces the watch of the pattern, and pushes the difference to the configs that the client knows. After
-  // an error or an exceeded limit the pattern is not watched. `is_up_to_date` is false if this node may be behind.
+  // an error or an exceeded limit the pattern is not watched. `node_is_up_to_date` is false if this node may be behind.
   Task<Result<std::optional<LimitError>>> watch(const service::RequestContext& ctx, FuzzyWatchRequest request,
-                                                bool is_up_to_date);
-  void cancel(const std::string& pattern) { watches_.erase(pattern); }
+                                                bool node_is_up_to_date);
+  void unwatch(const std::string& pattern) { watches_.erase(pattern); }
 
  private:
   class Watch;

@@ -24,7 +24,7 @@
 #include "server/api/nacos/routes.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
-#include "server/service/reader_id.h"
+#include "server/service/requester_id.h"
 #include "server/service/secrets/secret_access.h"
 
 namespace cc::api::nacos {
@@ -73,7 +73,7 @@ PublishRequest parse_publish_request(const json::object& request) {
   const json::object& additions = get_object(request, "additionMap");
   return {.data_id = get_string(request, "dataId"),
           .content = get_string(request, "content"),
-          .type = get_string(additions, "type"),
+          .content_type = get_string(additions, "type"),
           .expected_md5 = get_string(request, "casMd5"),
           .description = get_string(additions, "desc"),
           .beta_ips = get_string(additions, "betaIps"),
@@ -87,7 +87,7 @@ Result<> reject_unsupported_members(const json::object& request) {
 }
 
 // From the headers of the message, or else from those in its JSON.
-Credential extract_credential(const Payload& payload, const json::object& request) {
+Credential extract_credential(const GrpcPayload& payload, const json::object& request) {
   RawCredentials sent = payload.credentials;
   if (sent != RawCredentials()) return choose_credential(sent);
   for (const auto& header : get_object(request, "headers")) {
@@ -139,7 +139,7 @@ class GrpcClient final : public grpc::Service {
   };
   static const Action* find_action(std::string_view request);
 
-  Task<std::string> dispatch(const Action& action, const Payload& payload, std::string_view message);
+  Task<std::string> dispatch(const Action& action, const GrpcPayload& payload, std::string_view message);
   Task<Result<std::string>> forward(std::string_view message);
   Task<Result<std::string>> query(const service::RequestContext& ctx, const json::object& request);
   Task<Result<std::string>> publish(const service::RequestContext& ctx, const json::object& request);
@@ -151,7 +151,7 @@ class GrpcClient final : public grpc::Service {
   Task<Result<service::RequestContext>> authenticate_client(Credential credential, std::string_view request);
   service::Requester build_requester(const service::RequestContext& ctx, const ConfigId& config_id) const;
 
-  const std::uint64_t reader_id_ = service::next_reader_id();
+  const std::uint64_t reader_id_ = service::next_requester_id();
   GrpcClientRegistry& registry_;
   grpc::Peer& peer_;
   const std::string forwarded_by_;
@@ -190,11 +190,11 @@ std::string format_labels(const json::object& setup) {
 }
 
 void GrpcClient::on_message(std::string_view, std::string message) {
-  const auto payload = parse_payload(message);
+  const auto payload = parse_grpc_payload(message);
   if (!payload) return peer_.close();
   // a response to a push; other requests show whether the client has fetched the change
-  if (subscriber_) return subscriber_->on_message();
-  if (payload->type != "ConnectionSetupRequest") return;
+  if (subscriber_) return subscriber_->record_client_activity();
+  if (payload->message_type != "ConnectionSetupRequest") return;
   std::string labels;
   bool negotiates = false;
   if (const auto setup = parse_json(payload->json, kMessageLimits); setup && setup->is_object()) {
@@ -205,20 +205,20 @@ void GrpcClient::on_message(std::string_view, std::string message) {
     negotiates = abilities != nullptr && abilities->is_object();
   }
   if (!has_checked_server_)
-    peer_.log_proxy_warning("a client registers on another connection than that of its first call");
+    peer_.log_l7_proxy_detected("a client registers on another connection than that of its first call");
   registered_ip_ = parse_ip(payload->client_ip);
   instance_ = make_instance_identity("", labels, registered_ip_ ? payload->client_ip : peer_.remote_address());
   subscriber_.emplace(registry_.subscriptions_, peer_, instance_);
   // As in Nacos, only clients that send their abilities get those of the server. They wait for them.
-  if (negotiates) peer_.send(encode_payload("SetupAckRequest", kAbilities));
+  if (negotiates) peer_.send(encode_grpc_payload("SetupAckRequest", kAbilities));
 }
 
 Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string message) {
   if (path != kUnaryPath)
     co_return fail(Code::invalid_argument, fmt::format("there is no {}; Nacos' clients call {}", path, kUnaryPath));
   if (registry_.services_.cluster_id.empty()) co_return fail(Code::unavailable, "the node is not ready yet");
-  CO_TRY(const Payload payload, parse_payload(message));
-  if (payload.type == "ServerCheckRequest") {
+  CO_TRY(const GrpcPayload payload, parse_grpc_payload(message));
+  if (payload.message_type == "ServerCheckRequest") {
     has_checked_server_ = true;
     co_return encode_success_reply(
         "ServerCheckResponse", "",
@@ -229,18 +229,18 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
   }
   // It would get the gray releases of the client that has registered.
   if (const auto sender = parse_ip(payload.client_ip); sender && registered_ip_ && *sender != *registered_ip_) {
-    peer_.log_proxy_warning("a call is from another client than the registered one, and was refused");
+    peer_.log_l7_proxy_detected("a call is from another client than the registered one, and was refused");
     co_return fail(Code::invalid_argument, std::string(grpc::kL7ProxyErrorMessage));
   }
-  subscriber_->on_message();
-  if (payload.type == "HealthCheckRequest") co_return encode_success_reply("HealthCheckResponse", "");
-  if (const Action* action = find_action(payload.type)) co_return co_await dispatch(*action, payload, message);
+  subscriber_->record_client_activity();
+  if (payload.message_type == "HealthCheckRequest") co_return encode_success_reply("HealthCheckResponse", "");
+  if (const Action* action = find_action(payload.message_type)) co_return co_await dispatch(*action, payload, message);
   const auto* const discovery =
-      std::ranges::find(kDiscovery, payload.type, &std::pair<std::string_view, std::string_view>::first);
+      std::ranges::find(kDiscovery, payload.message_type, &std::pair<std::string_view, std::string_view>::first);
   if (discovery != kDiscovery.end())
     co_return encode_error_reply(discovery->second, "", ErrorCode::not_implemented, kDiscoveryUnsupportedMessage);
   co_return encode_error_reply("ErrorResponse", "", ErrorCode::no_handler,
-                               fmt::format("{} is not served", payload.type.substr(0, kMaxClientName)));
+                               fmt::format("{} is not served", payload.message_type.substr(0, kMaxClientName)));
 }
 
 // --- requests ---
@@ -249,9 +249,9 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
 Result<> GrpcClient::admit_large_message(std::string_view, std::string_view partial_message) {
   const Credential credential = choose_credential(peek_credentials(partial_message));
   // There is no time to verify a password. As for HTTP, a user must have logged in from this network before.
-  if (credential.needs_login() && registry_.services_.lockout.is_known_network(peer_.remote_address())) return {};
+  if (credential.needs_login() && registry_.services_.lockout.has_previous_login_from_network(peer_.remote_address())) return {};
   const auto session = open_client_session(credential.authorization, "large message");
-  if (!session) return fail(service::mask_stale_auth_error(registry_.services_, session.error()));
+  if (!session) return fail(service::mask_auth_error_if_stale(registry_.services_, session.error()));
   TRY(const auto caller,
       (*session)->resolve_caller(registry_.services_.user_directory, registry_.services_.clock.wall_time()));
   if (caller->kind != identity::Caller::Kind::anonymous || caller->has_permission_anywhere(Permission::read)) return {};
@@ -263,7 +263,7 @@ Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view aut
   auto session = services.sessions.get_or_create(services.user_directory, authorization, peer_.remote_address(),
                                                  services.clock.wall_time());
   if (session) return session;
-  services.audit.record({.time = services.clock.wall_time(),
+  services.audit_writer.record({.time = services.clock.wall_time(),
                          .actor = "anonymous",
                          .client_ip = peer_.remote_address(),
                          .request_id = random_id(),
@@ -301,7 +301,7 @@ Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential
 
 Task<Result<std::string>> GrpcClient::forward(std::string_view message) {
   http::Request request;
-  request.target = kForwardedGrpcTarget;
+  request.target = kForwardedGrpcRequestTarget;
   request.body = message;
   request.remote_address = peer_.remote_address();
   CO_TRY(const http::Response response, co_await forward_to_voter(registry_.services_, request));
@@ -311,23 +311,23 @@ Task<Result<std::string>> GrpcClient::forward(std::string_view message) {
 }
 
 Task<Result<std::string>> GrpcClient::handle_forwarded_write(std::string_view message) {
-  CO_TRY(const Payload payload, parse_payload(message));
-  const Action* const action = find_action(payload.type);
+  CO_TRY(const GrpcPayload payload, parse_grpc_payload(message));
+  const Action* const action = find_action(payload.message_type);
   if (action == nullptr || !action->is_write) co_return fail(errors::NotThroughObserver{});
   co_return co_await dispatch(*action, payload, message);
 }
 
-Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payload, std::string_view message) {
+Task<std::string> GrpcClient::dispatch(const Action& action, const GrpcPayload& payload, std::string_view message) {
   std::string request_id;
   // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): `run` exists until its task has ended
   const auto run = [&]() -> Task<Result<std::string>> {
     const auto parse = [&] { return parse_json(payload.json, kMessageLimits); };
-    const bool is_large = payload.json.size() > grpc::Server::kSmallMessageBytes;
+    const bool is_large = payload.json.size() > grpc::Server::kLargeMessageThresholdBytes;
     Result<json::value> parsed = is_large ? json::value() : parse();
     if (is_large) {
       // The credential is in the message, so the caller is not known yet.
       co_await registry_.services_.workers.run(
-          service::WorkKind::read, identity::Owner::from_ip(peer_.remote_address()), [&] { parsed = parse(); });
+          service::WorkKind::config_read, identity::QuotaOwner::from_ip(peer_.remote_address()), [&] { parsed = parse(); });
     }
     if (!parsed) co_return fail(std::move(parsed).error());
     if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
@@ -339,19 +339,19 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payl
     std::optional<service::FreshnessProof> current;
     if (action.is_write) {
       CO_TRY(current,
-             co_await service::ensure_fresh_state(registry_.services_, {.authorization = credential.authorization,
+             co_await service::ensure_fresh_state(registry_.services_, {.authorization_header = credential.authorization,
                                                                         .client_ip = peer_.remote_address()}));
     }
-    CO_TRY(service::RequestContext ctx, co_await authenticate_client(std::move(credential), payload.type));
+    CO_TRY(service::RequestContext ctx, co_await authenticate_client(std::move(credential), payload.message_type));
     if (current) current->attach_to(ctx);
     CO_TRYV(reject_unsupported_members(request));
-    is_up_to_date_ = is_up_to_date_ || !registry_.services_.cluster->is_stale();
+    is_up_to_date_ = is_up_to_date_ || !registry_.services_.raft_cluster->is_local_node_stale();
     std::any secret_access;
     ctx.secret_accesses = &secret_access;
     Result<std::string> reply = co_await (this->*action.handler)(ctx, request);
     const bool is_invalid = !reply && reply.error().code == Code::invalid_argument;
     if (secret_access.has_value())
-      CO_TRYV(co_await service::finish_secret_audit(registry_.services_, ctx, nullptr, is_invalid));
+      CO_TRYV(co_await service::finalize_reveal_audit(registry_.services_, ctx, nullptr, is_invalid));
     co_return reply;
   };
   const auto result = co_await run();
@@ -370,22 +370,22 @@ Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, 
   if (*release && service::should_record_instance_read(registry_.services_, reader_id_, 0, (*release)->address_text,
                                                        (*release)->revision, registry_.services_.clock.wall_time()))
     service::record_instance_read(registry_.services_, build_requester(ctx, config_id), **release, true);
-  if (*release && subscriber_ && subscriber_->needs_wait_record(config_id))
-    subscriber_->record_wait(build_requester(ctx, config_id), config_id, service::PollRequest::kOutdatedRevision);
+  if (*release && subscriber_ && subscriber_->should_record_instance_wait(config_id))
+    subscriber_->record_instance_wait(build_requester(ctx, config_id), config_id, service::PollRequest::kStaleRevisionSentinel);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
   if (!service::is_fully_propagated(registry_.services_))
     co_await service::await_config_propagated(registry_.services_, address);
   const std::string request_id = get_string(request, "requestId");
   if (!*release) co_return encode_config_not_found_reply(request_id);
   const Release& config = **release;
-  if (config.content.size() <= service::kMaxUncachedResponseBytes)
+  if (config.content.size() <= service::kCacheBypassThresholdBytes)
     co_return encode_config_reply(request_id, render_config_json_members(ctx, config));
   service::ResponseCacheKey cache_key("nacos query");
-  cache_key.add_source(&config);
+  cache_key.add_release(&config);
   service::CachedResponsePtr members = service::find_cached_response(registry_.services_, cache_key);
   if (!members) {
     CO_TRY(members, co_await service::get_or_build_response(
-                        registry_.services_, ctx.owner(), cache_key, config.content.size(),
+                        registry_.services_, ctx.quota_owner(), cache_key, config.content.size(),
                         [&] { return service::CachedResponse{render_config_json_members(ctx, config)}; }));
   }
   co_return encode_config_reply(request_id, members->bytes);
@@ -420,7 +420,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       const json::object& entry = value.get_object();
       const ConfigId config_id = parse_config_id(entry);
       if (!is_subscribe) {
-        subscriber_->stop_listening(config_id);
+        subscriber_->unsubscribe(config_id);
         continue;
       }
       const auto found = registry_.name_mapping_->resolve(config_id);
@@ -431,7 +431,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       const ConfigAddress& address = *found;
       if (!ctx.caller->has_permission(Permission::read, address.environment, address.application)) {
         subscriber_->mark_fetched(config_id);
-        subscriber_->mark_mapping_dependent();
+        subscriber_->disconnect_on_mapping_change();
         // Only the first denial in a request is audited.
         if (status || status.error().code == Code::invalid_argument)
           status = service::authorize(registry_.services_, ctx, Permission::read, AuditAction::config_watch, address);
@@ -440,14 +440,14 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       any = true;
       const auto md5 = find_content_md5(registry_.services_, ctx, address, ctx.instance);
       if (!md5) {  // a secret config; the client learns this from its query
-        subscriber_->mark_mapping_dependent();
+        subscriber_->disconnect_on_mapping_change();
         subscriber_->mark_fetched(config_id);
         continue;
       }
-      CO_TRYV(subscriber_->listen(ctx.session, config_id, address));
+      CO_TRYV(subscriber_->subscribe(ctx.session, config_id, address));
       subscriber_->set_instance(ctx.instance);
       const std::string client_md5 = get_string(entry, "md5");
-      subscriber_->record_wait(build_requester(ctx, config_id), config_id,
+      subscriber_->record_instance_wait(build_requester(ctx, config_id), config_id,
                                infer_client_revision(registry_.services_, *md5, client_md5));
       if (*md5 == client_md5) {
         subscriber_->mark_fetched(config_id);
@@ -472,12 +472,12 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
 Task<Result<std::string>> GrpcClient::fuzzy_watch(const service::RequestContext& ctx, const json::object& request) {
   constexpr std::string_view kResponse = "ConfigFuzzyWatchResponse";
   if (!subscriber_) co_return fail(Code::unavailable, "the stream of the client is closed");
-  subscriber_->mark_mapping_dependent();
+  subscriber_->disconnect_on_mapping_change();
   if (!fuzzy_watches_) fuzzy_watches_ = std::make_shared<FuzzyWatchSet>(registry_.services_, peer_);
   const auto watches = fuzzy_watches_;  // the stream may be closed meanwhile
   const std::string type = get_string(request, "watchType"), request_id = get_string(request, "requestId");
   if (type == "CANCEL_WATCH") {
-    watches->cancel(get_string(request, "groupKeyPattern"));
+    watches->unwatch(get_string(request, "groupKeyPattern"));
     co_return encode_success_reply(kResponse, request_id);
   }
   if (type != "WATCH") co_return fail(Code::invalid_argument, "watchType must be WATCH or CANCEL_WATCH");
@@ -504,7 +504,7 @@ std::unique_ptr<grpc::Service> GrpcClientRegistry::accept_client(grpc::Peer& pee
   return std::make_unique<GrpcClient>(*this, peer);
 }
 
-Task<http::Response> GrpcClientRegistry::handle_forwarded(http::Request& request) {
+Task<http::Response> GrpcClientRegistry::handle_forwarded_request(http::Request& request) {
   struct ForwardedPeer final : grpc::Peer {
     explicit ForwardedPeer(const std::string& ip) : client(ip) {}
     const std::string& remote_address() const override { return client; }

@@ -20,14 +20,14 @@ class GrpcClientRegistry {
 
   // Creates the service for a new connection. The registry and `peer` must outlive it.
   std::unique_ptr<grpc::Service> accept_client(grpc::Peer& peer);
-  // Handles a write that an observer has forwarded to kForwardedGrpcTarget.
-  Task<http::Response> handle_forwarded(http::Request& request);
+  // Handles a write that an observer has forwarded to kForwardedGrpcRequestTarget.
+  Task<http::Response> handle_forwarded_request(http::Request& request);
   // See SubscriptionRegistry::redirect_clients().
-  void redirect_clients() { subscriptions_.redirect_clients(); }
+  void redirect_clients() { subscriptions_.redirect_clients_to_other_nodes(); }
   void on_mappings_changed() { subscriptions_.on_mappings_changed(*name_mapping_); }
   std::size_t client_count() const { return subscriptions_.client_count(); }
   // Returns the number of waiters registered in the view: one per config, shared by all clients.
-  std::size_t waiter_count() const { return subscriptions_.topic_count(); }
+  std::size_t waiter_count() const { return subscriptions_.subscribed_config_count(); }
 
  private:
   friend class GrpcClient;

@@ -33,8 +33,8 @@ struct Message {
   json::object body;
 };
 Message read(std::string_view bytes) {
-  const Payload payload = parse_payload(bytes).value();
-  return {std::string(payload.type), json::parse(payload.json).as_object()};
+  const GrpcPayload payload = parse_grpc_payload(bytes).value();
+  return {std::string(payload.message_type), json::parse(payload.json).as_object()};
 }
 
 struct FakePeer final : grpc::Peer {
@@ -62,9 +62,9 @@ struct FakePeer final : grpc::Peer {
 
 class NacosClients : public testing::Test {
  protected:
-  NacosClients() { map({{MappingKind::nacos_namespace, "public", "dev"}}); }
-  void map(const std::vector<Mapping>& mappings) {
-    service::replace_mappings(node.services(), std::make_shared<const NameMappings>(mappings));
+  NacosClients() { map({{NameMappingKind::nacos_namespace, "public", "dev"}}); }
+  void map(const std::vector<NameMappingEntry>& mappings) {
+    service::replace_mappings_if_changed(node.services(), std::make_shared<const NameMappings>(mappings));
     clients.on_mappings_changed();
   }
 
@@ -78,7 +78,7 @@ class NacosClients : public testing::Test {
     if (registers)
       connection.service->on_message(
           "/BiRequestStream/requestBiStream",
-          encode_payload("ConnectionSetupRequest", R"({"clientVersion":"test 1","tenant":null})"));
+          encode_grpc_payload("ConnectionSetupRequest", R"({"clientVersion":"test 1","tenant":null})"));
     return connection;
   }
 
@@ -86,7 +86,7 @@ class NacosClients : public testing::Test {
   Message send_request(Connection& connection, std::string_view type, const json::object& body,
                        std::string token = "admin") {
     if (token == "admin") token = node.make_bearer_token("admin").substr(std::string_view("Bearer ").size());
-    std::string message = encode_payload(type, json::serialize(body));
+    std::string message = encode_grpc_payload(type, json::serialize(body));
     if (!token.empty()) message += header("accessToken", token);
     return read(node.run(connection.service->handle_call("/Request/request", std::move(message))).value());
   }
@@ -194,7 +194,7 @@ TEST_F(NacosClients, GetAnErrorForServiceDiscovery) {
 TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
   Connection writer = connect(), other = connect(), labelled = connect(false);
   labelled.service->on_message("/BiRequestStream/requestBiStream",
-                               encode_payload("ConnectionSetupRequest", R"({"labels":{"zone":"a"}})"));
+                               encode_grpc_payload("ConnectionSetupRequest", R"({"labels":{"zone":"a"}})"));
   publish(writer, "a", "1");
   EXPECT_THAT(listen(labelled, "a", md5_hex("1")), IsEmpty());
   EXPECT_THAT(listen(other, "a", md5_hex("1")), IsEmpty());
@@ -226,7 +226,7 @@ TEST_F(NacosClients, AreListedWithTheAddressThatTheySend) {
       "\x42\x09"
       "192.0.2.2";  // clientIp
   client.service->on_message("/BiRequestStream/requestBiStream",
-                             encode_payload("ConnectionSetupRequest", "{}") + "\x12\x0b" + metadata);
+                             encode_grpc_payload("ConnectionSetupRequest", "{}") + "\x12\x0b" + metadata);
   send_request(client, "ConfigQueryRequest", config("a"));
   const auto listed = service::list_local_instances(instances, "dev/shop/default/a", node.clock().wall_time());
   ASSERT_EQ(listed.size(), 1U);
@@ -284,7 +284,7 @@ TEST_F(NacosClients, AreNotNotifiedAgainOfAConfigThatTheyMayNotRead) {
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a").value();
   const service::PublishRequest secret{
       .address = address, .content = "2", .format = {}, .secret = true, .comment = {}, .expected_revision = {}};
-  ASSERT_TRUE(node.run(service::publish(node.services(), node.admin_context(), secret)));
+  ASSERT_TRUE(node.run(service::publish_config(node.services(), node.admin_context(), secret)));
   node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), ElementsAre("a"));
   EXPECT_EQ(send_request(client, "ConfigQueryRequest", config("a"), li).body.at("errorCode"), 403);
@@ -328,7 +328,7 @@ TEST_F(NacosClients, AreDisconnectedWhenAMappingChangesWhatTheyMayRead) {
     return client;
   };
   Connection loses = listener("public"), gains = listener("7f"), stays = listener("dev");
-  map({{MappingKind::nacos_namespace, "public", "prod"}, {MappingKind::nacos_namespace, "7f", "dev"}});
+  map({{NameMappingKind::nacos_namespace, "public", "prod"}, {NameMappingKind::nacos_namespace, "7f", "dev"}});
   node.run_until([&] { return loses.peer->is_closed && gains.peer->is_closed; });
   EXPECT_THAT(loses.peer->pushed(), IsEmpty());
   EXPECT_FALSE(stays.peer->is_closed);
@@ -350,7 +350,7 @@ TEST_F(NacosClients, AreNotNotifiedAfterUnsubscribing) {
   listen(client, "a", "");
   listen(client, "b", "");
   send_request(client, "ConfigBatchListenRequest", {{"listen", false}, {"configListenContexts", {config("a")}}});
-  client.service->on_message("", encode_payload("ConfigChangeNotifyResponse", "{}"));
+  client.service->on_message("", encode_grpc_payload("ConfigChangeNotifyResponse", "{}"));
   publish(writer, "a", "1");
   node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), IsEmpty());
@@ -409,17 +409,17 @@ TEST_F(NacosClients, AreSentAwayFromANodeThatGetsNoChanges) {
 }
 
 TEST(NacosPayload, IgnoresUnknownFields) {
-  const std::string message = encode_payload("A", R"({"b":1})");
-  const Payload payload = parse_payload(message).value();
-  EXPECT_EQ(payload.type, "A");
+  const std::string message = encode_grpc_payload("A", R"({"b":1})");
+  const GrpcPayload payload = parse_grpc_payload(message).value();
+  EXPECT_EQ(payload.message_type, "A");
   EXPECT_EQ(payload.json, R"({"b":1})");
   for (std::size_t size = 1; size < message.size(); ++size) {
-    const auto cut = parse_payload(std::string_view(message).substr(0, size));
+    const auto cut = parse_grpc_payload(std::string_view(message).substr(0, size));
     if (cut) EXPECT_TRUE(cut->json.empty()) << size;  // the whole body is missing
   }
-  EXPECT_TRUE(parse_payload(message + "\x48\x05"));  // another field
-  EXPECT_FALSE(parse_payload("GET / HTTP/1.1"));
-  EXPECT_FALSE(parse_payload(""));
+  EXPECT_TRUE(parse_grpc_payload(message + "\x48\x05"));  // another field
+  EXPECT_FALSE(parse_grpc_payload("GET / HTTP/1.1"));
+  EXPECT_FALSE(parse_grpc_payload(""));
 }
 
 }  // namespace

@@ -28,9 +28,9 @@ ErrorCode to_error_code(const Error& error);
 std::string quote_json(std::string_view text);
 
 // Encodes a message of the given type. Unless it is empty, `json_members` starts with a comma: ,"changedConfigs":[]
-std::string encode_success_reply(std::string_view type, std::string_view request_id,
+std::string encode_success_reply(std::string_view response_type, std::string_view request_id,
                                  std::string_view json_members = "");
-std::string encode_error_reply(std::string_view type, std::string_view request_id, ErrorCode code,
+std::string encode_error_reply(std::string_view response_type, std::string_view request_id, ErrorCode code,
                                std::string_view message, std::string_view json_members = "");
 
 // These build the response to a ConfigQueryRequest. `json_members` comes from render_config_json_members().

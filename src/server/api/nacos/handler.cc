@@ -14,7 +14,7 @@ Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_conte
                                                        ApiVersion version, http::Request& request) {
   service::ServiceContext& services = route_context.services;
   const RequestParameters parameters(request);
-  if (!parameters.is_valid())
+  if (!parameters.is_well_formed())
     co_return fail(Code::invalid_argument,
                    "The multipart form is invalid or incomplete: send it as curl -F does, or send "
                    "application/x-www-form-urlencoded");
@@ -23,7 +23,7 @@ Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_conte
   std::optional<service::FreshnessProof> current;
   if (!is_read_request(request)) {
     CO_TRY(current, co_await service::ensure_fresh_state(
-                        services, {.authorization = authorization, .client_ip = request.remote_address}));
+                        services, {.authorization_header = authorization, .client_ip = request.remote_address}));
   }
   if (credential.needs_login()) {
     CO_TRY(authorization, co_await route_context.login_cache.log_in(make_unauthenticated_context(services, request),

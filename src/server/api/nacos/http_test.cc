@@ -18,7 +18,7 @@ using testing::HasSubstr;
 
 void add_test_routes(http::Router& router, service::ServiceContext& services) {
   services.mappings = std::make_shared<const NameMappings>(
-      std::vector<Mapping>{{MappingKind::nacos_namespace, "public", "dev"}, {MappingKind::nacos_group, "OLD", "shop"}});
+      std::vector<NameMappingEntry>{{NameMappingKind::nacos_namespace, "public", "dev"}, {NameMappingKind::nacos_group, "OLD", "shop"}});
   add_routes(router, services, std::make_shared<const NameMapping>(services));
 }
 

@@ -39,7 +39,7 @@ http::Response token_response(const service::ServiceContext& services, std::stri
 Result<http::Response> log_in_with_access_key(service::ServiceContext& services, const http::Request& request,
                                               const std::string& key, const std::string& user) {
   const Timestamp now = services.clock.wall_time();
-  const auto session = open_session(services, request, "Bearer " + key, now);
+  const auto session = authenticate_session(services, request, "Bearer " + key, now);
   if (!session) {
     audit_auth_failure(services, request, session.error());
     TRYV(services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now()));

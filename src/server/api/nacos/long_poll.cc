@@ -30,7 +30,7 @@ struct Poll {
   // immediately.
   std::shared_ptr<const NameMappings> mappings;
   std::any* secret_access = nullptr;  // of the request
-  service::InstanceWait instance_wait{};
+  service::InstanceWaitGuard instance_wait{};
 };
 
 // Configs that the caller may not read are skipped: the others of the same poll still work. permission_denied when none
@@ -109,12 +109,12 @@ Task<http::Response> wait_for_changes(service::ServiceContext& services, Poll po
   service::Watch watch(services, poll.session, poll.instance, poll.watch_keys, std::move(poll.instance_wait));
   deadline = watch.clamp_deadline(deadline);
   for (;; watch.advance_to(services.view.revision())) {
-    while (watch.prepare_wait(poll.mappings == services.mappings ? deadline : SteadyTime::min()))
+    while (watch.arm_if_unchanged(poll.mappings == services.mappings ? deadline : SteadyTime::min()))
       co_await watch.async_wait();
     if (poll.mappings != services.mappings) co_return changes_response({});
     if (watch.error()) co_return error_response(ApiVersion::v1, *watch.error());
     std::string lines = collect_changes(services, watch.caller(), poll, is_up_to_date);
-    if (lines.empty() && !watch.is_stopping() && services.clock.now() < deadline) continue;
+    if (lines.empty() && !watch.is_server_stopping() && services.clock.now() < deadline) continue;
     if (!service::is_fully_propagated(services))
       co_await service::await_propagation(services, services.view.revision());
     co_return changes_response(std::move(lines));
@@ -128,7 +128,7 @@ Task<http::Response> listen(RouteContext& route_context, http::Request& request,
   if (!poll) return make_ready_task(error_response(ApiVersion::v1, poll.error()));
   const auto& caller = poll->session->resolve_caller(services.user_directory, services.clock.wall_time());
   if (!caller) return make_ready_task(error_response(ApiVersion::v1, caller.error()));
-  const bool is_up_to_date = !services.cluster->is_stale();
+  const bool is_up_to_date = !services.raft_cluster->is_local_node_stale();
   std::string lines = collect_changes(services, *caller, *poll, is_up_to_date);
   if (!lines.empty()) return respond_after_propagation(services, changes_response(std::move(lines)));
   if (!poll->wait) return make_ready_task(changes_response({}));

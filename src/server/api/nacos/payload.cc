@@ -53,7 +53,7 @@ bool for_each_field(std::string_view message, Visit visit) {
   return static_cast<std::size_t>(in.CurrentPosition()) == message.size();
 }
 
-bool read_header(std::string_view entry, Payload& payload) {
+bool read_header(std::string_view entry, GrpcPayload& payload) {
   std::string_view key, value;
   const bool is_complete = for_each_field(entry, [&](std::uint32_t tag, std::string_view bytes) {
     if (tag == kKey) key = bytes;
@@ -64,15 +64,15 @@ bool read_header(std::string_view entry, Payload& payload) {
   return is_complete;
 }
 
-bool read_metadata(std::string_view metadata, Payload& payload) {
+bool read_metadata(std::string_view metadata, GrpcPayload& payload) {
   return for_each_field(metadata, [&](std::uint32_t tag, std::string_view bytes) {
-    if (tag == kType) payload.type = bytes;
+    if (tag == kType) payload.message_type = bytes;
     if (tag == kClientIp) payload.client_ip = bytes;
     return tag != kHeaders || read_header(bytes, payload);
   });
 }
 
-bool read_message(std::string_view message, Payload& payload) {
+bool read_message(std::string_view message, GrpcPayload& payload) {
   return for_each_field(message, [&](std::uint32_t tag, std::string_view bytes) {
     if (tag == kMetadata) return read_metadata(bytes, payload);
     if (tag != kBody) return true;
@@ -90,20 +90,20 @@ std::size_t field_size(std::size_t bytes) {  // size of a field with this many b
 }  // namespace
 
 RawCredentials peek_credentials(std::string_view partial_message) {
-  Payload payload;
+  GrpcPayload payload;
   read_message(partial_message, payload);
   return payload.credentials;
 }
 
-Result<Payload> parse_payload(std::string_view message) {
-  Payload payload;
-  if (!read_message(message, payload) || payload.type.empty())
+Result<GrpcPayload> parse_grpc_payload(std::string_view message) {
+  GrpcPayload payload;
+  if (!read_message(message, payload) || payload.message_type.empty())
     return fail(Code::invalid_argument, "this is not a message of a Nacos client");
   return payload;
 }
 
-std::string encode_payload(std::string_view type, std::string_view json) {
-  const std::size_t metadata = field_size(type.size()), body = field_size(json.size());
+std::string encode_grpc_payload(std::string_view message_type, std::string_view json) {
+  const std::size_t metadata = field_size(message_type.size()), body = field_size(json.size());
   std::string message;
   message.reserve(field_size(metadata) + field_size(body));
   google::protobuf::io::StringOutputStream to(&message);
@@ -115,7 +115,7 @@ std::string encode_payload(std::string_view type, std::string_view json) {
   };
   out.WriteTag(kMetadata);
   out.WriteVarint32(static_cast<std::uint32_t>(metadata));
-  write(kType, type);
+  write(kType, message_type);
   out.WriteTag(kBody);
   out.WriteVarint32(static_cast<std::uint32_t>(body));
   write(kValue, json);

@@ -14,18 +14,18 @@
 namespace cc::api::nacos {
 
 // Views into the parsed message.
-struct Payload {
-  std::string_view type = "";       // "ConfigQueryRequest"
+struct GrpcPayload {
+  std::string_view message_type = "";       // "ConfigQueryRequest"
   RawCredentials credentials{};     // from the headers
   std::string_view client_ip = "";  // as sent by the client; "" if it is missing
   std::string_view json = "";
 };
 // Fails with invalid_argument if the message is malformed.
-Result<Payload> parse_payload(std::string_view message);
+Result<GrpcPayload> parse_grpc_payload(std::string_view message);
 
 // Finds the credentials in an incomplete message, as far as it was received; clients write the headers first.
 RawCredentials peek_credentials(std::string_view partial_message);
 
-std::string encode_payload(std::string_view type, std::string_view json);
+std::string encode_grpc_payload(std::string_view message_type, std::string_view json);
 
 }  // namespace cc::api::nacos

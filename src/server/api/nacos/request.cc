@@ -100,7 +100,7 @@ RequestParameters::RequestParameters(http::Request& request) : request_(request)
   if (request.body.empty()) return;
   if (const std::string_view type = request.header("Content-Type"); type.starts_with("multipart/")) {
     const auto query = multipart_to_query(type, request.body);
-    is_valid_ = query.has_value();
+    is_well_formed_ = query.has_value();
     if (query) form_.target = '?' + *query;
     return;
   }

@@ -23,7 +23,7 @@ class RequestParameters {
   explicit RequestParameters(http::Request& request);
 
   // Returns false if a multipart form is malformed, in which case all its parts are ignored.
-  bool is_valid() const { return is_valid_; }
+  bool is_well_formed() const { return is_well_formed_; }
 
   // Returns "" if the parameter is absent.
   std::string get(std::string_view name) const;
@@ -39,7 +39,7 @@ class RequestParameters {
  private:
   const http::Request& request_;
   http::Request form_;  // the form as its query
-  bool is_valid_ = true;
+  bool is_well_formed_ = true;
 };
 
 // Converts multipart/form-data (RFC 7578) to "a=1&b=2". nullopt if it is invalid, or has more than 64 parts.

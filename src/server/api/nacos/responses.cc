@@ -67,7 +67,7 @@ http::Response config_response(const service::RequestContext& ctx, ApiVersion ve
   if (version == ApiVersion::v2) return data_response(json::string(service::reveal_content(ctx, *release)));
   if (version == ApiVersion::v3) return data_response(config_details_json(ctx, *release));
   http::Response response(200);
-  mark_untrusted_content(response, "text/plain;charset=UTF-8");
+  add_untrusted_content_headers(response, "text/plain;charset=UTF-8");
   response.add_header("Config-Type", config_type(*release))
       .add_header("Content-MD5", release->md5)
       .add_header("Encrypted-Data-Key", release->encrypted_data_key)

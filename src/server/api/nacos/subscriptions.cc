@@ -49,7 +49,7 @@ constexpr auto kDrainWindow = 1s;  // when the node is stopping
 std::optional<std::string> published_md5(const view::ConfigView& view, std::string_view address) {
   const ReleasePtr release = view.find(address);
   if (!release || release->deleted) return "";
-  return release->secret ? std::nullopt : std::optional(release->md5);
+  return release->is_secret ? std::nullopt : std::optional(release->md5);
 }
 
 // Whether different clients may get different content.
@@ -86,20 +86,20 @@ Subscriber::Subscriber(SubscriptionRegistry& registry, grpc::Peer& peer, Instanc
 
 Subscriber::~Subscriber() {
   while (!subscriptions_.empty())
-    unsubscribe(subscriptions_.begin());
+    erase_subscription(subscriptions_.begin());
   --registry_.client_count_;
 }
 
-void Subscriber::on_message() {
+void Subscriber::record_client_activity() {
   last_contact_ = registry_.services_.clock.now();
   probe_sent_ = false;
 }
 
 bool Subscriber::send(std::string_view type, std::string_view json) {
-  return peer_.send(encode_payload(type, json));
+  return peer_.send(encode_grpc_payload(type, json));
 }
 
-Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& config_id,
+Result<> Subscriber::subscribe(const service::SessionPtr& session, const ConfigId& config_id,
                             const ConfigAddress& address) {
   session_ = session;
   Topic& topic = registry_.get_or_create_topic(config_id, address);
@@ -109,12 +109,12 @@ Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& 
   it->second.subscriber = this;
   topic.subscriptions.push_back(it->second);
   const std::size_t bytes = service::WatchMemoryBudget::estimate_bytes(topic.address);
-  const identity::Owner owner = session->owner();
+  const identity::QuotaOwner owner = session->quota_owner();
   auto result = memory_reservation_.check_capacity(owner, bytes);
   memory_reservation_.grow(owner, bytes);
   if (subscriptions_.size() > service::kMaxWatchKeys)
     result = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMaxWatchKeys));
-  if (!result) unsubscribe(it);
+  if (!result) erase_subscription(it);
   return result;
 }
 
@@ -140,19 +140,19 @@ Subscription* Subscriber::find_subscription(const ConfigId& config_id) {
   return it == subscriptions_.end() ? nullptr : &it->second;
 }
 
-void Subscriber::stop_listening(const ConfigId& config_id) {
+void Subscriber::unsubscribe(const ConfigId& config_id) {
   const auto topic = registry_.topics_.find(config_id);
   if (topic == registry_.topics_.end()) return;
   const auto it = subscriptions_.find(topic->second.get());
   if (it == subscriptions_.end()) return;
   it->second.instance_wait.set_response_pending(false);
-  unsubscribe(it);
+  erase_subscription(it);
 }
 
-void Subscriber::record_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision) {
+void Subscriber::record_instance_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision) {
   Subscription* const subscription = find_subscription(config_id);
   if (subscription == nullptr) return;
-  service::InstanceWait wait;
+  service::InstanceWaitGuard wait;
   wait.track(registry_.services_, requester, registry_.topics_.at(config_id)->address,
              {.kind = service::PollRequest::Kind::subscription, .known_revision = client_revision});
   wait.set_response_pending(true);
@@ -160,12 +160,12 @@ void Subscriber::record_wait(const service::Requester& requester, const ConfigId
   subscription->instance_wait = std::move(wait);
 }
 
-bool Subscriber::needs_wait_record(const ConfigId& config_id) {
+bool Subscriber::should_record_instance_wait(const ConfigId& config_id) {
   const Subscription* const subscription = find_subscription(config_id);
   return subscription != nullptr && subscription->instance_wait.empty();
 }
 
-void Subscriber::unsubscribe(std::map<Topic*, Subscription>::iterator it) {
+void Subscriber::erase_subscription(std::map<Topic*, Subscription>::iterator it) {
   Topic& topic = *it->first;
   if (it->second.is_push_pending) --pending_push_count_;
   memory_reservation_.shrink(service::WatchMemoryBudget::estimate_bytes(topic.address));
@@ -230,7 +230,7 @@ void SubscriptionRegistry::on_mappings_changed(const NameMapping& name_mapping) 
     std::string text = address ? address->to_string() : "";
     if (text == topic->address) continue;
     for (Subscription& subscription : topic->subscriptions) {
-      subscription.subscriber->memory_reservation_.grow(subscription.subscriber->session_->owner(),
+      subscription.subscriber->memory_reservation_.grow(subscription.subscriber->session_->quota_owner(),
                                                         service::WatchMemoryBudget::estimate_bytes(text));
       subscription.subscriber->memory_reservation_.shrink(service::WatchMemoryBudget::estimate_bytes(topic->address));
       subscription.subscriber->authorized_caller_.reset();
@@ -264,7 +264,7 @@ void SubscriptionRegistry::register_waiter(Topic& topic) {
     if (changed_topics_.size() == 1)
       push_after_propagation(topic.wake_revision);  // otherwise that was done for the first of them
   };
-  services_.view.wait_for_change(topic.waiter, {&watch_key, 1}, wake, kAnyInstance);
+  services_.view.add_change_waiter(topic.waiter, {&watch_key, 1}, wake, kAnyInstance);
 }
 
 std::string SubscriptionRegistry::encode_push(const Topic& topic) {
@@ -272,7 +272,7 @@ std::string SubscriptionRegistry::encode_push(const Topic& topic) {
   std::string json = fmt::format(R"({{"headers":{{}},"requestId":"{}","dataId":{},"group":{})", next_request_id(),
                                  quote_json(data_id), quote_json(group));
   if (!tenant.empty()) json += R"(,"tenant":)" + quote_json(tenant);
-  return encode_payload("ConfigChangeNotifyRequest", json += R"(,"module":"config"})");
+  return encode_grpc_payload("ConfigChangeNotifyRequest", json += R"(,"module":"config"})");
 }
 
 void SubscriptionRegistry::push_after_propagation(Revision revision) {
@@ -327,7 +327,7 @@ void SubscriptionRegistry::schedule_check(std::chrono::milliseconds delay) {
 void SubscriptionRegistry::check_clients() {
   const SteadyTime now = services_.clock.now();
   // Load balancers take such a node out, but keep its connections, on which no change would arrive.
-  const bool misses_changes = service::is_out_of_sync(services_.cluster->status());
+  const bool misses_changes = service::is_out_of_sync(services_.raft_cluster->status());
   bool any_pending = false;
   for (auto it = subscribers_.begin(); it != subscribers_.end();) {
     Subscriber& subscriber = *it++;
@@ -349,7 +349,7 @@ void SubscriptionRegistry::check_client(Subscriber& subscriber, SteadyTime now) 
                         fmt::format(R"({{"headers":{{}},"requestId":"{}","module":"internal"}})", next_request_id()));
   if (now >= subscriber.redirect_at_) {
     subscriber.redirect_at_ = now + kMinConnectionAge;
-    if (!services_.cluster->is_single_node()) subscriber.send("ConnectResetRequest", kConnectResetJson);
+    if (!services_.raft_cluster->is_single_node()) subscriber.send("ConnectResetRequest", kConnectResetJson);
   }
   const auto repeat_after =
       subscriber.push_retries_ < kMaxFastRetries ? std::chrono::milliseconds(kRetryDelay) : kSlowRetryDelay;
@@ -362,7 +362,7 @@ void SubscriptionRegistry::check_client(Subscriber& subscriber, SteadyTime now) 
   }
 }
 
-void SubscriptionRegistry::redirect_clients() {
+void SubscriptionRegistry::redirect_clients_to_other_nodes() {
   is_draining_ = true;
   const SteadyTime now = services_.clock.now();
   for (Subscriber& subscriber : subscribers_)

@@ -37,7 +37,7 @@ using ListHook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<bo
 struct Subscription : ListHook {
   Subscriber* subscriber = nullptr;
   bool is_push_pending = false;           // changed, and not fetched since
-  service::InstanceWait instance_wait{};  // aborted when the connection closes
+  service::InstanceWaitGuard instance_wait{};  // aborted when the connection closes
 };
 
 // A client's connection, from registration until it closes. The peer and the registry must outlive it.
@@ -52,26 +52,26 @@ class Subscriber : public ListHook {
   // The credential of a client is known only after its registration, and can name another application.
   void set_instance(const InstanceIdentity& instance) { instance_ = instance; }
   // Call it for every message from the client.
-  void on_message();
+  void record_client_activity();
   // Returns exhausted when the client has too many subscriptions, and unavailable when there is no memory for many.
   // From now on, all subscriptions of the client depend on `session`.
-  Result<> listen(const service::SessionPtr& session, const ConfigId& config_id, const ConfigAddress& address);
-  void stop_listening(const ConfigId& config_id);
+  Result<> subscribe(const service::SessionPtr& session, const ConfigId& config_id, const ConfigAddress& address);
+  void unsubscribe(const ConfigId& config_id);
   // Records that the instance is waiting for the config. `client_revision` is PollRequest::known_revision. Does nothing
   // without a subscription.
-  void record_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision);
-  bool needs_wait_record(const ConfigId& config_id);  // true if it subscribed before the config existed
+  void record_instance_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision);
+  bool should_record_instance_wait(const ConfigId& config_id);  // true if it subscribed before the config existed
   // Call it when the client has the latest content, has just received it, or may not read it.
   void mark_fetched(const ConfigId& config_id);
   // Pushes the config soon, unless the client fetches it first.
   void schedule_push(const ConfigId& config_id);
   // Call it when a listen request did not result in a subscription, for example because the client may not read the
   // config. The client is then disconnected when the mappings change, so that it retries.
-  void mark_mapping_dependent() { depends_on_mappings_ = true; }
+  void disconnect_on_mapping_change() { depends_on_mappings_ = true; }
 
  private:
   friend class SubscriptionRegistry;
-  void unsubscribe(std::map<Topic*, Subscription>::iterator it);
+  void erase_subscription(std::map<Topic*, Subscription>::iterator it);
   Subscription* find_subscription(const ConfigId& config_id);
   void mark_pending(Subscription& subscription);
   bool can_read_all_topics();
@@ -101,11 +101,11 @@ class SubscriptionRegistry {
 
   // Within a second all clients are told to connect to another node, because this one is stopping. The other node sends
   // them the changes that they have missed.
-  void redirect_clients();
+  void redirect_clients_to_other_nodes();
   // Moves the subscriptions whose names now mean another config, and notifies their clients.
   void on_mappings_changed(const NameMapping& name_mapping);
   std::size_t client_count() const { return client_count_; }
-  std::size_t topic_count() const { return topics_.size(); }
+  std::size_t subscribed_config_count() const { return topics_.size(); }
 
  private:
   friend class Subscriber;

@@ -29,23 +29,23 @@ constexpr std::string_view kUserHeader = "X-Config-User";
 http::Response to_response(Result<http::Response> response, const http::Request& request) {
   if (response) return *std::move(response);
   http::Response rejection = http::Response::error(response.error(), request.request_id);
-  set_repeated_header(rejection, response.error().replayed);
+  set_idempotent_replay_header(rejection, response.error().is_idempotent_replay);
   return rejection;
 }
 
 Task<http::Response> run_action(service::ServiceContext& services, const RouteHandler& route_handler,
                                 service::RequestContext ctx, http::Request& request) {
   http::Response response = to_response(co_await route_handler(services, std::move(ctx), request), request);
-  if (!is_read_request(request)) mark_if_stale(services, response);  // not the health checks
+  if (!is_read_request(request)) mark_response_if_stale(services, response);  // not the health checks
   co_return response;
 }
 
 Task<http::Response> run_write_action(service::ServiceContext& services, const RouteHandler& route_handler,
-                                      contract::AuthPolicy auth_policy, FingerprintSource fingerprint_source,
+                                      contract::AuthPolicy auth_policy, RequestFingerprintSource fingerprint_source,
                                       http::Request& request) {
   const Result<Authorization> authorization = extract_authorization(services, request);
   const auto current = co_await service::ensure_fresh_state(
-      services, {.authorization = authorization ? authorization->view() : std::string_view(),
+      services, {.authorization_header = authorization ? authorization->header_value() : std::string_view(),
                  .client_ip = request.remote_address});
   if (!current) co_return http::Response::error(current.error(), request.request_id);
   Result<service::RequestContext> ctx = auth_policy == contract::AuthPolicy::none
@@ -61,7 +61,7 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
                                                              const http::Request& request) {
   CO_TRY(const service::ReadConsistency requested, parse_consistency(request));
   CO_TRY(const Authorization authorization, extract_authorization(services, request));
-  co_return co_await api::await_read_consistency(services, std::move(ctx), request, authorization.view(), requested);
+  co_return co_await api::await_read_consistency(services, std::move(ctx), request, authorization.header_value(), requested);
 }
 
 Task<http::Response> run_read_action(service::ServiceContext& services, const RouteHandler& route_handler,
@@ -75,7 +75,7 @@ Task<http::Response> run_read_action(service::ServiceContext& services, const Ro
     result = fail(std::move(refreshed).error());
   }
   http::Response response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
-  mark_if_stale(services, response);
+  mark_response_if_stale(services, response);
   co_return response;
 }
 
@@ -121,9 +121,9 @@ Result<> check_user_header(const http::Request& request, std::string_view caller
 }  // namespace
 
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
-                                             FingerprintSource fingerprint_source) {
+                                             RequestFingerprintSource fingerprint_source) {
   TRY(const Authorization authorization, extract_authorization(services, request));
-  TRY(service::RequestContext ctx, api::authenticate(services, request, authorization.view(), fingerprint_source));
+  TRY(service::RequestContext ctx, api::authenticate(services, request, authorization.header_value(), fingerprint_source));
   TRYV(check_user_header(request, ctx.caller->name));
   return ctx;
 }
@@ -138,7 +138,7 @@ http::Handler make_authenticated_handler(service::ServiceContext& services, Rout
 }
 
 http::Handler make_write_handler(service::ServiceContext& services, RouteHandler route_handler,
-                                 contract::AuthPolicy auth_policy, FingerprintSource fingerprint_source) {
+                                 contract::AuthPolicy auth_policy, RequestFingerprintSource fingerprint_source) {
   return with_voter_forwarding(services, [&services, route_handler = std::move(route_handler), auth_policy,
                                           fingerprint_source](http::Request& request) {
     return run_write_action(services, route_handler, auth_policy, fingerprint_source, request);
@@ -188,7 +188,7 @@ Result<std::optional<service::ExpectedRevision>> parse_precondition(const http::
   return service::ExpectedRevision(revision);
 }
 
-Result<> validate_query(const http::Request& request, std::span<const std::string_view> allowed_names) {
+Result<> validate_query_parameters(const http::Request& request, std::span<const std::string_view> allowed_names) {
   const auto unknown = request.find_unknown_query_param(allowed_names);
   if (!unknown) {
     // A proxy may use another one of the duplicate parameters than this node.
@@ -202,22 +202,22 @@ Result<> validate_query(const http::Request& request, std::span<const std::strin
   return fail(errors::QueryParameterMistyped{.name = *unknown, .near = near});
 }
 
-Result<> validate_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names) {
-  return validate_query(request, {allowed_names.begin(), allowed_names.size()});
+Result<> validate_query_parameter_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names) {
+  return validate_query_parameters(request, {allowed_names.begin(), allowed_names.size()});
 }
 
-Result<> validate_read_query_names(const http::Request& request,
+Result<> validate_read_query_parameter_names(const http::Request& request,
                                    std::initializer_list<std::string_view> allowed_names) {
   std::vector<std::string_view> names(allowed_names);
   names.insert(names.end(), {kConsistency, kMinRevision});
-  return validate_query(request, names);
+  return validate_query_parameters(request, names);
 }
 
 Result<service::ReadConsistency> parse_consistency(const http::Request& request) {
   service::ReadConsistency requested;
   if (const auto consistency = request.query_param(kConsistency)) {
     if (*consistency != "strong") return fail(errors::ConsistencyInvalid{.value = *consistency});
-    requested.strong = true;
+    requested.linearizable = true;
   }
   if (const auto revision = request.query_param(kMinRevision)) {
     TRY(requested.min_revision, parse_uint(*revision, kMinRevision));

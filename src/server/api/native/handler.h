@@ -28,7 +28,7 @@ namespace json = boost::json;
 // Calls api::authenticate() with the Authorization header or the console's cookie. Only handlers that must keep their
 // coroutine frames small call it directly; the others use make_authenticated_handler().
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
-                                             FingerprintSource fingerprint_source = FingerprintSource::request);
+                                             RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
 
 // Returns a context whose caller is anonymous and has no permissions.
 service::RequestContext make_anonymous_context(const service::ServiceContext& services, const http::Request& request);
@@ -48,7 +48,7 @@ http::Handler make_anonymous_handler(service::ServiceContext& services, RouteHan
 // runs `route_handler`. On an observer it forwards the request instead.
 http::Handler make_write_handler(service::ServiceContext& services, RouteHandler route_handler,
                                  contract::AuthPolicy auth_policy,
-                                 FingerprintSource fingerprint_source = FingerprintSource::request);
+                                 RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
 
 // Requires a route whose path parameters are env, app, cluster and name, in this order.
 Result<ConfigAddress> parse_config_address(const http::Request& request);
@@ -56,14 +56,14 @@ Result<ConfigAddress> parse_config_address(const http::Request& request);
 // it is larger than the limits. An empty body is an empty object.
 Result<json::object> parse_json_body(const http::Request& request, JsonLimits limits = {});
 // Fails with invalid_argument, naming the first query parameter that is repeated or not in `allowed_names`.
-Result<> validate_query(const http::Request& request, std::span<const std::string_view> allowed_names);
+Result<> validate_query_parameters(const http::Request& request, std::span<const std::string_view> allowed_names);
 // Returns the revision in If-Match, any revision for "If-Match: *", 0 for "If-None-Match: *", and nullopt if neither
 // header is present.
 Result<std::optional<service::ExpectedRevision>> parse_precondition(const http::Request& request);
-// Calls validate_query(), for routes without a declared operation.
-Result<> validate_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names);
+// Calls validate_query_parameters(), for routes without a declared operation.
+Result<> validate_query_parameter_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names);
 // Also allows ?consistency=strong and ?min_revision=N, which every read accepts.
-Result<> validate_read_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names);
+Result<> validate_read_query_parameter_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names);
 Result<service::ReadConsistency> parse_consistency(const http::Request& request);
 state::ConfigFilter to_config_filter(contract::AddressFilter filter);
 

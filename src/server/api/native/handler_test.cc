@@ -49,9 +49,9 @@ TEST(JsonBody, RejectsBodiesWithTooManyValuesWithoutParsing) {
 TEST(Query, RejectsRepeatedParameters) {
   http::Request request;
   request.target = "/v1/users?limit=1&cursor=x";
-  EXPECT_TRUE(validate_query_names(request, {"limit", "cursor"}));
+  EXPECT_TRUE(validate_query_parameter_names(request, {"limit", "cursor"}));
   request.target = "/v1/users?limit=1&limit=2";
-  const auto rejection = validate_query_names(request, {"limit", "cursor"});
+  const auto rejection = validate_query_parameter_names(request, {"limit", "cursor"});
   ASSERT_FALSE(rejection);
   EXPECT_EQ(rejection.error().code, Code::invalid_argument);
   EXPECT_THAT(rejection.error().message, HasSubstr("limit"));
@@ -90,7 +90,7 @@ TEST(AdmitLargeBody, AcceptsAnonymousCallersWithReadAccess) {
   TestApi api;
   service::ServiceContext& services = api.node.services();
   services.user_directory = std::make_shared<const identity::UserDirectory>(
-      identity::UserDirectory::Data{}, identity::AuthPolicy{.allow_anonymous_read = true});
+      identity::UserDirectory::Snapshot{}, identity::AuthPolicy{.allow_anonymous_read = true});
   EXPECT_TRUE(admit_large_body(services, upload(), ""));
   EXPECT_FALSE(admit_large_body(services, upload(), "Bearer nonsense"));
 }

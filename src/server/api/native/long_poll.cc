@@ -39,9 +39,9 @@ std::string format_events(const std::vector<ReleasePtr>& releases) {
 
 std::string next_chunk(service::Watch& watch) {
   const auto changes = watch.collect_changes(kChangesPerChunk);
-  watch.advance_to(changes.revision);
+  watch.advance_to(changes.resume_revision);
   for (const ReleasePtr& release : changes.releases)
-    watch.instance_wait().record_notification(release->address_text);
+    watch.wait_guard().record_notification(release->address_text);
   return changes.releases.empty() ? std::string(":\n\n") : format_events(changes.releases);
 }
 
@@ -49,9 +49,9 @@ Task<> stream_events(service::ServiceContext& services, std::shared_ptr<service:
                      SteadyTime::duration heartbeat_interval, SteadyTime end, http::StreamWriter& writer) {
   while (services.clock.now() < end) {
     const SteadyTime next_heartbeat = watch->clamp_deadline(std::min(end, services.clock.now() + heartbeat_interval));
-    while (watch->prepare_wait(next_heartbeat))
+    while (watch->arm_if_unchanged(next_heartbeat))
       co_await watch->async_wait();
-    if (watch->is_stopping() || watch->error()) co_return;
+    if (watch->is_server_stopping() || watch->error()) co_return;
     {
       std::string chunk = next_chunk(*watch);
       if (!service::is_fully_propagated(services))
@@ -70,7 +70,7 @@ http::Response event_stream(service::ServiceContext& services, WatchParams param
   // A later event can have the checksums of a secret.
   response.add_header("Content-Type", "text/event-stream")
       .add_header("Cache-Control", "no-cache, no-store, no-transform");
-  mark_if_stale(services, response);
+  mark_response_if_stale(services, response);
   set_purged_revision_header(services, response);
   response.set_body_producer([&services, watch = std::move(watch), heartbeat_interval = params.heartbeat_interval,
                               end = params.deadline](http::StreamWriter& writer) {
@@ -81,29 +81,29 @@ http::Response event_stream(service::ServiceContext& services, WatchParams param
 
 // A coroutine of its own, so that its variables are not part of the frame of a waiting client.
 Task<http::Response> respond_to_watcher(service::ServiceContext& services, http::Request& request,
-                                        service::Watch& watch, ResponseBuilder build_response) {
+                                        service::Watch& watch, WatchResponseBuilder build_response) {
   if (watch.error()) co_return http::Response::error(*watch.error(), request.request_id);
   const Revision revision = services.view.revision();
   http::Response response = co_await build_response(services, request, watch);
-  mark_if_stale(services, response);
+  mark_response_if_stale(services, response);
   if (!service::is_fully_propagated(services)) co_await service::await_propagation(services, revision);
   co_return response;
 }
 
 // The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
 Task<http::Response> wait_and_respond(service::ServiceContext& services, http::Request& request, WatchParams params,
-                                      ResponseBuilder build_response) {
+                                      WatchResponseBuilder build_response) {
   service::Watch watch(services, std::move(params.session), std::move(params.instance), std::move(params.watch_keys),
                        std::move(params.instance_wait));
   params.deadline = watch.clamp_deadline(params.deadline);
   for (;;) {
     const SteadyTime deadline =
-        params.required_revision ? std::min<SteadyTime>(params.deadline, services.clock.now() + kStalenessCheckInterval)
+        params.required_revision ? std::min<SteadyTime>(params.deadline, services.clock.now() + kNodeStalenessCheckInterval)
                                  : params.deadline;
-    while (watch.prepare_wait(deadline))
+    while (watch.arm_if_unchanged(deadline))
       co_await watch.async_wait();
     if (deadline == params.deadline || services.clock.now() < deadline || watch.error()) break;
-    if (services.cluster->is_stale() || services.view.revision() < params.required_revision) break;
+    if (services.raft_cluster->is_local_node_stale() || services.view.revision() < params.required_revision) break;
   }
   co_return co_await respond_to_watcher(services, request, watch, build_response);
 }
@@ -123,10 +123,10 @@ Task<Result<>> catch_up(service::ServiceContext& services, const http::Request& 
 }
 
 Task<http::Response> catch_up_and_wait(service::ServiceContext& services, http::Request& request, WatchParams params,
-                                       ResponseBuilder build_response, bool is_stream) {
+                                       WatchResponseBuilder build_response, bool is_stream) {
   if (const auto caught_up = co_await catch_up(services, request, params); !caught_up) {
     http::Response response = http::Response::error(caught_up.error(), request.request_id);
-    mark_if_stale(services, response);
+    mark_response_if_stale(services, response);
     co_return response;
   }
   if (is_stream) co_return event_stream(services, std::move(params));
@@ -137,7 +137,7 @@ Task<http::Response> catch_up_and_wait(service::ServiceContext& services, http::
 // the stream ends in time, and the client continues with Last-Event-ID.
 void start_stream(const service::ServiceContext& services, http::Request& request, WatchParams& params) {
   const SteadyTime now = services.clock.now();
-  const auto allowed = http::proxy_long_poll_limit(request);
+  const auto allowed = http::proxy_long_poll_timeout(request);
   params.deadline = allowed ? now + *allowed : SteadyTime::max();
   params.heartbeat_interval =
       std::max<SteadyTime::duration>(request.start_long_poll(now + kHeartbeatInterval) - now, kMinHeartbeatInterval);
@@ -148,7 +148,7 @@ void record_wait(service::ServiceContext& services, const http::Request& request
   const auto& caller = params.session->resolve_caller(services.user_directory, services.clock.wall_time());
   if (!caller || params.has_timeline_mismatch) return;
   const Kind kind = is_stream ? Kind::subscription : params.is_long_poll ? Kind::long_poll : Kind::immediate;
-  params.instance_wait.track(services, make_requester(request, **caller, kNativeProtocol, params.instance),
+  params.instance_wait.track(services, make_requester(request, **caller, kNativeProtocolName, params.instance),
                              params.watch_keys, kind);
 }
 
@@ -156,7 +156,7 @@ void record_wait(service::ServiceContext& services, const http::Request& request
 
 void set_purged_revision_header(const service::ServiceContext& services, http::Response& response) {
   if (services.purged_revision != 0)
-    response.add_header(contract::kPurgedHeader, std::to_string(services.purged_revision));
+    response.add_header(contract::kPurgedRevisionHeader, std::to_string(services.purged_revision));
 }
 
 bool accepts_event_stream(const http::Request& request) {
@@ -177,17 +177,17 @@ Result<Revision> parse_last_event_id(const http::Request& request) {
   return parse_uint(id, "Last-Event-ID");
 }
 
-Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request,
-                                    Result<WatchParams> params, ResponseBuilder build_response) {
+Task<http::Response> serve_watch(service::ServiceContext& services, http::Request& request,
+                                    Result<WatchParams> params, WatchResponseBuilder build_response) {
   if (!params) return make_ready_task(http::Response::error(params.error(), request.request_id));
   const bool is_stream = accepts_event_stream(request);
   record_wait(services, request, is_stream, *params);
   if (is_stream) {
     start_stream(services, request, *params);
   } else {
-    params->deadline = request.start_long_poll(params->deadline, {kConfigValuesHeader});
+    params->deadline = request.start_long_poll(params->deadline, {kEncryptedValuesHeader});
   }
-  if (params->consistency.is_requested())
+  if (params->consistency.has_requirements())
     return catch_up_and_wait(services, request, *std::move(params), build_response, is_stream);
   if (is_stream) return make_ready_task(event_stream(services, *std::move(params)));
   return wait_and_respond(services, request, *std::move(params), build_response);

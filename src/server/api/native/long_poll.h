@@ -17,7 +17,7 @@ namespace cc::api::native {
 
 // How often a wait checks whether its node is stale. Each wait has its own timer, so that the clients of a stale node
 // do not all leave it at the same moment.
-inline constexpr std::chrono::seconds kStalenessCheckInterval{5};
+inline constexpr std::chrono::seconds kNodeStalenessCheckInterval{5};
 
 bool accepts_event_stream(const http::Request& request);  // Accept: text/event-stream
 // Parses a duration such as "30s". Fails if it exceeds service::kMaxWatchTimeout.
@@ -37,19 +37,19 @@ struct WatchParams {
   std::optional<Revision> required_revision{};
   bool is_long_poll = false;  // the client specified a wait time
   bool has_timeline_mismatch = false;  // the client's revisions belong to another timeline
-  service::InstanceWait instance_wait{};      // set by wait_or_stream()
-  SteadyTime::duration heartbeat_interval{};  // set by wait_or_stream(), for streams
+  service::InstanceWaitGuard instance_wait{};      // set by serve_watch()
+  SteadyTime::duration heartbeat_interval{};  // set by serve_watch(), for streams
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
-using ResponseBuilder = Task<http::Response> (*)(service::ServiceContext& services, http::Request& request,
+using WatchResponseBuilder = Task<http::Response> (*)(service::ServiceContext& services, http::Request& request,
                                                  service::Watch& watch);
 
 // Waits, and builds the response with `build_response`. A client that accepts events gets each config's latest release
 // or tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects,
 // the node stops, its session ends, or a proxy would end it. A release that was replaced before it could be sent is
 // skipped, so a slow client needs no queue.
-Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request,
-                                    Result<WatchParams> params, ResponseBuilder build_response);
+Task<http::Response> serve_watch(service::ServiceContext& services, http::Request& request,
+                                    Result<WatchParams> params, WatchResponseBuilder build_response);
 
 // Sets the header that lets a client resuming from an old revision detect that it may have missed deletions.
 void set_purged_revision_header(const service::ServiceContext& services, http::Response& response);

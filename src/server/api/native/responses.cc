@@ -37,7 +37,7 @@ class Digits {
 };
 
 // The headers that are equal for all configs of a format, as bytes, because reads are frequent.
-std::string_view format_header_lines(Format format) {
+std::string_view format_header_lines(ConfigFormat format) {
   static const auto kLines = [] {
     std::array<std::string, kFormatNames.size()> lines;
     for (const auto& [known_format, name] : kFormatNames) {
@@ -63,8 +63,8 @@ contract::PublishResponse to_publish_record(const service::PublishedConfig& publ
 
 }  // namespace
 
-ReplyHead make_publish_reply_head(const service::PublishResult& result) {
-  ReplyHead head{.status = result.rollout ? 202U : 0U, .replayed = result.replayed};
+ReplyMetadata make_publish_reply_metadata(const service::PublishResult& result) {
+  ReplyMetadata head{.status = result.rollout ? 202U : 0U, .is_idempotent_replay = result.replayed};
   std::string abandoned;
   for (const std::string& name : result.abandoned_rollouts)
     append_bounded_header_item(abandoned, name);
@@ -87,9 +87,9 @@ http::Response content_response(const http::Request& request, ReleasePtr release
       .add_header("X-Config-Release", Digits(release->number));
   if (not_modified) return response;
   response.add_header_lines(format_header_lines(release->format));
-  if (release->secret || release->is_revealed) response.add_header("X-Config-Secret", "true");
+  if (release->is_secret || release->is_revealed) response.add_header("X-Config-Secret", "true");
   if (!release->gray_name.empty()) response.add_header("X-Config-Gray", release->gray_name);
-  if (service::is_masked(*release)) {
+  if (service::is_content_masked(*release)) {
     response.add_header("X-Config-Masked", "true");
   } else {
     response.add_header("X-Config-Md5", release->md5);
@@ -99,43 +99,43 @@ http::Response content_response(const http::Request& request, ReleasePtr release
 }
 
 http::Response config_not_found_response(const http::Request& request, std::string_view address,
-                                         const ReleasePtr& release) {
-  if (!release) return http::Response::error(errors::ConfigNotFound{.key = address}, request.request_id);
+                                         const ReleasePtr& tombstone) {
+  if (!tombstone) return http::Response::error(errors::ConfigNotFound{.key = address}, request.request_id);
   http::Response response = http::Response::error(
-      errors::ConfigWasDeleted{.key = address, .revision = release->revision}, request.request_id);
-  response.add_header("X-Config-Revision", Digits(release->revision)).add_header("X-Config-Deleted", "true");
-  if (release->secret) response.add_header("X-Config-Secret", "true");
+      errors::ConfigWasDeleted{.key = address, .revision = tombstone->revision}, request.request_id);
+  response.add_header("X-Config-Revision", Digits(tombstone->revision)).add_header("X-Config-Deleted", "true");
+  if (tombstone->is_secret) response.add_header("X-Config-Secret", "true");
   return response;
 }
 
 Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result) {
-  Reply<contract::PublishResponse> reply{.body = {}, .head = make_publish_reply_head(result)};
+  Reply<contract::PublishResponse> reply{.body = {}, .metadata = make_publish_reply_metadata(result)};
   if (result.dry_run) return reply;
-  if (result.published.size() != 1 + result.gray_group_configs.size())
+  if (result.published.size() != 1 + result.other_gray_release_addresses.size())
     return fail(Code::internal,
                 "the log did not return the published configs: check that all nodes have the same version");
   reply.body = to_publish_record(result.published.front());
-  reply.body.emergency = result.emergency;
-  reply.body.grouped_configs = result.gray_group_configs;
+  reply.body.emergency = result.is_emergency;
+  reply.body.grouped_configs = result.other_gray_release_addresses;
   reply.body.rollout = result.rollout;
-  if (result.published.front().is_first_release) reply.head.status = 201;
+  if (result.published.front().is_first_release) reply.metadata.status = 201;
   return reply;
 }
 
 Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& result) {
   contract::CommitResponse committed{
-      .revision = result.revision, .published = {}, .emergency = result.emergency, .rollout = result.rollout};
+      .revision = result.revision, .published = {}, .emergency = result.is_emergency, .rollout = result.rollout};
   for (const service::PublishedConfig& published : result.published)
     committed.published.emplace_back(to_publish_record(published)).deleted = published.deleted;
-  return {.body = std::move(committed), .head = make_publish_reply_head(result)};
+  return {.body = std::move(committed), .metadata = make_publish_reply_metadata(result)};
 }
 
-void set_repeated_header(http::Response& response, bool replayed) {
+void set_idempotent_replay_header(http::Response& response, bool replayed) {
   if (replayed) response.add_header("X-Config-Repeated", "true");
 }
 
-std::uint64_t visible_content_bytes(const Release& release) {
-  return service::is_masked(release) ? 0 : release.content.size();
+std::uint64_t content_size_unless_masked(const Release& release) {
+  return service::is_content_masked(release) ? 0 : release.content.size();
 }
 
 contract::WatchEvent to_watch_event(const Release& release) {
@@ -143,10 +143,10 @@ contract::WatchEvent to_watch_event(const Release& release) {
           .revision = release.revision,
           .release_number = release.number,
           .format = release.format,
-          .secret = release.secret,
+          .secret = release.is_secret,
           .md5 = release.md5,
           .sha256 = release.sha256,
-          .size = visible_content_bytes(release),
+          .size = content_size_unless_masked(release),
           .deleted = release.deleted,
           .gray_name = release.gray_name};
 }

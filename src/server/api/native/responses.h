@@ -14,12 +14,12 @@ namespace cc::api::native {
 
 // Responds with the published content without copying it, or with 304 if If-None-Match matches.
 http::Response content_response(const http::Request& request, ReleasePtr release);
-// Responds with 404, including the revision if `release` is a tombstone. `release` may be null.
+// Responds with 404, including the revision if `tombstone` is a tombstone. `tombstone` may be null.
 http::Response config_not_found_response(const http::Request& request, std::string_view address,
-                                         const ReleasePtr& release);
+                                         const ReleasePtr& tombstone);
 
 // The status and the headers of a change of published configs.
-ReplyHead make_publish_reply_head(const service::PublishResult& result);
+ReplyMetadata make_publish_reply_metadata(const service::PublishResult& result);
 // Describes the single config that was published. The status is 201 if it is new, and 202 if it is rolling out. After a
 // dry run, the reply lists the gray releases that would hide it.
 Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result);
@@ -28,8 +28,8 @@ Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& 
 contract::WatchEvent to_watch_event(const Release& release);
 
 // Sets X-Config-Repeated if the result is that of an earlier request.
-void set_repeated_header(http::Response& response, bool replayed);
+void set_idempotent_replay_header(http::Response& response, bool replayed);
 
-std::uint64_t visible_content_bytes(const Release& release);  // size of the content; 0 if it is masked
+std::uint64_t content_size_unless_masked(const Release& release);  // size of the content; 0 if it is masked
 
 }  // namespace cc::api::native

@@ -17,10 +17,10 @@ Result<> read_query(const contract::OperationInfo& operation, const http::Reques
   known.reserve(parameters.size() + 3);
   for (const auto& field : parameters)
     known.push_back(field.field.name);
-  if ((operation.features & contract::kConsistency) != 0) known.insert(known.end(), {"consistency", "min_revision"});
-  if ((operation.features & contract::kDryRun) != 0) known.emplace_back("dry_run");
-  TRYV(validate_query(request, known));
-  if ((operation.features & contract::kDryRun) != 0) {
+  if ((operation.features & contract::kAcceptsConsistency) != 0) known.insert(known.end(), {"consistency", "min_revision"});
+  if ((operation.features & contract::kAcceptsDryRun) != 0) known.emplace_back("dry_run");
+  TRYV(validate_query_parameters(request, known));
+  if ((operation.features & contract::kAcceptsDryRun) != 0) {
     const contract::FieldDescriptor dry_run{.presence = contract::FieldDescriptor::Presence::omit_empty,
                                             .name = "dry_run",
                                             .codec = &contract::default_codec<bool>()};
@@ -43,31 +43,31 @@ const std::string& find_capture(const http::Request& request, std::string_view p
 }  // namespace
 
 Result<> decode_request(const contract::OperationInfo& operation, const http::Request& request, JsonLimits limits,
-                        void* out, service::RequestContext& ctx) {
+                        void* decoded_request, service::RequestContext& ctx) {
   const contract::RecordDescriptor& table = operation.request_descriptor();
-  TRYV(read_query(operation, request, out, ctx));
-  for (const auto& field : bind_fields(In::path, table, out))
+  TRYV(read_query(operation, request, decoded_request, ctx));
+  for (const auto& field : bind_fields(In::path, table, decoded_request))
     TRYV(decode_parameter(field, find_capture(request, operation.path, field.field.name)));
-  for (const auto& field : bind_fields(In::header, table, out)) {
+  for (const auto& field : bind_fields(In::header, table, decoded_request)) {
     const std::string_view value = request.header(field.field.name);
     TRYV(decode_parameter(field, value.empty() ? std::nullopt : std::optional<std::string>(value)));
   }
   if (has_json_body(operation)) {
     TRY(const json::object body, parse_json_body(request, limits));
-    TRYV(decode_members(table, body, out, contract::DecodeMode::strict));
+    TRYV(decode_members(table, body, decoded_request, contract::DecodeMode::strict));
   }
-  return run_validators(table, out);
+  return run_validators(table, decoded_request);
 }
 
 http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx,
-                               const void* body, const ReplyHead& head) {
-  const bool omit_body = ctx.dry_run && !head.send_body_on_dry_run && (operation.features & contract::kDryRun) != 0;
-  const unsigned status = omit_body ? 204 : head.status != 0 ? head.status : operation.responses.front().status;
+                               const void* body, const ReplyMetadata& metadata) {
+  const bool omit_body = ctx.dry_run && !metadata.send_body_on_dry_run && (operation.features & contract::kAcceptsDryRun) != 0;
+  const unsigned status = omit_body ? 204 : metadata.status != 0 ? metadata.status : operation.responses.front().status;
   http::Response response = status == 204 || status == 304 || operation.response_codec == nullptr
                                 ? http::Response(status)
                                 : json_response(status, operation.response_codec().encode(body));
-  set_repeated_header(response, head.replayed && !omit_body);
-  for (const auto& [name, value] : head.headers)
+  set_idempotent_replay_header(response, metadata.is_idempotent_replay && !omit_body);
+  for (const auto& [name, value] : metadata.headers)
     response.add_header(name, value);
   return response;
 }

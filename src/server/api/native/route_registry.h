@@ -16,9 +16,9 @@
 namespace cc::api::native {
 
 // The status and headers of a response.
-struct ReplyHead {
+struct ReplyMetadata {
   unsigned status = 0;  // 0 selects the operation's first declared status
-  bool replayed = false;  // sets X-Config-Repeated
+  bool is_idempotent_replay = false;  // sets X-Config-Repeated
   std::vector<std::pair<std::string_view, std::string>> headers{};
   bool send_body_on_dry_run = false;  // otherwise a dry run responds with 204
 };
@@ -26,28 +26,28 @@ struct ReplyHead {
 template <class Response>
 struct Reply {
   Response body;
-  ReplyHead head{};
+  ReplyMetadata metadata{};
 };
 
-// Builds the head from any result with `created` and `replayed` members. The status is 201 if it created something.
+// Builds the head from any result with `created` and `is_idempotent_replay` members. The status is 201 if it created something.
 template <class T>
-ReplyHead make_reply_head(const T& result) {
-  return {.status = result.created ? 201U : 0U, .replayed = result.replayed};
+ReplyMetadata make_reply_metadata(const T& result) {
+  return {.status = result.created ? 201U : 0U, .is_idempotent_replay = result.replayed};
 }
 
-// Decodes `request` into `out`, which must point to the operation's request type, and sets ctx.dry_run. Fails with
+// Decodes `request` into `decoded_request`, which must point to the operation's request type, and sets ctx.dry_run. Fails with
 // invalid_argument for unknown, repeated or invalid parameters and members, and with exhausted if the JSON body exceeds
 // `limits`.
 Result<> decode_request(const contract::OperationInfo& operation, const http::Request& request, JsonLimits limits,
-                        void* out, service::RequestContext& ctx);
+                        void* decoded_request, service::RequestContext& ctx);
 // Encodes `body`, which must point to the operation's response type. A dry run yields an empty 204 by default.
 http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx,
-                               const void* body, const ReplyHead& head);
+                               const void* body, const ReplyMetadata& metadata);
 
 struct RouteOptions {
   JsonLimits json_limits{};
   http::HandlerCost cost = http::HandlerCost::unbounded;
-  FingerprintSource fingerprint_source = FingerprintSource::request;
+  RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request;
   bool forward_to_voter = false;  // forward it even though it is not a write; see server/api/forwarding.h
 };
 
@@ -113,10 +113,10 @@ class RouteRegistry {
     } else if constexpr (std::same_as<T, Response>) {
       return encode_response(operation, ctx, &*result, {});
     } else if constexpr (std::same_as<T, Reply<Response>>) {
-      return encode_response(operation, ctx, &result->body, result->head);
+      return encode_response(operation, ctx, &result->body, result->metadata);
     } else {
       static_assert(std::same_as<T, service::PutResult<Response>>, "this is not the response of the operation");
-      return encode_response(operation, ctx, &result->item, make_reply_head(*result));
+      return encode_response(operation, ctx, &result->item, make_reply_metadata(*result));
     }
   }
 

@@ -9,8 +9,8 @@ namespace {
 // All threads have the same routes, so the key needs no more than a name.
 CachedBodySpec openapi_body(const std::vector<const contract::OperationInfo*>& operations) {
   return {.cache_key = service::ResponseCacheKey("openapi"),
-          .owner = identity::Owner(),
-          .estimated_bytes = service::kLargeResponseBytes,
+          .quota_owner = identity::QuotaOwner(),
+          .estimated_bytes = service::kLargeResponseThresholdBytes,
           .build_body = [&operations] { return json::serialize(contract::build_openapi_document(operations)); }};
 }
 
@@ -20,14 +20,14 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   RouteRegistry routes(router, services);
   add_config_routes(routes);
   add_transaction_routes(routes);
-  add_check_routes(routes);
+  add_config_check_routes(routes);
   add_compare_routes(routes);
   add_promote_routes(routes);
-  add_mapping_routes(routes);
-  add_merged_routes(routes);
+  add_name_mapping_routes(routes);
+  add_merged_config_routes(routes);
   add_snapshot_routes(routes);
   add_explain_routes(routes);
-  add_gray_routes(routes);
+  add_gray_release_routes(routes);
   add_rollout_routes(routes);
   add_schema_routes(routes);
   add_draft_routes(routes);
@@ -35,7 +35,7 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   add_release_routes(routes);
   add_revision_routes(routes);
   add_watch_routes(routes);
-  add_transfer_routes(routes);
+  add_import_export_routes(routes);
   add_instance_routes(routes);
   add_login_routes(routes);
   add_session_routes(routes);
@@ -45,7 +45,7 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   add_scope_routes(routes);
   add_audit_routes(routes);
   add_archive_routes(routes);
-  add_edge_routes(routes);
+  add_edge_copy_routes(routes);
   add_encryption_routes(routes);
   add_metrics_routes(routes);
   add_backup_routes(routes);

@@ -11,7 +11,7 @@
 #include "base/crypto/crypto.h"
 #include "net/http/message/request_response.h"
 #include "net/http/router.h"
-#include "server/api/guard_secrets.h"
+#include "server/api/secret_response_filter.h"
 #include "server/api/native/routes.h"
 #include "server/service/test_node.h"
 
@@ -73,7 +73,7 @@ class TestApi {
     const auto match = router_.match(*request);
     if (match.handler == nullptr) co_return http::Response(match.status);
     http::Response response = co_await (*match.handler)(*request);
-    if (http::needs_secret_guard(*request, response)) co_await guard_secrets(node.services(), *request, response);
+    if (http::needs_secret_response_filter(*request, response)) co_await filter_secret_response(node.services(), *request, response);
     co_return response;
   }
 

@@ -56,8 +56,8 @@ class ProxyProbe {
     for (const auto& header : request.all_headers())
       headers.emplace_back(to_ascii_lower(header.first));
     const bool knows_client =
-        request.has_proxy_header || (request.from_trusted_proxy && http::has_forwarded_header(request));
-    const bool is_client = request.has_proxy_header || request.remote_address != peer_ip(request);
+        request.uses_proxy_protocol || (request.from_trusted_proxy && http::has_forwarded_header(request));
+    const bool is_client = request.uses_proxy_protocol || request.remote_address != peer_ip(request);
     const auto period =
         parse_duration(request.query_param("checked").value_or("")).value_or(std::chrono::milliseconds(0));
     const auto checks = tracker_.checks_since(
@@ -74,12 +74,12 @@ class ProxyProbe {
         {"tls", http::is_https_request(request)},
         {"outer_url", http::resolve_external_url(request).to_string()},
         {"url_is_set", request.configured_external_url != nullptr},
-        {"alone", services_.cluster->is_single_node()},
-        {"checked_by_peer", checks.from_peer},
-        {"checked", checks.from_any_address},
+        {"alone", services_.raft_cluster->is_single_node()},
+        {"checked_by_peer", checks.seen_from_requester},
+        {"checked", checks.seen_from_any_address},
         {"max_body", options_.max_body_bytes},
-        {"max_wait_ms", options_.max_wait.count()},
-        {"stream_ms", std::min<std::chrono::milliseconds>(kStreamTime, options_.max_wait).count()},
+        {"max_wait_ms", options_.max_long_poll_wait.count()},
+        {"stream_ms", std::min<std::chrono::milliseconds>(kStreamTime, options_.max_long_poll_wait).count()},
         {"grpc_settings",
          options_.serves_nacos ? to_base64url(grpc::encode_server_settings(grpc::ServerLimits().max_streams)) : ""}};
   }
@@ -138,12 +138,12 @@ HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime sin
   RecentChecks checks;
   const MutexLock lock(mutex_);
   for (const auto& [address, last] : last_check_at_) {
-    if (last >= since) checks = {.from_peer = checks.from_peer || address == peer, .from_any_address = true};
+    if (last >= since) checks = {.seen_from_requester = checks.seen_from_requester || address == peer, .seen_from_any_address = true};
   }
   return checks;
 }
 
-void add_proxy_probe(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
+void add_proxy_probe_routes(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
                      const ProxyProbeOptions& options) {
   using http::Method;
   const auto probe = std::make_shared<const ProxyProbe>(services, tracker, options);

@@ -30,7 +30,7 @@ class HealthCheckTracker {
   void record(const http::Request& request, SteadyTime now);
   // Whether the request's peer, and whether anyone at all, has sent a health check in the period.
   struct RecentChecks {
-    bool from_peer = false, from_any_address = false;
+    bool seen_from_requester = false, seen_from_any_address = false;
   };
   RecentChecks checks_since(SteadyTime since, const http::Request& request) const;
 
@@ -42,12 +42,12 @@ class HealthCheckTracker {
 // The settings of the node that doctor needs.
 struct ProxyProbeOptions {
   std::uint64_t max_body_bytes = 0;
-  std::chrono::milliseconds max_wait{};
+  std::chrono::milliseconds max_long_poll_wait{};
   bool serves_nacos = false;
 };
 
 // `services` and `tracker` must outlive the router.
-void add_proxy_probe(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
+void add_proxy_probe_routes(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
                      const ProxyProbeOptions& options);
 
 }  // namespace cc::api::probe

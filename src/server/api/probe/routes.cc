@@ -13,15 +13,15 @@ namespace cc::api::probe {
 namespace {
 
 Result<std::string> authorized_probe_id(const service::ServiceContext& services, const http::Request& request) {
-  TRYV(service::authorize_probe(services, request.path_params[0], request.header(identity::kProbeSignatureHeader)));
+  TRYV(service::authorize_propagation_probe(services, request.path_params[0], request.header(identity::kProxyProbeSignatureHeader)));
   return request.path_params[0];
 }
 
 Task<Result<http::Response>> put_probe(service::ServiceContext& services, service::RequestContext ctx,
                                        http::Request& request) {
   CO_TRY(std::string id, authorized_probe_id(services, request));
-  CO_TRYV(native::validate_query_names(request, {}));
-  CO_TRYV(co_await service::write_probe(services, ctx, std::move(id)));
+  CO_TRYV(native::validate_query_parameter_names(request, {}));
+  CO_TRYV(co_await service::write_propagation_probe(services, ctx, std::move(id)));
   co_return http::Response(204);
 }
 
@@ -32,11 +32,11 @@ boost::json::object projection_json(const ProjectionStatus& status) {
 Task<Result<http::Response>> get_probe(service::ServiceContext& services, service::RequestContext ctx,
                                        http::Request& request) {
   CO_TRY(std::string id, authorized_probe_id(services, request));
-  CO_TRYV(native::validate_query_names(request, {"wait"}));
+  CO_TRYV(native::validate_query_parameter_names(request, {"wait"}));
   CO_TRY(const auto wait, native::parse_wait_duration(request.query_param("wait").value_or("0s")));
   const SteadyTime deadline =
       wait.count() > 0 ? request.start_long_poll(services.clock.now() + wait) : services.clock.now();
-  const service::ProbeResult reading = co_await service::read_probe(services, std::move(id), deadline);
+  const service::PropagationProbeResult reading = co_await service::await_propagation_probe(services, std::move(id), deadline);
   boost::json::object out{{"found", reading.found},
                           {"woken", reading.arrived_while_waiting},
                           {"revision", reading.revision},

@@ -11,8 +11,8 @@ namespace cc::api::spring {
 
 Task<Result<std::string>> resolve_label(service::ServiceContext& services, const service::RequestContext& ctx,
                                         const service::PropertySourcesRequest& request) {
-  const std::string cluster = services.mappings->resolve(MappingKind::spring_label, request.cluster);
-  if (co_await service::is_cluster_served(services, ctx, request.environment, request.applications, cluster))
+  const std::string cluster = services.mappings->resolve(NameMappingKind::spring_label, request.cluster);
+  if (co_await service::is_config_cluster_served(services, ctx, request.environment, request.applications, cluster))
     co_return cluster;
   co_return fail(Code::not_found,
                  fmt::format("No cluster {} in {}/{}. The label of a client names a cluster, unless it is mapped: "

@@ -11,7 +11,7 @@
 
 namespace cc::api::spring {
 
-service::PropertySourcesRequest make_sources_request(std::string_view environment, std::string_view applications,
+service::PropertySourcesRequest make_property_sources_request(std::string_view environment, std::string_view applications,
                                                      std::string_view profiles, std::string_view label) {
   service::PropertySourcesRequest request{.environment = std::string(environment),
                                           .applications = service::parse_name_list(applications),
@@ -27,13 +27,13 @@ bool has_merged_file_extension(std::string_view name) {
   return name.ends_with(".yml") || name.ends_with(".yaml") || name.ends_with(".properties") || name.ends_with(".json");
 }
 
-std::optional<MergedFileName> parse_merged_file_name(std::string_view name) {
+std::optional<MergedConfigFileName> parse_merged_file_name(std::string_view name) {
   if (!has_merged_file_extension(name)) return std::nullopt;
   const std::size_t point = name.rfind('.');
   const std::string_view format = name.substr(point + 1), stem = name.substr(0, point);
   const std::size_t dash = stem.rfind('-');
   if (dash == 0 || dash == std::string_view::npos || dash + 1 == stem.size()) return std::nullopt;
-  return MergedFileName{.application = stem.substr(0, dash), .profiles = stem.substr(dash + 1), .format = format};
+  return MergedConfigFileName{.application = stem.substr(0, dash), .profiles = stem.substr(dash + 1), .format = format};
 }
 
 Result<bool> should_resolve_placeholders(const http::Request& request) {

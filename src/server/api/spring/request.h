@@ -13,14 +13,14 @@
 namespace cc::api::spring {
 
 // `applications` and `profiles` are comma-separated lists. In `label`, clients encode '/' as "(_)".
-service::PropertySourcesRequest make_sources_request(std::string_view environment, std::string_view applications,
+service::PropertySourcesRequest make_property_sources_request(std::string_view environment, std::string_view applications,
                                                      std::string_view profiles, std::string_view label);
 
 // The parts of a name such as "shop-dev.yml", in which the last '-' separates the application from the profiles.
-struct MergedFileName {
+struct MergedConfigFileName {
   std::string_view application, profiles, format;
 };
-std::optional<MergedFileName> parse_merged_file_name(std::string_view name);
+std::optional<MergedConfigFileName> parse_merged_file_name(std::string_view name);
 
 // Whether the name ends like that of a merged file.
 bool has_merged_file_extension(std::string_view name);

@@ -9,7 +9,7 @@ namespace {
 using testing::ElementsAre;
 
 TEST(SpringRequest, ParsesListsOfNames) {
-  const auto request = make_sources_request("prod", "shop, other,", "dev,b", "feature(_)x");
+  const auto request = make_property_sources_request("prod", "shop, other,", "dev,b", "feature(_)x");
   EXPECT_THAT(request.applications, ElementsAre("shop", "other"));
   EXPECT_THAT(request.profiles, ElementsAre("dev", "b"));
   EXPECT_EQ(request.cluster, "feature/x");

@@ -35,9 +35,9 @@ constexpr std::string_view kPlainJson = "application/json";
 constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
 
 // Must be called before admit_client().
-service::RequestedNames names_with_label(const PropertySourcesRequest& query) {
+service::RequestedScopeNames names_with_label(const PropertySourcesRequest& query) {
   if (query.cluster.empty()) return {};
-  return {.label = query.cluster, .applications = fmt::to_string(fmt::join(query.applications, ","))};
+  return {.spring_label = query.cluster, .spring_applications = fmt::to_string(fmt::join(query.applications, ","))};
 }
 
 // Replaces the label in `query` by its cluster.
@@ -45,7 +45,7 @@ Task<Result<service::RequestContext>> admit_client(service::ServiceContext& serv
                                                    PropertySourcesRequest& query) {
   const std::string authorization = extract_authorization(request);
   CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
-  CO_TRYV(service::authorize_sources(services, ctx, query));
+  CO_TRYV(service::authorize_property_sources(services, ctx, query));
   service::assign_instance_application(ctx.instance, *ctx.caller, query.applications.front());
   if (query.cluster.contains(',')) {
     co_return fail(Code::invalid_argument,
@@ -66,7 +66,7 @@ void append_source(std::string& list, std::string_view name, std::span<const Pro
   const auto text = [](std::string_view raw) { return json::serialize(json::string_view(raw)); };
   list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", text(name));
   bool first = true;
-  for (const auto& [key, value, type] : service::merge_sources(documents)) {
+  for (const auto& [key, value, type] : service::merge_property_sources(documents)) {
     if (!std::exchange(first, false)) list += ',';
     list.append(text(key)).append(":");
     list += type == FlatValueType::number || type == FlatValueType::boolean ? value : text(value);
@@ -80,12 +80,12 @@ void append_source(std::string& list, std::string_view name, std::span<const Pro
 //
 // Documents for some profiles, and those that follow them, are sources of their own: a client asks once without and
 // once with its profiles, and of two sources with the same name it uses only one.
-std::string sources_json(const service::SelectedSources& found) {
+std::string sources_json(const service::ResolvedPropertySources& found) {
   const std::span<const PropertySource> sources = found.sources;
   std::string list;
   std::size_t next = 0;
-  for (const ConfigPrecedence& config : found.config_ranks) {
-    std::size_t first = config.document_end_index;
+  for (const SearchedConfig& config : found.config_precedences) {
+    std::size_t first = config.cumulative_document_count;
     while (first > next && sources[first - 1].config->release->address_text == config.address &&
            !is_conditional(sources[first - 1]))
       --first;
@@ -95,14 +95,14 @@ std::string sources_json(const service::SelectedSources& found) {
       append_source(list, fmt::format("{} (document #{})", source.config->release->address_text, number),
                     sources.subspan(next, 1));
     }
-    append_source(list, config.address, sources.subspan(first, config.document_end_index - first));
-    next = config.document_end_index;
+    append_source(list, config.address, sources.subspan(first, config.cumulative_document_count - first));
+    next = config.cumulative_document_count;
   }
   return "[" + list + "]";
 }
 
 std::string environment_json(std::string_view applications, std::string_view profiles, std::string_view label,
-                             const service::SelectedSources& found) {
+                             const service::ResolvedPropertySources& found) {
   const auto text_or_null = [](std::string_view text) { return text.empty() ? json::value() : json::value(text); };
   const Revision revision = service::max_source_revision(found.sources);
   std::string text =
@@ -119,19 +119,19 @@ Task<Result<http::Response>> read_environment(service::ServiceContext& services,
                                               PropertySourcesRequest query) {
   const std::string &applications = request.path_params.at(1), &profiles = request.path_params.at(2);
   const std::string label = query.cluster;
-  const service::RequestedNames names = names_with_label(query);
+  const service::RequestedScopeNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background())
+  if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
     co_return http::Response();
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring environment"),
-                      .owner = ctx.owner(),
+                      .quota_owner = ctx.quota_owner(),
                       .estimated_bytes = service::estimate_merge_bytes(*found, false),
                       .build_body = [&] { return environment_json(applications, profiles, label, *found); }};
-  body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).add_sources(found->cache_key);
+  body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).append_key(found->cache_key);
   http::Response response(200);
   response.add_header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
@@ -149,7 +149,7 @@ void infer_resolved_types(FlatKeyValues& resolved, const FlatKeyValues& unresolv
 }
 
 Result<std::string> render_merged_file(const PropertySources& sources, std::string_view format, bool resolve) {
-  FlatKeyValues keys = service::merge_sources(sources);
+  FlatKeyValues keys = service::merge_property_sources(sources);
   if (resolve) {
     TRY(FlatKeyValues resolved, resolve_placeholders(keys));
     if (format != "json") infer_resolved_types(resolved, keys);
@@ -161,20 +161,20 @@ Result<std::string> render_merged_file(const PropertySources& sources, std::stri
 
 Task<Result<http::Response>> read_merged(service::ServiceContext& services, http::Request& request,
                                          PropertySourcesRequest query, std::string_view format) {
-  const service::RequestedNames names = names_with_label(query);
+  const service::RequestedScopeNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background())
+  if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
     co_return http::Response();
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring merged"),
-                      .owner = ctx.owner(),
+                      .quota_owner = ctx.quota_owner(),
                       .estimated_bytes = service::estimate_merge_bytes(*found, resolve),
                       .build_body = [&] { return render_merged_file(found->sources, format, resolve); }};
-  body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").add_sources(found->cache_key);
+  body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").append_key(found->cache_key);
   http::Response response = format == "json" ? http::Response::json(200, {}) : http::Response::text(200, {});
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
 }
@@ -191,7 +191,7 @@ ReleasePtr find_file(const service::ServiceContext& services, const service::Req
                                 candidate_file_names(name, query.profiles), ctx.instance);
   };
   std::vector<std::string> applications = query.applications;
-  const std::string& shared = services.user_directory->policy().shared_application;
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
   if (!shared.empty() && ctx.caller->has_permission(Permission::read, query.environment, shared))
     applications.push_back(shared);
   for (const std::string& application : applications) {
@@ -214,9 +214,9 @@ ReleasePtr find_file(const service::ServiceContext& services, const service::Req
 
 Task<Result<http::Response>> read_file(service::ServiceContext& services, http::Request& request,
                                        PropertySourcesRequest query, std::string_view file) {
-  const service::RequestedNames names = names_with_label(query);
+  const service::RequestedScopeNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background())
+  if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
     co_return http::Response();
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
   ReleasePtr release = find_file(services, ctx, query, file);
@@ -226,20 +226,20 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
     co_return fail(Code::not_found,
                    fmt::format("No config {} in {}/{}", file, query.environment, query.applications.front()));
   }
-  CO_TRY(release, service::reveal_or_deny(services, ctx, std::move(release)));
+  CO_TRY(release, service::reveal_secrets_or_deny(services, ctx, std::move(release)));
   services.read_counts->add(query.environment);
-  record_instance_read(services, request, ctx, *release, kProtocol.name, ReadKind::infer_from_header, names);
+  record_instance_read(services, request, ctx, *release, kProtocol.name, ConditionalReadMode::infer_from_header, names);
   const std::string& content = service::reveal_content(ctx, *release);
   if (!resolve || request.header("Accept").starts_with("application/octet-stream") || !content.contains("${"))
     co_return raw_content_response(release);
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, query));
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CachedBodySpec body{
       .cache_key = service::ResponseCacheKey("spring file"),
-      .owner = ctx.owner(),
-      .estimated_bytes = service::kLargeResponseBytes,
-      .build_body = [&] { return resolve_text_placeholders(content, service::merge_sources(found->sources)); }};
-  body.cache_key.add_source(release.get()).add_sources(found->cache_key);
+      .quota_owner = ctx.quota_owner(),
+      .estimated_bytes = service::kLargeResponseThresholdBytes,
+      .build_body = [&] { return resolve_text_placeholders(content, service::merge_property_sources(found->sources)); }};
+  body.cache_key.add_release(release.get()).append_key(found->cache_key);
   co_return co_await make_cached_response(services, request, make_empty_content_response(release->format),
                                           std::move(body));
 }
@@ -250,17 +250,17 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
   const std::vector<std::string>& path = request.path_params;  // the environment, and one to four more segments
   const std::string& environment = path.at(0);
   if (path.size() == 5) {
-    const PropertySourcesRequest query = make_sources_request(environment, path[1], path[2], path[3]);
+    const PropertySourcesRequest query = make_property_sources_request(environment, path[1], path[2], path[3]);
     co_return co_await read_file(services, request, query, path[4]);
   }
   if (path.size() == 4 && request.query_param("useDefaultLabel")) {
-    const PropertySourcesRequest query = make_sources_request(environment, path[1], path[2], {});
+    const PropertySourcesRequest query = make_property_sources_request(environment, path[1], path[2], {});
     co_return co_await read_file(services, request, query, path[3]);
   }
   if (path.size() < 4) {
     if (const auto file = parse_merged_file_name(path.back())) {
       const std::string_view label = path.size() == 3 ? std::string_view(path[1]) : std::string_view();
-      const PropertySourcesRequest query = make_sources_request(environment, file->application, file->profiles, label);
+      const PropertySourcesRequest query = make_property_sources_request(environment, file->application, file->profiles, label);
       co_return co_await read_merged(services, request, query, file->format);
     }
   }
@@ -269,14 +269,14 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
                    fmt::format("{} has no profile. Use a path such as /shop/default or /shop-dev.yml", path.back()));
   }
   const std::string_view label = path.size() == 4 ? std::string_view(path[3]) : std::string_view();
-  const PropertySourcesRequest query = make_sources_request(environment, path[1], path[2], label);
+  const PropertySourcesRequest query = make_property_sources_request(environment, path[1], path[2], label);
   co_return co_await read_environment(services, request, query);
 }
 
 Task<http::Response> handle_request(service::ServiceContext& services, http::Request& request) {
   auto response = co_await read_path(services, request);
   if (!response) response = spring_error_response(services, response.error(), request);
-  mark_if_stale(services, *response);
+  mark_response_if_stale(services, *response);
   co_return *std::move(response);
 }
 

@@ -19,7 +19,7 @@ std::string compute_state_signature(std::string_view text, std::string_view secr
 }  // namespace
 
 LoginState make_login_state(std::string return_path, Timestamp now) {
-  return {.state = to_base64url(random_bytes(16)),
+  return {.oauth_state = to_base64url(random_bytes(16)),
           .nonce = to_base64url(random_bytes(16)),
           .code_verifier = to_base64url(random_bytes(32)),
           .return_path = std::move(return_path),
@@ -28,7 +28,7 @@ LoginState make_login_state(std::string return_path, Timestamp now) {
 
 std::string sign_login_state(const LoginState& state, std::string_view secret) {
   const std::string text = to_base64url(boost::json::serialize(
-      boost::json::array{state.state, state.nonce, state.code_verifier, state.return_path,
+      boost::json::array{state.oauth_state, state.nonce, state.code_verifier, state.return_path,
                          state.expires_at.time_since_epoch().count(), state.cli_challenge, state.cli_port}));
   return text + "." + compute_state_signature(text, secret);
 }
@@ -42,7 +42,7 @@ std::optional<LoginState> verify_login_state(std::string_view signed_state, std:
   // This installation has signed it, so the format is known.
   const boost::json::array parts = boost::json::parse(from_base64url(content).value_or("[]")).as_array();
   const auto part = [&](std::size_t index) { return std::string(parts.at(index).as_string()); };
-  LoginState state{.state = part(0),
+  LoginState state{.oauth_state = part(0),
                    .nonce = part(1),
                    .code_verifier = part(2),
                    .return_path = part(3),

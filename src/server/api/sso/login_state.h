@@ -15,7 +15,7 @@ namespace cc::api::sso {
 constexpr std::chrono::minutes kLoginTimeout{10};  // maximum time for the login at the provider
 
 struct LoginState {
-  std::string state, nonce, code_verifier;  // random; the verifier is that of PKCE (RFC 7636)
+  std::string oauth_state, nonce, code_verifier;  // random; the verifier is that of PKCE (RFC 7636)
   std::string return_path;                  // the console page to open after the login
   Timestamp expires_at{};
   std::string cli_challenge{};  // empty for a console login; see server/identity/login_code.h

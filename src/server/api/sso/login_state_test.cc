@@ -20,7 +20,7 @@ TEST(LoginState, RoundTrips) {
   EXPECT_EQ(back->code_verifier, state.code_verifier);
   EXPECT_EQ(back->cli_challenge, state.cli_challenge);
   EXPECT_EQ(back->cli_port, state.cli_port);
-  EXPECT_NE(make_login_state("", kNow).state, state.state);
+  EXPECT_NE(make_login_state("", kNow).oauth_state, state.oauth_state);
 }
 
 TEST(LoginState, RejectsExpiredAndForeignStates) {

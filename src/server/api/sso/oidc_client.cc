@@ -104,7 +104,7 @@ Result<std::string> OidcClient::get_jwks(bool force_refresh) {
   return jwks_;
 }
 
-Result<std::string> OidcClient::authorization_endpoint() {
+Result<std::string> OidcClient::discover_authorization_endpoint() {
   TRY(ProviderMetadata metadata, get_metadata());
   return std::move(metadata.authorization_endpoint);
 }

@@ -30,7 +30,7 @@ class OidcClient {
   OidcClient(OidcOptions options, const Clock& clock);
 
   // The address of the login page for browsers, without a query.
-  Result<std::string> authorization_endpoint();
+  Result<std::string> discover_authorization_endpoint();
   // The claims of the user who has logged in: from the ID token, completed by the provider's UserInfo.
   Result<boost::json::object> exchange_code(const CodeExchangeRequest& exchange);
 

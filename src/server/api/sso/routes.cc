@@ -71,9 +71,9 @@ http::Response redirect_to_cli(const LoginState& state, std::string_view name, s
   return redirect(fmt::format("http://127.0.0.1:{}{}?{}={}", state.cli_port, identity::kLoginCodePath, name, value));
 }
 
-std::string render_paragraph(const ErrorValue& phrase, const http::Request& request) {
+std::string render_paragraph(const MessageArg& phrase, const http::Request& request) {
   const bool chinese = request.header("Accept-Language").starts_with("zh");
-  return fmt::format("<p>{}</p>", format_message(phrase, chinese ? ErrorLanguage::chinese : ErrorLanguage::english));
+  return fmt::format("<p>{}</p>", format_message(phrase, chinese ? MessageLanguage::chinese : MessageLanguage::english));
 }
 
 // Not a page of the console, which may be left out of the build. `html` must contain no text of the request.
@@ -127,12 +127,12 @@ std::string callback_url(const SsoRefs& sign_on, const http::Request& request) {
 }
 
 Result<LoginState> parse_login_request(const http::Request& request, Timestamp now) {
-  TRYV(native::validate_query_names(request, {"return", "port", "challenge"}));
+  TRYV(native::validate_query_parameter_names(request, {"return", "port", "challenge"}));
   LoginState state = make_login_state(sanitize_return_path(request.query_param("return").value_or("")), now);
   const auto challenge = request.query_param("challenge"), port = request.query_param("port");
   if (!challenge && !port) return state;
   const std::uint64_t number = port ? parse_uint(*port, "port").value_or(0) : 0;
-  if (!challenge || !identity::is_code_challenge(*challenge) || (port && (number < 1024 || number > 65535)))
+  if (!challenge || !identity::is_valid_pkce_challenge(*challenge) || (port && (number < 1024 || number > 65535)))
     return fail(errors::LoginChallengeInvalid{});
   state.cli_challenge = *challenge;
   state.cli_port = static_cast<std::uint16_t>(number);
@@ -149,19 +149,19 @@ Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::Servi
                                           service::RequestContext ctx, http::Request& request) {
   CO_TRY(const LoginState state, parse_login_request(request, services.clock.wall_time()));
   const auto endpoint = co_await service::run_on_worker(services, ctx, service::WorkKind::sso, [&](const Deadline&) {
-    return sign_on.provider.authorization_endpoint();
+    return sign_on.provider.discover_authorization_endpoint();
   });
   if (!endpoint) co_return reject_login(services, ctx, request, state, endpoint.error());
   http::Response response = redirect(
       fmt::format("{}{}response_type=code&client_id={}&redirect_uri={}&scope={}&state={}&nonce={}&code_challenge={}"
                   "&code_challenge_method=S256{}",
                   *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(sign_on.provider.options().client_id),
-                  percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.state,
-                  state.nonce, identity::compute_code_challenge(state.code_verifier), acr_parameter(sign_on.options)));
+                  percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.oauth_state,
+                  state.nonce, identity::compute_pkce_challenge(state.code_verifier), acr_parameter(sign_on.options)));
   // Lax: the provider redirects the browser from another site.
   response.add_header(
       "Set-Cookie",
-      fmt::format("{}={}; Path={}; Max-Age={}; HttpOnly; SameSite=Lax{}", state_cookie_name(state.state),
+      fmt::format("{}={}; Path={}; Max-Age={}; HttpOnly; SameSite=Lax{}", state_cookie_name(state.oauth_state),
                   sign_login_state(state, services.jwt_secret), external_path(request, "/v1/sso/"),
                   std::chrono::seconds(kLoginTimeout).count(), http::is_https_request(request) ? "; Secure" : ""));
   co_return response;
@@ -181,15 +181,15 @@ Result<service::SsoIdentity> extract_identity(const json::object& claims, const 
   if (needs_groups) TRYV(identity::check_groups_claim(claims, sign_on.options.groups_claim));
   service::SsoIdentity person{.issuer = sign_on.provider.options().issuer,
                               .subject = first_text(claims, "sub"),
-                              .name = first_text(claims, sign_on.options.user_claim),
+                              .username = first_text(claims, sign_on.options.user_claim),
                               .display_name = first_text(claims, "name"),
                               .groups = identity::get_claim_strings(claims, sign_on.options.groups_claim)};
   // Not an error: some providers leave the claim out for a user without groups.
   if (needs_groups && identity::find_claim(claims, sign_on.options.groups_claim) == nullptr) {
     Logger("sso").warn("the provider returns no groups for a user; check the setting sso.groups_claim",
-                       {{"user", person.name}, {"claim", sign_on.options.groups_claim}});
+                       {{"user", person.username}, {"claim", sign_on.options.groups_claim}});
   }
-  if (!person.name.empty()) return person;
+  if (!person.username.empty()) return person;
   return fail(errors::UserClaimMissing{.claim = sign_on.options.user_claim});
 }
 
@@ -234,7 +234,7 @@ Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::Se
   auto state = verify_login_state(cookie, services.jwt_secret, services.clock.wall_time());
   if (!state && !services.previous_jwt_secret.empty())
     state = verify_login_state(cookie, services.previous_jwt_secret, services.clock.wall_time());
-  if (!state || state->state != state_parameter) co_return redirect_with_error(request, "expired");
+  if (!state || state->oauth_state != state_parameter) co_return redirect_with_error(request, "expired");
   auto response = co_await complete_sign_on(sign_on, services, ctx, request, *state);
   if (!response) co_return reject_login(services, ctx, request, *state, response.error());
   response->add_header("Set-Cookie", fmt::format("{}=; Path={}; Max-Age=0", name, external_path(request, "/v1/sso/")));
@@ -244,11 +244,11 @@ Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::Se
 // Responds like POST /v1/login.
 Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services, service::RequestContext ctx,
                                                http::Request& request) {
-  CO_TRYV(native::validate_query_names(request, {}));
+  CO_TRYV(native::validate_query_parameter_names(request, {}));
   CO_TRY(const json::object body, native::parse_json_body(request));
   CO_TRY(const contract::LoginResponse login,
          co_await service::log_in_with_code(services, ctx, first_text(body, "code"), first_text(body, "verifier")));
-  const native::ReplyHead head{.headers = {{"Cache-Control", "no-store"}}};
+  const native::ReplyMetadata head{.headers = {{"Cache-Control", "no-store"}}};
   co_return native::encode_response(contract::kLogIn, ctx, &login, head);
 }
 

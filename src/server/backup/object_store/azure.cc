@@ -43,7 +43,7 @@ class AzureStorage final : public Storage {
   }
 
   std::string location(const std::string& name) const override {
-    return fmt::format("azure://{}/{}/{}{}", options_.account.name, options_.container.name, options_.container.prefix,
+    return fmt::format("azure://{}/{}/{}{}", options_.account.name, options_.container.name, options_.container.key_prefix,
                        name);
   }
 
@@ -52,7 +52,7 @@ class AzureStorage final : public Storage {
     std::string next;
     do {
       Query query{
-          {"restype", "container"}, {"comp", "list"}, {"prefix", options_.container.prefix}, {"delimiter", "/"}};
+          {"restype", "container"}, {"comp", "list"}, {"prefix", options_.container.key_prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("marker", next);
       TRY(const HttpResponse response, send({.query = std::move(query)}));
       if (!response.is_success()) return http_response_error(response, errors::StoreListing{.location = location("")});
@@ -103,7 +103,7 @@ class AzureStorage final : public Storage {
   Result<> remove_stale_uploads() override { return {}; }  // the store deletes unfinished uploads itself
 
  private:
-  std::string object_key(const std::string& name) const { return options_.container.prefix + name; }
+  std::string object_key(const std::string& name) const { return options_.container.key_prefix + name; }
 
   Result<HttpRequest> make_authorized_request(const AzureOperation& operation) {
     const AzureAccount& account = options_.account;

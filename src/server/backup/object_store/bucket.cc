@@ -28,12 +28,12 @@ Result<BucketPath> parse_bucket_path(std::string_view text) {
   while (prefix.ends_with('/'))
     prefix.pop_back();
   if (!prefix.empty()) prefix += '/';
-  return BucketPath{.name = std::string(name), .prefix = std::move(prefix)};
+  return BucketPath{.name = std::string(name), .key_prefix = std::move(prefix)};
 }
 
 std::string_view strip_bucket_prefix(const BucketPath& bucket, std::string_view object_key) {
-  if (!object_key.starts_with(bucket.prefix)) return {};
-  object_key.remove_prefix(bucket.prefix.size());
+  if (!object_key.starts_with(bucket.key_prefix)) return {};
+  object_key.remove_prefix(bucket.key_prefix.size());
   return object_key.contains('/') ? std::string_view() : object_key;
 }
 

@@ -19,7 +19,7 @@ Result<Endpoint> parse_endpoint(std::string_view url);
 
 struct BucketPath {
   std::string name;
-  std::string prefix;  // "" or "some/prefix/"
+  std::string key_prefix;  // "" or "some/prefix/"
 };
 // Parses "bucket" or "bucket/some/prefix".
 Result<BucketPath> parse_bucket_path(std::string_view text);

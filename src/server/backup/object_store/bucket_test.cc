@@ -16,15 +16,15 @@ TEST(Endpoint, ParsesAHostWithOrWithoutAPath) {
 }
 
 TEST(Bucket, EndsItsPrefixWithASlash) {
-  EXPECT_EQ(parse_bucket_path("backups").value().prefix, "");
-  EXPECT_EQ(parse_bucket_path("backups/").value().prefix, "");
-  EXPECT_EQ(parse_bucket_path("backups/of/shop").value().prefix, "of/shop/");
+  EXPECT_EQ(parse_bucket_path("backups").value().key_prefix, "");
+  EXPECT_EQ(parse_bucket_path("backups/").value().key_prefix, "");
+  EXPECT_EQ(parse_bucket_path("backups/of/shop").value().key_prefix, "of/shop/");
   EXPECT_FALSE(parse_bucket_path(""));
   EXPECT_FALSE(parse_bucket_path("/backups"));
 }
 
 TEST(Bucket, ListsObjectsDirectlyBelowThePrefix) {
-  const BucketPath bucket{.name = "backups", .prefix = "shop/"};
+  const BucketPath bucket{.name = "backups", .key_prefix = "shop/"};
   EXPECT_EQ(strip_bucket_prefix(bucket, "shop/one"), "one");
   EXPECT_EQ(strip_bucket_prefix(bucket, "shop/older/one"), "");
   EXPECT_EQ(strip_bucket_prefix(bucket, "shopping/one"), "");

@@ -47,14 +47,14 @@ class GcsStorage final : public Storage {
   }
 
   std::string location(const std::string& name) const override {
-    return fmt::format("gs://{}/{}{}", options_.bucket.name, options_.bucket.prefix, name);
+    return fmt::format("gs://{}/{}{}", options_.bucket.name, options_.bucket.key_prefix, name);
   }
 
   Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::string next;
     do {
-      Query query{{"prefix", options_.bucket.prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
+      Query query{{"prefix", options_.bucket.key_prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
       if (!next.empty()) query.emplace_back("pageToken", next);
       TRY(const HttpResponse response, send({.path = objects_path("/storage/v1"), .query = std::move(query)}));
       if (!response.is_success()) return http_response_error(response, errors::StoreListing{.location = location("")});
@@ -121,7 +121,7 @@ class GcsStorage final : public Storage {
   Result<> remove_stale_uploads() override { return {}; }  // the store deletes unfinished uploads itself
 
  private:
-  std::string object_key(const std::string& name) const { return options_.bucket.prefix + name; }
+  std::string object_key(const std::string& name) const { return options_.bucket.key_prefix + name; }
   std::string objects_path(std::string_view api) const {
     return fmt::format("{}/b/{}/o", api, percent_encode(options_.bucket.name));
   }

@@ -50,7 +50,7 @@ std::unexpected<Error> transport_error(const curl::TransferResult& transfer, con
 void wait_before_retry(const curl::TransferResult& transfer, Backoff& backoff, const std::stop_token& stop) {
   if (transfer.failure == curl::TransferFailure::none)
     interruptible_sleep(std::min(transfer.response.retry_after(), kMaxRetryDelay), stop);
-  backoff.wait(stop);
+  backoff.sleep(stop);
 }
 
 std::string parse_xml_error_message(const std::string& body) {
@@ -133,7 +133,7 @@ Result<HttpResponse> HttpClient::get_range(const std::function<Result<HttpReques
   }
 }
 
-std::unexpected<Error> http_response_error(const HttpResponse& response, const ErrorValue& subject) {
+std::unexpected<Error> http_response_error(const HttpResponse& response, const MessageArg& failed_operation) {
   constexpr std::size_t kMaxMessageBytes = 300;
   std::string message = parse_xml_error_message(response.body);
   if (message.empty()) message = parse_json_error_message(response.body);
@@ -141,10 +141,10 @@ std::unexpected<Error> http_response_error(const HttpResponse& response, const E
   const Code code = response.status == 404                             ? Code::not_found
                     : response.status == 401 || response.status == 403 ? Code::permission_denied
                                                                        : Code::unavailable;
-  if (message.empty()) return fail(code, errors::StoreRefused{.what = subject, .status = response.status});
+  if (message.empty()) return fail(code, errors::StoreRefused{.what = failed_operation, .status = response.status});
   return fail(code,
               errors::StoreRefusedWithText{
-                  .what = subject, .status = response.status, .text = escape_unprintable(message, kMaxMessageBytes)});
+                  .what = failed_operation, .status = response.status, .text = escape_unprintable(message, kMaxMessageBytes)});
 }
 
 }  // namespace cc::backup

@@ -86,14 +86,14 @@ class S3Storage final : public Storage {
   }
 
   std::string location(const std::string& name) const override {
-    return fmt::format("{}://{}/{}{}", options_.display_scheme, options_.bucket.name, options_.bucket.prefix, name);
+    return fmt::format("{}://{}/{}{}", options_.display_scheme, options_.bucket.name, options_.bucket.key_prefix, name);
   }
 
   Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::string next;
     do {
-      Query query{{"list-type", "2"}, {"prefix", options_.bucket.prefix}, {"delimiter", "/"}};
+      Query query{{"list-type", "2"}, {"prefix", options_.bucket.key_prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("continuation-token", next);
       TRY(const HttpResponse response, send({.query = std::move(query)}));
       if (!response.is_success()) return s3_error(response, errors::StoreListing{.location = location("")});
@@ -141,7 +141,7 @@ class S3Storage final : public Storage {
   }
 
   Result<> remove_stale_uploads() override {
-    TRY(const HttpResponse response, send({.query = {{"uploads", ""}, {"prefix", options_.bucket.prefix}}}));
+    TRY(const HttpResponse response, send({.query = {{"uploads", ""}, {"prefix", options_.bucket.key_prefix}}}));
     // rclone responds with NoSuchUpload until the bucket has had one.
     if (response.status == 501 || (response.status == 404 && response.body.contains("NoSuchUpload"))) return {};
     if (!response.is_success()) return s3_error(response, errors::StoreUploadListing{.location = location("")});
@@ -158,7 +158,7 @@ class S3Storage final : public Storage {
   }
 
  private:
-  std::string object_key(const std::string& name) const { return options_.bucket.prefix + name; }
+  std::string object_key(const std::string& name) const { return options_.bucket.key_prefix + name; }
 
   Result<S3SigningKey> current_key() {
     if (!pod_credentials_) return options_.signing_key;
@@ -290,7 +290,7 @@ class S3Storage final : public Storage {
   }
   std::unexpected<Error> not_s3_error() const { return fail(errors::StoreNotS3{.url = options_.endpoint.url()}); }
 
-  std::unexpected<Error> s3_error(const HttpResponse& response, const ErrorValue& subject) const {
+  std::unexpected<Error> s3_error(const HttpResponse& response, const MessageArg& subject) const {
     auto error = http_response_error(response, subject);
     const std::string_view region = response.header("x-amz-bucket-region");
     if (region.empty() || region == options_.signing_key.region) return error;

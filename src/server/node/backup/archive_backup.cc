@@ -48,8 +48,8 @@ Result<backup::ArchiveSummary> read_history_reference(const Settings& settings, 
   backup::ArchiveSummary out = make_history_reference(settings);
   TRY(const auto local, state::ChangeFeed(copy).read_head({}));
   const auto extent = archive::read_archive_info(make_archive_options(settings), clock);
-  out.error = extent ? archive_mismatch_reason(local.cluster_id, *extent) : extent.error().message;
-  if (out.error.empty()) set_history_position(out, *extent);
+  out.position_read_error = extent ? archive_mismatch_reason(local.cluster_id, *extent) : extent.error().message;
+  if (out.position_read_error.empty()) set_history_position(out, *extent);
   return out;
 }
 
@@ -127,11 +127,11 @@ Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings
   return backup::CreateBackupOptions{.state_file = state_file,
                                      .scratch_dir = settings.temp_dir,
                                      .node_id = settings.raft.node_id,
-                                     .dump_archive = std::move(history),
+                                     .write_archive_dump = std::move(history),
                                      .stop = stop};
 }
 
-Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file,
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::StorageFileRef& file,
                                        std::string_view encryption_key, const Path& scratch_dir, const Clock& clock,
                                        const backup::ProgressCallback& on_progress, const std::stop_token& stop) {
   const auto restore = [&](const backup::Manifest& manifest, const Path& dump) -> Result<> {
@@ -181,12 +181,12 @@ Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, cons
   kBackupLog.info("restored the history into the archive", {{"server", result.info.primary_endpoint},
                                                             {"revision", result.info.revision},
                                                             {"set_aside", result.previous_archive.name}});
-  return HistoryRestoreResult{.location = format_archive_location(result.info, settings),
+  return HistoryRestoreResult{.archive_location = format_archive_location(result.info, settings),
                               .revision = result.info.revision,
-                              .previous_history = result.previous_archive};
+                              .previous_archive = result.previous_archive};
 }
 
-Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file,
+Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::StorageFileRef& file,
                                              bool replace_existing, const Clock& clock,
                                              const backup::ProgressCallback& on_progress) {
   TRY(const std::string key, find_backup_encryption_key(settings, file));

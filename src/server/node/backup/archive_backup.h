@@ -27,7 +27,7 @@ Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings
 
 // Calls backup::verify_backup() with VerifyLevel::rows. If the backup includes the history, that is restored into
 // temporary tables, so verification needs the configured database.
-Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file,
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::StorageFileRef& file,
                                        std::string_view encryption_key, const Path& scratch_dir, const Clock& clock,
                                        const backup::ProgressCallback& on_progress = {},
                                        const std::stop_token& stop = {});
@@ -43,9 +43,9 @@ struct ArchiveInfo {
 ArchiveInfo inspect_archive(const Settings& settings, const std::string& cluster_id, const Clock& clock);
 
 struct HistoryRestoreResult {
-  std::string location;
+  std::string archive_location;
   Revision revision = 0;
-  archive::RenamedArchive previous_history;
+  archive::RenamedArchive previous_archive;
 };
 // Runs the checks that restore_history_dump() and restore_history() make before they change anything.
 Result<> check_can_restore_history(const Settings& settings, const backup::Manifest& manifest, bool replace_existing,
@@ -54,7 +54,7 @@ Result<> check_can_restore_history(const Settings& settings, const backup::Manif
 Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
                                                   const Path& dump_file, bool replace_existing, const Clock& clock);
 // Restores the history directly from a backup, ignoring the state in it.
-Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file,
+Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::StorageFileRef& file,
                                              bool replace_existing, const Clock& clock,
                                              const backup::ProgressCallback& on_progress = {});
 

@@ -77,7 +77,7 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
   return backup::open_storage(options, clock, stop);
 }
 
-Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
                                     const std::stop_token& stop) {
   std::error_code error;
   const bool is_file = std::filesystem::exists(name, error);
@@ -88,10 +88,10 @@ Result<backup::FileRef> find_backup(const Settings& settings, const std::string&
   if (rest.contains('/')) return backup::make_local_file_ref(name);
   std::string object_name(rest);
   if (!rest.ends_with(backup::kFileExtension)) object_name += backup::kFileExtension;
-  return backup::FileRef{std::move(storage), std::move(object_name)};
+  return backup::StorageFileRef{std::move(storage), std::move(object_name)};
 }
 
-Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
+Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
                                                                 const std::string& encryption_key,
                                                                 const Path& state_file, Timestamp now) {
   TRY(auto backups, backup::list_backups(storage, encryption_key, now));
@@ -198,7 +198,7 @@ void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBacku
                      {{"file", latest->file.location()}, {"reason", result ? recorded.error() : result.error()}});
     const MutexLock lock(mutex_);
     ++status_.failure_count;
-    status_.last_restore_failure_at = clock_.wall_time();
+    status_.last_restore_test_failure_at = clock_.wall_time();
     return;
   }
   kBackupLog.info("trial restore of a backup succeeded", {{"file", latest->file.location()}});
@@ -245,8 +245,8 @@ Result<> BackupScheduler::create_and_verify(const StoragePtr& storage, const std
   // Otherwise each retry would leave a backup, until the disk is full.
   if (const std::string before = std::exchange(unverified_backup_name_, created.file.name); !before.empty())
     remove_unless_verified(storage, before);
-  if (const auto& history = created.manifest.archive; history && !history->error.empty())
-    kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", history->error}});
+  if (const auto& history = created.manifest.archive; history && !history->position_read_error.empty())
+    kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", history->position_read_error}});
   TRYV(verify_backup(settings_, created.file, key, settings_.temp_dir, clock_, {}, stop));
   TRYV(backup::mark_verified(created.file, clock_.wall_time()));
   unverified_backup_name_.clear();

@@ -23,10 +23,10 @@ namespace cc::node {
 Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
                                                              const std::stop_token& stop = {});
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
-Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
                                     const std::stop_token& stop = {});
 // Lists the stored backups that belong to the timeline of `state_file`, plus any unreadable ones.
-Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
+Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
                                                                 const std::string& encryption_key,
                                                                 const Path& state_file, Timestamp now);
 backup::RetentionPolicy make_backup_retention_policy(const Settings& settings);
@@ -47,7 +47,7 @@ class BackupScheduler {
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
   struct Status {
     std::optional<Timestamp> last_success_at, last_attempt_at, last_verified_at;
-    std::optional<Timestamp> last_restore_failure_at;  // time of the last failed trial restore
+    std::optional<Timestamp> last_restore_test_failure_at;  // time of the last failed trial restore
     std::uint64_t last_size_bytes = 0;                 // size of the last verified backup
     std::chrono::milliseconds last_duration{};
     std::uint64_t success_count = 0, failure_count = 0;

@@ -27,7 +27,7 @@ Result<std::vector<backup::StoredBackup>> list_with_any_key(const Settings& sett
 Result<> restore_configured_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
   const std::string& requested = settings.backup.restore_from;
   TRY(const auto backups, list_with_any_key(settings, clock, stop));
-  TRY(backup::FileRef file,
+  TRY(backup::StorageFileRef file,
       requested == "latest" ? select_latest_backup(backups) : find_backup(settings, requested, clock, stop));
   TRY(const std::string key, find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
@@ -39,7 +39,7 @@ Result<> restore_configured_backup(const Settings& settings, const Clock& clock,
 
 }  // namespace
 
-Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups) {
+Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups) {
   if (backups.empty()) return fail(errors::NoBackupToRestore{});
   const backup::StoredBackup* const found = backup::find_latest_backup(backups);
   const backup::StoredBackup& latest = found != nullptr ? *found : backups.front();
@@ -77,7 +77,7 @@ Result<> prepare_bootstrap_restore(const Settings& settings, const Clock& clock,
 Result<> commit_bootstrap_restore(const Settings& settings, const DataDirectory& directory) {
   const auto log =
       consensus::Log::read_last_entry_id({.directory = directory.path() / "raft", .node_id = settings.raft.node_id});
-  if (log) return resolve_pending_restore(directory);  // discards it
+  if (log) return recover_interrupted_restore(directory);  // discards it
   if (log.error().code != Code::not_found) return fail(log.error());
   TRY(const Path old_data_dir, commit_restore(settings, directory));
   kBackupLog.warn(

@@ -77,14 +77,14 @@ Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
 
 // Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
 // them again.
-Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored, state::AccessSnapshot& access) {
+Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored, state::AccessControlSnapshot& access) {
   if (access.wrapped_keyring.empty()) return {};
   const auto later = encryption::Keyring::unwrap(access.wrapped_keyring, keys);
   if (!later) {
     return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
-  TRY(const std::string wrapped, state::read_keyring_from_file(restored));
-  if (keyring_key_ids(access.wrapped_keyring).contains(keyring_key_ids(wrapped))) return {};
+  TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(restored));
+  if (extract_packed_key_ids(access.wrapped_keyring).contains(extract_packed_key_ids(wrapped))) return {};
   const auto earlier = encryption::Keyring::unwrap(wrapped, keys);
   if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
   std::vector<std::string> matching_keys = keys;
@@ -129,7 +129,7 @@ bool is_restored_as_single_node(const Settings& settings) {
 // Without a matching key the node could not start. `keys`: those of the node; the first is empty if the node will
 // generate it. Returns whether the keyring was dropped, and the passwords with it.
 Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& state) {
-  TRY(const std::string wrapped, state::read_keyring_from_file(state));
+  TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(state));
   if (wrapped.empty() || encryption::Keyring::unwrap(wrapped, keys)) return false;
   TRY(const bool unused, state::drop_unused_keyring(state));
   if (unused) return true;
@@ -144,7 +144,7 @@ Path archive_dump_path(const Path& directory) {
 // Creates a log and a state in a separate directory.
 Result<RestoreResult> stage_restore(const Settings& settings, const RestoreRequest& request, const Path& directory,
                                     const Clock& clock, const backup::ProgressCallback& on_progress) {
-  using LaterChanges = state::RestoreOptions::LaterChanges;
+  using LaterChanges = state::RestoreOptions::PostBackupChanges;
   TRYV(make_directories(directory, 0700));
   TRY(const std::string key, find_backup_encryption_key(settings, request.backup));
   TRY(const auto keys, current_and_previous_keys(settings));
@@ -153,32 +153,32 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   const auto before = find_replaced_state(settings);
   TRY(out.manifest, backup::extract_backup(request.backup, key, state, on_progress,
                                            request.restore_archive ? archive_dump_path(directory) : Path()));
-  state::RestoreOptions options{.later_changes = request.later_changes,
+  state::RestoreOptions options{.post_backup_changes = request.later_changes,
                                 .known_changes = request.changes_since_backup,
                                 .backup_name = out.manifest.backup_name(),
                                 .backup_time = out.manifest.created_at,
-                                .replaced_position = before ? before->position : state::AppliedPosition()};
+                                .pre_restore_position = before ? before->position : state::AppliedPosition()};
   if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings)) {
     if (auto changes = compare_replaced_data(before, out.manifest, clock.wall_time())) {
-      options.later_changes =
+      options.post_backup_changes =
           LaterChanges::partially_known;  // the last changes of a killed node may be only in its log
       options.known_changes = *std::move(changes);
     }
   }
   TRYV(merge_keyrings(keys, state, options.known_changes.access_snapshot));
-  TRY(out.position, state::restore_state(state, options));
-  TRY(out.passwords_dropped, check_keyring(keys, state));
+  TRY(out.applied_position, state::restore_state(state, options));
+  TRY(out.has_dropped_passwords, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
-  const consensus::Index index = out.position.applied_index;
+  const consensus::Index index = out.applied_position.applied_index;
   // The index doubles as the term. It exceeds every term of the old log, which had fewer terms than entries, and fewer
   // entries than this.
   TRYV(consensus::Log::create_from_snapshot({.directory = directory / "raft",
                                              .node_id = settings.raft.node_id,
-                                             .address = settings.raft.address,
-                                             .peers = std::move(peers),
+                                             .advertise_address = settings.raft.address,
+                                             .initial_peers = std::move(peers),
                                              .join_existing = settings.raft.join,
                                              .restore_from_backup = request.peers_will_join,
-                                             .stop = request.stop},
+                                             .stop_token = request.stop},
                                             state, {.term = index, .index = index}));
   return out;
 }
@@ -199,7 +199,7 @@ Result<std::string> load_encryption_key(Settings settings) {
   return settings.security.encryption_key;
 }
 
-Result<std::string> find_backup_encryption_key(const Settings& settings, const backup::FileRef& backup) {
+Result<std::string> find_backup_encryption_key(const Settings& settings, const backup::StorageFileRef& backup) {
   TRY(const auto keys, current_and_previous_keys(settings));
   if (keys.size() == 1) return keys.front();
   for (const std::string& key : keys) {
@@ -233,7 +233,7 @@ Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& sett
   return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
 }
 
-Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::FileRef& backup,
+Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::StorageFileRef& backup,
                                                             const Clock& clock) {
   TRY(const Path state, find_state_file(settings));
   TRY(const std::string key, find_backup_encryption_key(settings, backup));
@@ -241,15 +241,15 @@ Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& sett
   return state::compute_changes_since_backup(state, manifest.state_summary.position, clock.wall_time());
 }
 
-RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const RestoreRequest& request,
+PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,
                                              const backup::Manifest& manifest) {
-  using LaterChanges = state::RestoreOptions::LaterChanges;
-  using Coverage = RestoreCarryOverPlan::Coverage;
+  using LaterChanges = state::RestoreOptions::PostBackupChanges;
+  using Coverage = PostBackupChangeCoverage::Coverage;
   if (request.later_changes == LaterChanges::known)
-    return {.revocation_coverage = Coverage::all, .includes_used_revisions = true};
+    return {.revocation_coverage = Coverage::all, .knows_issued_revisions = true};
   const auto replaced = find_replaced_state(settings);
-  RestoreCarryOverPlan carry_over{.revocation_coverage = Coverage::none,
-                                  .includes_used_revisions = replaced && !replaced->quarantined};
+  PostBackupChangeCoverage carry_over{.revocation_coverage = Coverage::none,
+                                  .knows_issued_revisions = replaced && !replaced->quarantined};
   // With LaterChanges::none, data that is newer than the backup is rejected.
   if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
       compare_replaced_data(replaced, manifest, Timestamp{}))
@@ -257,11 +257,11 @@ RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const Res
   return carry_over;
 }
 
-Result<RestoreResult> restore_data(const Settings& settings, const RestoreRequest& request, const Clock& clock,
+Result<RestoreResult> restore_data_directory(const Settings& settings, const RestoreRequest& request, const Clock& clock,
                                    const backup::ProgressCallback& on_progress) {
   TRYV(check_directory_owner(settings.data_dir));
   TRY(const DataDirectory directory, DataDirectory::open(settings.data_dir));
-  TRYV(resolve_pending_restore(directory));
+  TRYV(recover_interrupted_restore(directory));
   if (has_data(directory.path()) && !request.replace_existing) {
     return fail(errors::RestoreOverExistingData{.directory = directory.path().string()});
   }
@@ -296,11 +296,11 @@ Result<Path> commit_restore(const Settings& settings, const DataDirectory& direc
   TRYV(persist_encryption_key(settings));
   const std::string old_data_dir = std::string(kPreRestoreDirPrefix) + random_id();
   TRYV(write_file(directory.path() / "restoring" / "ready", old_data_dir + "\n"));
-  TRYV(resolve_pending_restore(directory));
+  TRYV(recover_interrupted_restore(directory));
   return replaces ? directory.path() / old_data_dir : Path();
 }
 
-Result<> resolve_pending_restore(const DataDirectory& directory) {
+Result<> recover_interrupted_restore(const DataDirectory& directory) {
   const Path staging_dir = directory.path() / "restoring";
   if (!path_exists(staging_dir)) return {};
   const auto ready = read_file(staging_dir / "ready");

@@ -28,7 +28,7 @@ Result<std::string> load_encryption_key(Settings settings);
 
 // Returns the key that decrypts this backup: load_encryption_key() or security.previous_encryption_key. If neither
 // matches, returns the former, so that reading the backup reports the mismatch.
-Result<std::string> find_backup_encryption_key(const Settings& settings, const backup::FileRef& backup);
+Result<std::string> find_backup_encryption_key(const Settings& settings, const backup::StorageFileRef& backup);
 
 // Returns the file that holds a generated encryption key, without which no backup can be decrypted. Empty if the key is
 // configured or derived from raft.secret.
@@ -45,12 +45,12 @@ Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& sett
 
 // The changes in the node's state that the backup lacks. A restore would lose them. Password hashes in
 // the result are encrypted, because it is written to a file.
-Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::FileRef& backup,
+Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::StorageFileRef& backup,
                                                             const Clock& clock);
 
 struct RestoreRequest {
-  backup::FileRef backup;
-  state::RestoreOptions::LaterChanges later_changes = state::RestoreOptions::LaterChanges::unknown;
+  backup::StorageFileRef backup;
+  state::RestoreOptions::PostBackupChanges later_changes = state::RestoreOptions::PostBackupChanges::unknown;
   state::ChangesSinceBackup changes_since_backup = {};  // from read_changes_since_backup()
   bool replace_existing =
       false;  // moves existing data in the data directory and in the archive aside instead of failing
@@ -61,23 +61,23 @@ struct RestoreRequest {
 };
 struct RestoreResult {
   backup::Manifest manifest;
-  state::AppliedPosition position;  // the revision after the restore
+  state::AppliedPosition applied_position;  // the revision after the restore
   Path old_data_dir;                // where the previous data are; empty if there were none
   std::optional<HistoryRestoreResult> history;
-  bool passwords_dropped = false;  // they were encrypted with a key that this node does not have
+  bool has_dropped_passwords = false;  // they were encrypted with a key that this node does not have
 };
-// What restore_data() can carry over from the time after the backup.
-struct RestoreCarryOverPlan {
+// What restore_data_directory() can carry over from the time after the backup.
+struct PostBackupChangeCoverage {
   // How completely the later revocations and encryption keys are known. They come from the request's
   // `changes_since_backup`, or from a single node's own data. A cluster member's data is not used, because another node
   // may have more changes and all nodes must end up with the same state. until_corruption means that the source is a
   // quarantined state.
   enum class Coverage { all, until_corruption, none };
   Coverage revocation_coverage = Coverage::none;
-  bool includes_used_revisions =
+  bool knows_issued_revisions =
       false;  // revisions and release numbers used by an earlier restore of the same backup
 };
-RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const RestoreRequest& request,
+PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,
                                              const backup::Manifest& manifest);
 
 // Replaces the node's data with the backup. All initial members of the cluster (raft.peers, or a single node) must
@@ -86,10 +86,10 @@ RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const Res
 // not set, and with conflict if a process is using it.
 //
 // The archive is restored before the switch, in one transaction. If that fails, nothing has changed.
-Result<RestoreResult> restore_data(const Settings& settings, const RestoreRequest& request, const Clock& clock,
+Result<RestoreResult> restore_data_directory(const Settings& settings, const RestoreRequest& request, const Clock& clock,
                                    const backup::ProgressCallback& on_progress = {});
 
-// The two halves of restore_data(). The first only writes a directory of its own, so a node without data may be
+// The two halves of restore_data_directory(). The first only writes a directory of its own, so a node without data may be
 // running. The second replaces the data, and returns where the previous ones are; empty if there were none.
 Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreRequest& request, const Clock& clock,
                                       const backup::ProgressCallback& on_progress = {});
@@ -97,6 +97,6 @@ Result<Path> commit_restore(const Settings& settings, const DataDirectory& direc
 
 // Completes a restore that had reached its last step, and discards any other. Call it before anything in the directory
 // is read.
-Result<> resolve_pending_restore(const DataDirectory& directory);
+Result<> recover_interrupted_restore(const DataDirectory& directory);
 
 }  // namespace cc::node

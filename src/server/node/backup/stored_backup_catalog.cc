@@ -25,7 +25,7 @@ contract::BackupInfo to_backup_info(const backup::StoredBackup& stored) {
 
 }  // namespace
 
-void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, const Settings& settings) {
+void sort_current_timeline_first(std::vector<backup::StoredBackup>& backups, const Settings& settings) {
   const auto file = find_state_file(settings);
   if (!file) return;
   const auto local_timeline = state::read_timeline_from_file(*file);
@@ -42,7 +42,7 @@ Result<contract::ListBackupsResponse> StoredBackupCatalog::list_backups() {
   TRY(const auto storage, open_backup_storage(settings_, clock_));
   contract::ListBackupsResponse report{.location = storage->location("")};
   TRY(auto backups, backup::list_backups(storage, settings_.security.encryption_key, clock_.wall_time()));
-  partition_by_local_timeline(backups, settings_);
+  sort_current_timeline_first(backups, settings_);
   for (const backup::StoredBackup& stored : backups)
     report.backups.push_back(to_backup_info(stored));
   if (scheduler_ == nullptr) return report;

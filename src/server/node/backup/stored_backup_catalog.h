@@ -9,7 +9,7 @@ namespace cc::node {
 
 // Moves the backups in the history of the node to the front, if its state is on this machine. Those of a copy have
 // higher revisions, but are not later.
-void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, const Settings& settings);
+void sort_current_timeline_first(std::vector<backup::StoredBackup>& backups, const Settings& settings);
 
 class StoredBackupCatalog final : public service::BackupCatalog {
  public:

@@ -96,7 +96,7 @@ Result<> run_trial_node(const Settings& settings, const backup::Manifest& manife
 
 }  // namespace
 
-Result<> run_trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir,
+Result<> run_trial_restore(const Settings& settings, const backup::StorageFileRef& backup, const Path& scratch_dir,
                            const Clock& clock, const backup::ProgressCallback& on_progress,
                            const std::stop_token& stop) {
   TRY(const backup::ScratchDirectory work_dir, backup::ScratchDirectory::create(scratch_dir));
@@ -106,8 +106,8 @@ Result<> run_trial_restore(const Settings& settings, const backup::FileRef& back
     return fail(std::move(error).with_context(errors::TrialNodeOfBackup{.backup = backup.location()}));
   };
   const RestoreRequest request{
-      .backup = backup, .later_changes = state::RestoreOptions::LaterChanges::none, .stop = stop};
-  auto restored = restore_data(trial_settings, request, clock, on_progress);
+      .backup = backup, .later_changes = state::RestoreOptions::PostBackupChanges::none, .stop = stop};
+  auto restored = restore_data_directory(trial_settings, request, clock, on_progress);
   if (!restored) return trial_error(std::move(restored).error());
   if (auto result = run_trial_node(trial_settings, restored->manifest, clock, stop); !result)
     return trial_error(std::move(result).error());

@@ -5,7 +5,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "model/roles.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "store/proto/command.pb.h"
 
@@ -23,7 +23,7 @@ Result<> store_key_usage(const AccessKeyMonitorDependencies& dependencies,
   ids.reserve(keys.size());
   for (const state::AccessKeyTimes& key : keys)
     ids.push_back(key.id);
-  const std::vector<Timestamp> used = dependencies.query_last_used(ids);
+  const std::vector<Timestamp> used = dependencies.query_last_use_times(ids);
   // All new uses are stored together, so that they are next due together.
   log::Command command = make_system_command(dependencies.clock.wall_time());
   bool is_due = false;
@@ -39,7 +39,7 @@ Result<> store_key_usage(const AccessKeyMonitorDependencies& dependencies,
 
 }  // namespace
 
-Result<> check_access_keys(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop) {
+Result<> run_access_key_monitor_once(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop) {
   const Timestamp now = dependencies.clock.wall_time();
   TRY(const std::vector<state::AccessKeyTimes> keys, dependencies.queries.list_access_key_times(now));
   TRYV(store_key_usage(dependencies, keys, stop));
@@ -56,7 +56,7 @@ void run_access_key_monitor(const AccessKeyMonitorDependencies& dependencies, co
   for (;;) {
     interruptible_sleep(std::chrono::minutes(1), stop);
     if (stop.stop_requested()) return;
-    if (const auto result = check_access_keys(dependencies, stop); !result && !stop.stop_requested())
+    if (const auto result = run_access_key_monitor_once(dependencies, stop); !result && !stop.stop_requested())
       kLog.warn("the times of access keys could not be stored; retrying", {{"reason", result.error()}});
   }
 }

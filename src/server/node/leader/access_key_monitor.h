@@ -19,14 +19,14 @@ struct AccessKeyMonitorDependencies {
   const state::Queries& queries;
   const Clock& clock;
   std::function<std::vector<Timestamp>(const std::vector<std::string>& ids)>
-      query_last_used;  // service::query_cluster_key_usage()
+      query_last_use_times;  // service::query_access_key_last_use_times()
 };
 
 // Runs one round. Usage times are stored only if some key was used for the first time, or an hour after its stored
 // time.
-Result<> check_access_keys(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop);
+Result<> run_access_key_monitor_once(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop);
 
-// Calls check_access_keys() once a minute until `stop` is requested.
+// Calls run_access_key_monitor_once() once a minute until `stop` is requested.
 void run_access_key_monitor(const AccessKeyMonitorDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/state_machine_fixture.h"
 
 namespace cc::node {
@@ -32,8 +32,8 @@ class AccessKeyMonitorTest : public testing::Test {
       return std::vector<Timestamp>(ids.size(), is_used ? clock_.wall_time() : Timestamp{});
     };
     ASSERT_TRUE(log_->flush());
-    ASSERT_TRUE(check_access_keys(
-        {.log = *log_, .queries = queries_, .clock = clock_, .query_last_used = query_last_used}, {}));
+    ASSERT_TRUE(run_access_key_monitor_once(
+        {.log = *log_, .queries = queries_, .clock = clock_, .query_last_use_times = query_last_used}, {}));
     ASSERT_TRUE(log_->flush());
   }
   Timestamp stored_use() { return queries_.get_access_key_last_used_times({"ck_1"}).value().at(0); }
@@ -43,7 +43,7 @@ class AccessKeyMonitorTest : public testing::Test {
 
   TempDirectory directory_;
   ManualClock clock_;
-  state::CommandFactory commands_;
+  state::TestCommandFactory commands_;
   NodeStats counters_;
   EventNotifier commit_notifier_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();

@@ -41,10 +41,10 @@ double tail_probability(double hits, double count, double expected) {
 }
 
 // "shop-1, shop-2, shop-3 and 4 more"
-std::string instance_names(const std::vector<const Instance*>& instances) {
+std::string instance_names(const std::vector<const ClientInstance*>& instances) {
   constexpr std::size_t kListed = 3, kMaxName = 64;
   std::string text;
-  for (const Instance* const instance : instances | std::views::take(kListed))
+  for (const ClientInstance* const instance : instances | std::views::take(kListed))
     text += (text.empty() ? "" : ", ") + escape_unprintable(instance->name_or_ip(), kMaxName);
   return instances.size() > kListed ? fmt::format("{} and {} more", text, instances.size() - kListed) : text;
 }
@@ -54,7 +54,7 @@ bool has_name(const std::vector<std::string>& names, const std::string& name) {
 }
 
 // The time between its restarts, if it was in a loop of them at `time`.
-std::optional<Span> restart_period(const Instance& instance, Timestamp time) {
+std::optional<Span> restart_period(const ClientInstance& instance, Timestamp time) {
   const auto end = std::ranges::lower_bound(instance.restart_times, time + kJitter / 10);
   if (end - instance.restart_times.begin() < 2) return std::nullopt;
   const Span period = end[-1] - end[-2];
@@ -69,26 +69,26 @@ struct CanaryAnalysis::Cohort {
 };
 
 struct CanaryAnalysis::Finding {
-  std::vector<const Instance*> instances;
+  std::vector<const ClientInstance*> instances;
   std::string description;
   Timestamp from{};  // until then it is only a suspicion
 };
 
 // --- following the instances ---
 
-void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& round) {
+void CanaryAnalysis::observe(std::span<const ClientInstance> instances, const Round& round) {
   round_ = round;
   if (!started_at_) {
     started_at_ = round.now;
     started_during_warmup_ = round.is_warming_up;
-    for (const Instance& instance : instances) {
+    for (const ClientInstance& instance : instances) {
       if (instance.content_id == subject_.content_id) started_at_ = std::min(*started_at_, instance.received_at);
     }
   }
   for (auto& [id, track] : tracks_)
     track.is_listed = false;
-  std::vector<std::pair<Track*, const Instance*>> listed;
-  for (const Instance& instance : instances) {
+  std::vector<std::pair<Track*, const ClientInstance*>> listed;
+  for (const ClientInstance& instance : instances) {
     // Several applications on one machine can read a shared config with the same credential.
     const std::pair<std::string, std::string> track_id(
         instance.name_or_ip(),
@@ -120,7 +120,7 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
   });
 }
 
-CanaryAnalysis::Track CanaryAnalysis::make_track(const Instance& instance) const {
+CanaryAnalysis::Track CanaryAnalysis::make_track(const ClientInstance& instance) const {
   Track track{.last = instance, .alive = instance.is_waiting ? round_.now : instance.last_alive_at};
   const bool is_silent = instance.is_watcher && round_.now - track.alive > kQuiet;
   track.is_unseen = is_silent && instance.state == InstanceState::unknown;
@@ -134,7 +134,7 @@ CanaryAnalysis::Track CanaryAnalysis::make_track(const Instance& instance) const
   return track;
 }
 
-void CanaryAnalysis::update_track(Track& track, const Instance& instance) const {
+void CanaryAnalysis::update_track(Track& track, const ClientInstance& instance) const {
   const Timestamp alive = instance.is_waiting ? round_.now : instance.last_alive_at;
   const bool is_back = instance.is_waiting || alive > track.alive + kJitter;
   track.is_unseen = alive < track.alive - 2 * kJitter || (track.is_unseen && !is_back);
@@ -166,7 +166,7 @@ void CanaryAnalysis::update_track(Track& track, const Instance& instance) const 
   track.max_lifetime = std::max(track.max_lifetime, track.alive - *track.exposed);
 }
 
-void CanaryAnalysis::record_restarts(Track& track, const Instance& instance) const {
+void CanaryAnalysis::record_restarts(Track& track, const ClientInstance& instance) const {
   for (const Timestamp restart : instance.restart_times) {
     if (restart <= track.started + kJitter) continue;
     // After a loss, it is the same end.
@@ -243,7 +243,7 @@ void CanaryAnalysis::discard_interrupted_reads() {
     std::vector<const Track*> restarted;
     std::vector<Timestamp> other_breaks;
     for (const Track* const track : cohort.witnesses) {
-      const Instance& instance = track->last;
+      const ClientInstance& instance = track->last;
       if (!instance.is_watcher || track->is_lost) continue;
       const Termination* const end = track->ends.empty() ? nullptr : &track->ends.back();
       const bool has_restarted =
@@ -354,7 +354,7 @@ std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
     witnesses[track.last.principal_name] += track.is_witness ? 1 : 0;
   std::map<std::pair<bool, std::string_view>, Cohort> all_cohorts;
   for (const auto& [id, track] : tracks_) {
-    const Instance& instance = track.last;
+    const ClientInstance& instance = track.last;
     const std::size_t count = witnesses[instance.principal_name];
     if (count == 0 && !instance.is_anonymous) continue;
     Cohort& cohort = all_cohorts[{instance.is_anonymous,
@@ -430,7 +430,7 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_losses(const Coh
 }
 
 // Two deployments, or two restarts of a proxy, also end an instance twice. But they end others as well.
-std::vector<const Instance*> CanaryAnalysis::find_looping(const Cohort& cohort) const {
+std::vector<const ClientInstance*> CanaryAnalysis::find_looping(const Cohort& cohort) const {
   std::vector<Termination> all_ends;
   std::size_t controls = 0, ended = 0;  // instances with ends
   Span max_lifetime{};
@@ -455,7 +455,7 @@ std::vector<const Instance*> CanaryAnalysis::find_looping(const Cohort& cohort) 
   const auto is_loop = [](const Termination& previous, const Termination& next) {
     return previous.is_exposed && next.is_exposed && next.at - previous.at < kLoop;
   };
-  std::vector<const Instance*> looping;
+  std::vector<const ClientInstance*> looping;
   for (const Track* const track : cohort.witnesses) {
     const auto loop = std::ranges::adjacent_find(track->ends, is_loop);
     if (loop == track->ends.end()) continue;
@@ -485,7 +485,7 @@ std::optional<CanaryFailure> CanaryAnalysis::find_failure() const {
   for (const Cohort& cohort : cohorts()) {  // the anonymous one is the last
     const auto finding = evaluate(cohort);
     if (!finding || round_.now < finding->from) continue;
-    for (const Instance* const instance : finding->instances) {
+    for (const ClientInstance* const instance : finding->instances) {
       has_credential = has_credential || !instance->is_anonymous;
       if (!instance->access_key_application.empty()) applications.insert(instance->access_key_application);
     }

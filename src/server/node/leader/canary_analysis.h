@@ -46,7 +46,7 @@ class CanaryAnalysis {
   static constexpr std::chrono::minutes kObservationWindow{2};
 
   struct Subject {
-    Revision content_id = 0;      // Instance::content_id of those that have it
+    Revision content_id = 0;      // ClientInstance::content_id of those that have it
     Revision since_revision = 0;  // the revision that introduced it
     bool is_shared = false;       // the config is one of the shared application
   };
@@ -62,7 +62,7 @@ class CanaryAnalysis {
   explicit CanaryAnalysis(const Subject& subject) : subject_(subject) {}
 
   // Takes all instances of the config. Call it every second or more often: the closer, the more exact.
-  void observe(std::span<const Instance> instances, const Round& round);
+  void observe(std::span<const ClientInstance> instances, const Round& round);
 
   std::optional<CanaryFailure> find_failure() const;
   // A person has decided to go on: what has happened so far is no evidence any more.
@@ -103,7 +103,7 @@ class CanaryAnalysis {
     Timestamp expires_at = Timestamp::max();  // of a control that has gone on without a restart
   };
   struct Track {
-    Instance last;  // as the nodes have last described it
+    ClientInstance last;  // as the nodes have last described it
     bool is_witness = false;
     std::optional<Duration> loop{};  // the time between its restarts, if it kept restarting before it got the content
     bool is_dismissed = false;       // its refusal
@@ -120,9 +120,9 @@ class CanaryAnalysis {
   struct Cohort;
   struct Finding;
 
-  Track make_track(const Instance& instance) const;
-  void update_track(Track& track, const Instance& instance) const;
-  void record_restarts(Track& track, const Instance& instance) const;
+  Track make_track(const ClientInstance& instance) const;
+  void update_track(Track& track, const ClientInstance& instance) const;
+  void record_restarts(Track& track, const ClientInstance& instance) const;
   void record_silence(Track& track) const;
   void add_termination(Track& track, Timestamp at, bool is_loss) const;
   void detect_outage();
@@ -140,7 +140,7 @@ class CanaryAnalysis {
   std::vector<Cohort> cohorts() const;
   // `assumes_worst`: exposed instances that are silent now count as lost.
   std::optional<Finding> evaluate_losses(const Cohort& cohort, bool assumes_worst) const;
-  std::vector<const Instance*> find_looping(const Cohort& cohort) const;
+  std::vector<const ClientInstance*> find_looping(const Cohort& cohort) const;
   std::optional<Finding> evaluate(const Cohort& cohort) const;
 
   Subject subject_;
@@ -149,7 +149,7 @@ class CanaryAnalysis {
   Timestamp outage_until_{};
   bool started_during_warmup_ = false;
   bool has_trusted_waiter_ = false;                              // a witness with a credential
-  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::name_or_ip() and sender
+  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by ClientInstance::name_or_ip() and sender
   std::map<std::string, Timestamp> first_newcomer_;              // by owner
   std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
 };

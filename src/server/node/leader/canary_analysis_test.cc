@@ -86,7 +86,7 @@ class CanaryAnalysisTest : public testing::Test {
 
   Timestamp now_{std::chrono::hours(1000)};
   bool has_begun_ = false, has_missing_nodes_ = false;
-  std::vector<Instance> fleet_;
+  std::vector<ClientInstance> fleet_;
   CanaryAnalysis analysis_{{.content_id = kNew, .since_revision = kNew}};
   std::optional<CanaryFailure> failure_;
 };
@@ -203,7 +203,7 @@ TEST_F(CanaryAnalysisTest, AnInterruptedReadMayReachTheNodesSecondsAfterTheNotif
   for (std::size_t i = 0; i < 5; ++i)
     end(i);
   pass(kPause - seconds(1));
-  for (Instance& instance : fleet_)
+  for (ClientInstance& instance : fleet_)
     instance.is_waiting = true;
   give(0);
   restart(0);
@@ -257,7 +257,7 @@ TEST_F(CanaryAnalysisTest, FindsALoopAlthoughAllWaitsBreakOffAgainAndAgain) {
   notify_and_disconnect(1, 10);
   for (int round = 0; round < 2; ++round) {
     pass(seconds(1));
-    for (Instance& instance : fleet_)
+    for (ClientInstance& instance : fleet_)
       instance.last_disconnect_at = now_;
     pass(seconds(1));
     restart(0);
@@ -363,7 +363,7 @@ TEST_F(CanaryAnalysisTest, ThePromotionWaitsForTheInstancesOfAHungNode) {
   const GrayMatcher all({.slots = {{.begin = 0, .end = kGraySlotCount}}}, "key");
   add(3);
   pass(seconds(1));
-  const Instance hidden = fleet_.back();
+  const ClientInstance hidden = fleet_.back();
   fleet_.pop_back();
   has_missing_nodes_ = true;
   give(0);

@@ -1,7 +1,7 @@
 #include "server/node/leader/cluster_version.h"
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "store/proto/command.pb.h"
 
@@ -17,8 +17,8 @@ Result<> propose_cluster_version(std::uint64_t version, consensus::Log& log, con
   command.set_time_ms(clock.wall_time().time_since_epoch().count());
   command.set_actor("system");
   command.mutable_raise_version()->set_version(static_cast<std::uint32_t>(version));
-  LogFuture<std::string> future;
-  log.propose(command.SerializeAsString(), kVersionUpgradeTimeout, future.callback());
+  RaftFuture<std::string> future;
+  log.propose(command.SerializeAsString(), kVersionUpgradeTimeout, future.make_completion_callback());
   TRYV(future.get(stop));
   return {};
 }
@@ -29,7 +29,7 @@ void upgrade_cluster_version(consensus::Log& log, const Clock& clock,
                              const std::function<std::string()>& get_cluster_id, const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     const consensus::Status status = log.status();
-    if (status.command_versions.active >= status.command_versions.supported) return;
+    if (status.command_versions.active >= status.command_versions.max_supported) return;
     if (const std::uint64_t next = status.max_common_command_version;
         next > status.command_versions.active && !get_cluster_id().empty()) {
       if (const auto raised = propose_cluster_version(next, log, clock, stop); raised) {

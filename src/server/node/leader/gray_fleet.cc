@@ -42,19 +42,19 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Dependencies& 
                                 .gray_contents = dependencies.gray_contents.at(release.address)};
     if (has_steps) round.step_duration = common_.steps.interval;
     if (has_steps && !common_.paused) round.observation_window = CanaryAnalysis::Duration::max();
-    const service::FleetSnapshot fleet = dependencies.query_fleet(release.address);
+    const service::ConfigInstancesSnapshot fleet = dependencies.query_config_instances(release.address);
     round.is_warming_up = is_early && (fleet.is_warming_up || (has_taken_over_ && fleet.has_missing_nodes));
     round.has_missing_nodes = fleet.has_missing_nodes;
     analysis.observe(fleet.instances, round);
     if (is_resumed) analysis.dismiss_evidence();
     const bool can_return =
         fleet.is_warming_up || fleet.has_missing_nodes ||
-        std::ranges::any_of(fleet.instances, [&](const Instance& instance) {
+        std::ranges::any_of(fleet.instances, [&](const ClientInstance& instance) {
           return instance.is_watcher && !instance.is_waiting && now_ - instance.last_seen_at < kMaxReconnectTime;
         });
     can_return_ = can_return_ || (can_return && is_early);
     is_truncated_ = is_truncated_ || fleet.is_truncated;
-    is_empty_ = is_empty_ && fleet.is_known_empty();
+    is_empty_ = is_empty_ && fleet.is_known_to_have_no_instances();
     configs_.emplace(release.address, Config{.content_revision = release.content_revision,
                                              .analysis = std::move(analysis),
                                              .rule = GrayMatcher(release.rule, release.address)});

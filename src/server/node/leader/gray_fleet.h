@@ -18,10 +18,10 @@ namespace cc::node {
 // One CanaryAnalysis for each config of the group. Not thread-safe.
 class GrayFleet {
  public:
-  using FleetQuery = std::function<service::FleetSnapshot(const std::string& key)>;
+  using FleetQuery = std::function<service::ConfigInstancesSnapshot(const std::string& key)>;
 
   struct Dependencies {
-    const FleetQuery& query_fleet;
+    const FleetQuery& query_config_instances;
     const Clock& clock;
     std::string_view shared_application;
     const std::map<std::string, std::vector<Revision>>& gray_contents;  // of all gray releases, by key
@@ -34,7 +34,7 @@ class GrayFleet {
   void mark_paused() { common_.paused = true; }
 
   std::optional<CanaryFailure> find_failure() const;
-  // Whether service::FleetSnapshot::is_empty() holds for all the configs.
+  // Whether service::ConfigInstancesSnapshot::is_empty() holds for all the configs.
   bool is_empty() const { return is_empty_; }
   // Whether an end of its instances would be noticed.
   bool is_observable() const;
@@ -60,7 +60,7 @@ class GrayFleet {
   std::map<std::string, Timestamp> selected_at_;  // since when it is known to be a member
   Timestamp started_at_{}, now_{};
   bool is_empty_ = false;
-  bool is_truncated_ = false;    // see service::FleetSnapshot
+  bool is_truncated_ = false;    // see service::ConfigInstancesSnapshot
   bool can_return_ = false;      // instances that are not listed as running
   bool has_taken_over_ = false;  // from another leader
 };

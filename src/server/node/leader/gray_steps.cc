@@ -8,7 +8,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "server/service/checks/public_error_message.h"
 #include "server/service/configs/command_conversion.h"
@@ -69,7 +69,7 @@ void GrayStepper::run_once() {
       continue;
     }
     GrayFleet& fleet = fleets_[id];
-    fleet.observe(group, {.query_fleet = dependencies_.query_fleet,
+    fleet.observe(group, {.query_config_instances = dependencies_.query_config_instances,
                           .clock = dependencies_.clock,
                           .shared_application = dependencies_.shared_application,
                           .gray_contents = gray_contents});

@@ -30,7 +30,7 @@ struct GrayStepperDependencies {
   std::function<Result<GuardVerdict>(const GrayRelease&)> query_guard;
   // service::check_gray_step(). Blocks.
   std::function<Result<Revision>(const GrayRelease&)> check_step;
-  GrayFleet::FleetQuery query_fleet;                          // service::query_fleet()
+  GrayFleet::FleetQuery query_config_instances;                          // service::query_config_instances()
   std::function<std::vector<std::string>()> changed_configs;  // service::query_changed_configs()
   std::string shared_application{};
 };

@@ -7,7 +7,7 @@
 
 #include "base/error_matchers.h"
 #include "model/change_request.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/state_machine_fixture.h"
 
 namespace cc::node {
@@ -24,17 +24,17 @@ class GrayStepperTest : public testing::Test {
  protected:
   GrayStepperTest() {
     propose(commands_.initialize_cluster());
-    propose(commands_.publish(state::kAddress, "a: 1\n"));
+    propose(commands_.publish(state::kTestConfigAddress, "a: 1\n"));
   }
 
   void propose(const log::Command& command) {
-    LogFuture<std::string> future;
-    log_->propose(command.SerializeAsString(), seconds(30), future.callback());
+    RaftFuture<std::string> future;
+    log_->propose(command.SerializeAsString(), seconds(30), future.make_completion_callback());
     log::Outcome outcome;
     ASSERT_TRUE(outcome.ParseFromString(future.get({}).value()));
     ASSERT_EQ(outcome.code(), 0) << outcome.reason();
   }
-  void start(GraySteps steps, const std::string& key = state::kAddress) {
+  void start(GraySteps steps, const std::string& key = state::kTestConfigAddress) {
     log::Command command = commands_.make_command();
     log::PutGrayRelease& operation = *command.mutable_put_gray_release();
     state::set_address(*operation.mutable_address(), key);
@@ -71,7 +71,7 @@ class GrayStepperTest : public testing::Test {
     ASSERT_TRUE(log_->flush());
     stepper_.run_once();
   }
-  std::optional<GrayRelease> canary(const std::string& key = state::kAddress) {
+  std::optional<GrayRelease> canary(const std::string& key = state::kTestConfigAddress) {
     const auto all = queries_.list_gray_releases(key, false, {}).value();
     return all.empty() ? std::nullopt : std::optional(all.front());
   }
@@ -79,7 +79,7 @@ class GrayStepperTest : public testing::Test {
 
   TempDirectory directory_;
   ManualClock clock_;
-  state::CommandFactory commands_;
+  state::TestCommandFactory commands_;
   NodeStats counters_;
   EventNotifier commit_notifier_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
@@ -89,7 +89,7 @@ class GrayStepperTest : public testing::Test {
   state::Queries queries_{directory_.path() / "state.db", 4, [this](auto timeout) { return log_->flush(timeout); }};
   Result<GuardVerdict> verdict_ = GuardVerdict{};
   Result<Revision> checked_ = Revision{0};
-  service::FleetSnapshot fleet_{};
+  service::ConfigInstancesSnapshot fleet_{};
   std::atomic<int> guard_calls_ = 0;
   std::promise<void> responds_;  // the guard http://hangs/ responds then
   std::shared_future<void> responded_ = responds_.get_future().share();
@@ -104,7 +104,7 @@ class GrayStepperTest : public testing::Test {
                                                 return verdict_;
                                               },
                                           .check_step = [this](const GrayRelease&) { return checked_; },
-                                          .query_fleet = [this](const std::string&) { return fleet_; },
+                                          .query_config_instances = [this](const std::string&) { return fleet_; },
                                           .changed_configs = [] { return std::vector<std::string>(); }};
   GrayStepper stepper_{stepping_, stop_};
 };
@@ -136,7 +136,7 @@ TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
 
 TEST_F(GrayStepperTest, KeepsTheStepsIfAllInstancesAreLost) {
   fleet_.instances = {
-      {.config_address = state::kAddress, .name = "cut-off", .is_watcher = true, .state = InstanceState::lost}};
+      {.config_address = state::kTestConfigAddress, .name = "cut-off", .is_watcher = true, .state = InstanceState::lost}};
   start(GraySteps::defaults());
   run();
   EXPECT_TRUE(canary());
@@ -153,11 +153,11 @@ TEST_F(GrayStepperTest, TakesNoStepWhileTheListOfInstancesIsCutOff) {
 }
 
 TEST_F(GrayStepperTest, PausesIfAMemberNeverReports) {
-  fleet_.instances = {{.config_address = state::kAddress,
+  fleet_.instances = {{.config_address = state::kTestConfigAddress,
                        .name = "shop-1",
                        .identity = make_instance_identity("shop-1", "", ""),
                        .principal_name = "key:1"}};
-  Instance& instance = fleet_.instances.front();
+  ClientInstance& instance = fleet_.instances.front();
   instance.is_watcher = instance.is_waiting = true;
   start(GraySteps::defaults());
   run();
@@ -283,10 +283,10 @@ TEST_F(GrayStepperTest, PausesIfAStepStaysRefused) {
 }
 
 TEST_F(GrayStepperTest, IsNotDelayedByAnotherGuardThatDoesNotRespond) {
-  propose(commands_.publish(state::kOtherAddress, "a: 1\n"));
+  propose(commands_.publish(state::kOtherTestConfigAddress, "a: 1\n"));
   start({.shares = {5000}, .webhook_url = "http://hangs/"});
-  start({.shares = {5000}, .webhook_url = "http://guard/"}, state::kOtherAddress);
-  while (canary(state::kOtherAddress)->rule.slot_count() != 5000)
+  start({.shares = {5000}, .webhook_url = "http://guard/"}, state::kOtherTestConfigAddress);
+  while (canary(state::kOtherTestConfigAddress)->rule.slot_count() != 5000)
     run_once();
   EXPECT_EQ(canary()->rule.slot_count(), 1000u);
   responds_.set_value();
@@ -295,16 +295,16 @@ TEST_F(GrayStepperTest, IsNotDelayedByAnotherGuardThatDoesNotRespond) {
 }
 
 TEST_F(GrayStepperTest, AsksOnceForAllConfigsOfAChangeRequest) {
-  propose(commands_.publish(state::kOtherAddress, "a: 1\n"));
+  propose(commands_.publish(state::kOtherTestConfigAddress, "a: 1\n"));
   log::Command open = commands_.make_command(), publish = commands_.make_command();
   log::PublishChangeRequest& operation = *publish.mutable_publish_change_request();
-  for (const char* const key : {state::kAddress, state::kOtherAddress}) {
+  for (const char* const key : {state::kTestConfigAddress, state::kOtherTestConfigAddress}) {
     log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
     state::set_address(*item.mutable_address(), key);
     item.set_format("yaml");
     item.set_content("a: 2\n");
     item.set_md5(md5_hex("a: 2\n"));
-    state::CommandFactory::add_config(*operation.mutable_configs(), key, "a: 2\n");
+    state::TestCommandFactory::add_config(*operation.mutable_configs(), key, "a: 2\n");
   }
   propose(open);
   operation.set_number(1);
@@ -319,7 +319,7 @@ TEST_F(GrayStepperTest, AsksOnceForAllConfigsOfAChangeRequest) {
   run();
   EXPECT_EQ(guard_calls_.load(), 1);
   EXPECT_EQ(canary()->rule.slot_count(), 5000u);
-  EXPECT_EQ(canary(state::kOtherAddress)->rule, canary()->rule);
+  EXPECT_EQ(canary(state::kOtherTestConfigAddress)->rule, canary()->rule);
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "store/proto/command.pb.h"
 
@@ -65,14 +65,14 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
 }
 
 // Returns whether there is more to delete. `cursor`: the key at which it continues with the configs.
-Result<bool> purge_batch(const HistoryRetentionOptions& options, ElapsedTimeTracker& elapsed, std::string& cursor,
+Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, ElapsedTimeTracker& elapsed, std::string& cursor,
                          const std::stop_token& stop) {
-  const Timestamp now = options.clock.wall_time();
-  TRY(auto expired, options.queries.find_purge_candidates(options.policy, now, kPurgeBatchSize, cursor));
-  cursor = expired.next_address;
-  state::ArchiveProgress archived{.enabled = options.archive != nullptr};
+  const Timestamp now = dependencies.clock.wall_time();
+  TRY(auto expired, dependencies.queries.find_purge_candidates(dependencies.policy, now, kPurgeBatchSize, cursor));
+  cursor = expired.next_start_address;
+  state::ArchiveProgress archived{.enabled = dependencies.archive != nullptr};
   if (archived.enabled) {
-    const auto position = options.archive->position();
+    const auto position = dependencies.archive->position();
     archived.last_release_id = position ? position->release_id : expired.archive_progress.last_release_id;
     archived.last_audit_id = position ? position->audit_id : expired.archive_progress.last_audit_id;
     // The database may have been lost after everything was archived. Then the node writes the archive again.
@@ -84,14 +84,14 @@ Result<bool> purge_batch(const HistoryRetentionOptions& options, ElapsedTimeTrac
   const bool is_empty = expired.release_ids.empty() && expired.tombstone_ids.empty() &&
                         expired.change_request_numbers.empty() && expired.max_audit_id == 0 &&
                         expired.revoked_token_ids.empty() && expired.access_key_ids.empty();
-  const auto clock_update = elapsed.pending_update(expired.cluster_elapsed);
+  const auto clock_update = elapsed.pending_update(expired.cluster_uptime);
   if (is_empty && archived == expired.archive_progress && !clock_update) return false;
 
   log::Command command = make_purge_command(expired, archived, now);
-  command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(options.policy.history_ttl.count()));
+  command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(dependencies.policy.history_ttl.count()));
   if (clock_update) command.mutable_purge_history()->set_elapsed_ms(static_cast<std::uint64_t>(clock_update->count()));
-  LogFuture<std::string> future;
-  options.log.propose(command.SerializeAsString(), kRetentionTimeout, future.callback());
+  RaftFuture<std::string> future;
+  dependencies.log.propose(command.SerializeAsString(), kRetentionTimeout, future.make_completion_callback());
   TRYV(future.get(stop));
   if (clock_update) elapsed.mark_stored(*clock_update);
   return !is_empty;
@@ -99,15 +99,15 @@ Result<bool> purge_batch(const HistoryRetentionOptions& options, ElapsedTimeTrac
 
 }  // namespace
 
-void run_history_retention(const HistoryRetentionOptions& options, const std::stop_token& stop) {
+void run_history_retention(const HistoryRetentionDependencies& dependencies, const std::stop_token& stop) {
   const milliseconds max = kClusterClockInterval;
-  const milliseconds min_age = std::min(options.policy.audit_ttl, options.policy.history_ttl);
-  ElapsedTimeTracker elapsed(options.clock, std::clamp(min_age / 50, std::min(options.interval, max), max));
+  const milliseconds min_age = std::min(dependencies.policy.audit_ttl, dependencies.policy.history_ttl);
+  ElapsedTimeTracker elapsed(dependencies.clock, std::clamp(min_age / 50, std::min(dependencies.interval, max), max));
   std::string cursor;
   while (!stop.stop_requested()) {
-    const auto more = purge_batch(options, elapsed, cursor, stop);
+    const auto more = purge_batch(dependencies, elapsed, cursor, stop);
     if (!more && !stop.stop_requested()) kLog.warn("cannot delete old history; retrying", {{"reason", more.error()}});
-    interruptible_sleep(more && *more ? milliseconds(100) : options.interval, stop);
+    interruptible_sleep(more && *more ? milliseconds(100) : dependencies.interval, stop);
   }
 }
 

@@ -12,7 +12,7 @@
 
 namespace cc::node {
 
-struct HistoryRetentionOptions {
+struct HistoryRetentionDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const archive::Archive* archive;  // null without an archive
@@ -24,6 +24,6 @@ struct HistoryRetentionOptions {
 // Periodically, until a stop is requested: stores the position of the archive in the state, and deletes history that
 // is older than the retention and was archived at the previous run. The age is measured by the cluster clock
 // (store/state/cluster_clock.h), which this job advances.
-void run_history_retention(const HistoryRetentionOptions& options, const std::stop_token& stop);
+void run_history_retention(const HistoryRetentionDependencies& dependencies, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -12,11 +12,11 @@
 #include "server/node/leader/keyring_job.h"
 #include "server/node/leader/ldap_user_sync.h"
 #include "server/node/leader/notification_job.h"
-#include "server/node/leader/publish_watcher.h"
+#include "server/node/leader/release_health_monitor.h"
 #include "server/node/leader/scheduled_changes.h"
 #include "server/node/leader/timeline_id.h"
 #include "server/node/leader/token_key_sync.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/service/access/key_usage.h"
 #include "server/service/gray/gray_guard.h"
 #include "store/encryption/keyring.h"
@@ -36,9 +36,9 @@ Result<GuardVerdict> query_release_guard(const LeaderJobContext& context, const 
 
 void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   jobs.add("maintain the keyring",
-           [context](const std::stop_token& stop, consensus::Term) { run_keyring_job(context, stop); });
+           [context](const std::stop_token& stop, consensus::Term) { run_keyring_maintenance(context, stop); });
   jobs.add("store the keys of tokens",
-           [context](const std::stop_token& stop, consensus::Term) { sync_token_keys(context, stop); });
+           [context](const std::stop_token& stop, consensus::Term) { sync_token_public_keys(context, stop); });
   jobs.add("name a new timeline",
            [context](const std::stop_token& stop, consensus::Term) { assign_timeline_id(context, stop); });
   jobs.add("raise the version of the cluster", [context](const std::stop_token& stop, consensus::Term) {
@@ -46,14 +46,14 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   });
   if (archive::Archive* archive = context.archive) {
     jobs.add("write the archive", [archive](const std::stop_token& stop, consensus::Term) {
-      set_background_priority();
+      set_thread_background_priority();
       archive->run_writer(stop);
     });
   }
   if (BackupScheduler* backups = context.backup_scheduler) {
     jobs.add("backups", [backups, idle = context.settings.backup.priority == "idle"](const std::stop_token& stop,
                                                                                      consensus::Term) {
-      if (idle) set_idle_priority();
+      if (idle) set_thread_idle_priority();
       backups->run(stop);
     });
   }
@@ -75,8 +75,8 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   jobs.add("steps of gray releases", [context](const std::stop_token& stop, consensus::Term) {
     const auto query_guard = [&](const GrayRelease& release) { return query_release_guard(context, release, stop); };
     const auto check_step = [&](const GrayRelease& release) {
-      LogFuture<Revision> checked;
-      context.io_thread.check_gray_step(release.address, release.name, checked.callback());
+      RaftFuture<Revision> checked;
+      context.io_thread.check_gray_step(release.address, release.name, checked.make_completion_callback());
       return checked.get(stop);
     };
     run_gray_stepper(
@@ -85,31 +85,31 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
          .clock = context.clock,
          .query_guard = query_guard,
          .check_step = check_step,
-         .query_fleet =
-             [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); },
-         .changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
+         .query_config_instances =
+             [&](const std::string& address) { return service::query_config_instances(context.fan_out_sources, address); },
+         .changed_configs = [&] { return service::query_recently_changed_configs(context.fan_out_sources); },
          .shared_application = context.settings.security.shared_application},
         stop);
   });
   jobs.add("watch changes for all", [context](const std::stop_token& stop, consensus::Term) {
-    run_publish_watcher(
+    run_release_health_monitor(
         {.log = context.log,
          .queries = context.queries,
          .clock = context.clock,
          .shared_application = context.settings.security.shared_application,
-         .query_changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
-         .query_fleet =
-             [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); }},
+         .query_changed_configs = [&] { return service::query_recently_changed_configs(context.fan_out_sources); },
+         .query_instances =
+             [&](const std::string& address) { return service::query_config_instances(context.fan_out_sources, address); }},
         stop);
   });
   jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
     const auto query_last_used = [&](const std::vector<std::string>& ids) {
       service::FanOut fan_out(context.fan_out_sources, Deadline{});
-      fan_out.skip_unreachable();
-      return service::query_cluster_key_usage(fan_out, ids);
+      fan_out.skip_unreachable_nodes();
+      return service::query_access_key_last_use_times(fan_out, ids);
     };
     run_access_key_monitor(
-        {.log = context.log, .queries = context.queries, .clock = context.clock, .query_last_used = query_last_used},
+        {.log = context.log, .queries = context.queries, .clock = context.clock, .query_last_use_times = query_last_used},
         stop);
   });
   if (context.ldap != nullptr) {
@@ -119,14 +119,14 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
                           .queries = context.queries,
                           .clock = context.clock,
                           .interval = context.settings.ldap.check_interval,
-                          .failing = context.node_stats.ldap_check_failing},
+                          .is_sync_failing = context.node_stats.is_ldap_sync_failing},
                          stop);
     });
   }
   if (context.settings.notifications.enabled) {
     jobs.add("notifications",
              [sender = &context.notification_dispatcher](const std::stop_token& stop, consensus::Term) {
-               set_background_priority();
+               set_thread_background_priority();
                sender->run(stop);
              });
   }

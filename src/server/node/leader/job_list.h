@@ -33,7 +33,7 @@ struct LeaderJobContext {
   BackupScheduler* backup_scheduler;            // null if scheduled backups are disabled
   notifications::Dispatcher& notification_dispatcher;
   redis::EdgeCopy* edge_copy;  // null without Redis
-  service::FanOutSources fan_out_sources;
+  service::FanOutDependencies fan_out_sources;
   NodeStats& node_stats;
   std::function<encryption::KeyringPtr()> get_keyring{};  // StateMachine::keyring()
   ldap::Client* ldap = nullptr;  // null without LDAP

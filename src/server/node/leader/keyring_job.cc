@@ -13,7 +13,7 @@
 #include "base/crypto/crypto.h"
 #include "model/audit_action.h"
 #include "model/encrypted_content.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "server/node/settings/peers.h"
 #include "store/encryption/keyring.h"
@@ -40,8 +40,8 @@ class KeyringJob {
   Result<> step() const {
     const encryption::KeyringPtr known = context_.get_keyring();
     if (known && known->key_count() == 1 && known->observer_grants() == desired_observers(*known)) return {};
-    LogFuture<void> barrier;  // waits for the commands of earlier leaders
-    context_.log.read_barrier(kKeyringTimeout, barrier.callback());
+    RaftFuture<void> barrier;  // waits for the commands of earlier leaders
+    context_.log.read_barrier(kKeyringTimeout, barrier.make_completion_callback());
     TRYV(barrier.get(stop_));
     TRY(const state::StoredKeyring stored, context_.queries.get_keyring());
     if (stored.generation == 0) return {};  // the first command of the cluster contains the keyring
@@ -50,7 +50,7 @@ class KeyringJob {
     TRY(const encryption::Keyring keyring, encryption::Keyring::unwrap(stored.wrapped_keyring, encryption_keys_));
     if (const auto observers = desired_observers(keyring); observers != keyring.observer_grants()) {
       boost::json::object details;
-      for (const encryption::ObserverGrant& observer : observers)
+      for (const encryption::ObserverKeyGrant& observer : observers)
         details[observer.node_id] = boost::json::array(observer.environments.begin(), observer.environments.end());
       return store_keyring(stored, keyring.with_observer_grants(observers), AuditAction::encryption_share,
                            {{"observers", details}});
@@ -60,12 +60,12 @@ class KeyringJob {
 
  private:
   // A disconnected observer keeps its public key.
-  std::vector<encryption::ObserverGrant> desired_observers(const encryption::Keyring& keyring) const {
-    std::vector<encryption::ObserverGrant> observers;
+  std::vector<encryption::ObserverKeyGrant> desired_observers(const encryption::Keyring& keyring) const {
+    std::vector<encryption::ObserverKeyGrant> observers;
     for (const consensus::Status::MemberStatus& server : context_.log.status().members) {
       if (server.type != consensus::MemberType::observer) continue;
       const auto known =
-          std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
+          std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverKeyGrant::node_id);
       const std::string key = server.encryption_public_key.empty() && known != keyring.observer_grants().end()
                                   ? known->public_key
                                   : server.encryption_public_key;
@@ -163,7 +163,7 @@ class KeyringJob {
 
 }  // namespace
 
-void run_keyring_job(const LeaderJobContext& context, const std::stop_token& stop) {
+void run_keyring_maintenance(const LeaderJobContext& context, const std::stop_token& stop) {
   const KeyringJob job(context, stop);
   std::string reported;
   while (!stop.stop_requested()) {

@@ -13,6 +13,6 @@
 namespace cc::node {
 
 // A job of the leader. Runs until a stop is requested. The next leader continues where it has ended.
-void run_keyring_job(const LeaderJobContext& context, const std::stop_token& stop);
+void run_keyring_maintenance(const LeaderJobContext& context, const std::stop_token& stop);
 
 }  // namespace cc::node

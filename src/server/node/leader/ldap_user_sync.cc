@@ -10,7 +10,7 @@
 #include "base/async/deadline.h"
 #include "base/async/interruptible_sleep.h"
 #include "server/ldap/errors.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 #include "server/service/access/ldap_login.h"
 #include "store/proto/command.pb.h"
@@ -123,7 +123,7 @@ void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::sto
   while (!stop.stop_requested()) {
     const SteadyTime next_round = dependencies.clock.now() + dependencies.interval;
     const Result<> result = sync.run_round(next_round);
-    dependencies.failing = !result || sync.has_skipped();
+    dependencies.is_sync_failing = !result || sync.has_skipped();
     if (result) {
       kLog.debug("checked the users of the directory");
     } else if (!stop.stop_requested()) {
@@ -134,7 +134,7 @@ void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::sto
     const auto remaining = std::chrono::duration_cast<std::chrono::milliseconds>(next_round - dependencies.clock.now());
     interruptible_sleep(std::max(remaining, dependencies.interval / 10), stop);
   }
-  dependencies.failing = false;  // the next leader reports it
+  dependencies.is_sync_failing = false;  // the next leader reports it
 }
 
 }  // namespace cc::node

@@ -22,7 +22,7 @@ struct LdapSyncDependencies {
   const state::Queries& queries;
   const Clock& clock;
   std::chrono::milliseconds interval;  // the setting ldap.check_interval
-  std::atomic<bool>& failing;  // set if the last round failed; cleared when the job ends
+  std::atomic<bool>& is_sync_failing;  // set if the last round failed; cleared when the job ends
 };
 // Runs until a stop is requested.
 void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::stop_token& stop);

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {
@@ -34,8 +34,8 @@ log::Command make_deliveries_command(const std::vector<notifications::Subscripti
   for (const notifications::SubscriptionProgress& item : progress) {
     auto& entry = *command.mutable_record_deliveries()->add_progress();
     entry.set_subscription(item.subscription_name);
-    entry.set_created_revision(item.created_revision);
-    entry.set_position(item.position);
+    entry.set_created_revision(item.create_revision);
+    entry.set_position(item.last_processed_audit_id);
     entry.set_attempts(item.failure.attempt_count);
     entry.set_failing_since_ms(item.failure.first_failed_at.time_since_epoch().count());
     entry.set_failure(item.failure.reason);
@@ -48,8 +48,8 @@ log::Command make_deliveries_command(const std::vector<notifications::Subscripti
 // Waits until this node's state contains everything that earlier leaders have committed.
 Result<> wait_until_caught_up(consensus::Log& log, const std::stop_token& stop) {
   constexpr milliseconds kTimeout{10'000};
-  LogFuture<void> barrier;
-  log.read_barrier(kTimeout, barrier.callback());
+  RaftFuture<void> barrier;
+  log.read_barrier(kTimeout, barrier.make_completion_callback());
   TRYV(barrier.get(stop));
   return log.flush(kTimeout);
 }
@@ -80,7 +80,7 @@ std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
   notifications::Dispatcher::Dependencies source{
       .state_file = state_file,
       .commit_notifier = commit_notifier,
-      .catch_up = [&log](const std::stop_token& stop) { return wait_until_caught_up(log, stop); },
+      .wait_until_caught_up = [&log](const std::stop_token& stop) { return wait_until_caught_up(log, stop); },
       .get_keyring = [&queries, keys = encryption_keys(settings)]() -> Result<encryption::KeyringPtr> {
         TRY(const state::StoredKeyring encryption, queries.get_keyring());
         if (encryption.generation == 0) return nullptr;
@@ -90,16 +90,16 @@ std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
       .get_cluster_id = std::move(get_cluster_id),
       .record_progress = [&log, &clock](const std::vector<notifications::SubscriptionProgress>& progress,
                                         milliseconds timeout, const std::stop_token& stop) -> Result<> {
-        LogFuture<std::string> future;
+        RaftFuture<std::string> future;
         std::string command = make_deliveries_command(progress, clock.wall_time()).SerializeAsString();
-        log.propose(std::move(command), timeout, future.callback());
+        log.propose(std::move(command), timeout, future.make_completion_callback());
         TRYV(future.get(stop));
         return {};
       },
       .wait_for_propagation =
           [&log](const std::stop_token& stop) {
-            LogFuture<void> propagated;
-            log.notify_when_propagated(log.delivered_index(), [on_done = propagated.callback()] { on_done({}); });
+            RaftFuture<void> propagated;
+            log.notify_when_propagated(log.delivered_index(), [on_done = propagated.make_completion_callback()] { on_done({}); });
             static_cast<void>(propagated.get(stop));  // fails only after a stop, which the sender sees itself
           }};
   return std::make_unique<notifications::Dispatcher>(make_notification_options(settings), std::move(source), clock);

@@ -1,7 +1,7 @@
 #include "server/node/leader/scheduled_changes.h"
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "server/node/logger.h"
 
 namespace cc::node {
@@ -12,8 +12,8 @@ constexpr std::chrono::milliseconds kDueChangePollInterval = std::chrono::second
 Result<> publish_due_changes(const ScheduledChangeDependencies& dependencies, const std::stop_token& stop) {
   TRY(const auto due, dependencies.queries.list_due_change_requests(dependencies.clock.wall_time()));
   for (const state::DueChangeRequest& request : due) {
-    LogFuture<void> result;
-    dependencies.io_thread.publish_scheduled_change(request, result.callback());
+    RaftFuture<void> result;
+    dependencies.io_thread.publish_scheduled_change(request, result.make_completion_callback());
     TRYV(result.get(stop));
   }
   return {};

@@ -2,7 +2,7 @@
 
 #include "base/async/backoff.h"
 #include "base/crypto/crypto.h"
-#include "server/node/log_future.h"
+#include "server/node/raft_future.h"
 #include "store/proto/command.pb.h"
 #include "store/state/sqlite/inspect_file.h"
 
@@ -10,7 +10,7 @@ namespace cc::node {
 
 void assign_timeline_id(const LeaderJobContext& context, const std::stop_token& stop) {
   constexpr std::chrono::seconds kTimeout{10};
-  for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
+  for (Backoff backoff; !stop.stop_requested(); backoff.sleep(stop)) {
     if (context.get_cluster_id().empty()) continue;
     const auto timeline = state::read_timeline_from_file(context.settings.state_file());
     if (!timeline) continue;
@@ -20,8 +20,8 @@ void assign_timeline_id(const LeaderJobContext& context, const std::stop_token& 
     command.set_time_ms(context.clock.wall_time().time_since_epoch().count());
     command.set_actor("system");
     command.mutable_write_probe()->set_id(random_id());
-    LogFuture<std::string> future;
-    context.log.propose(command.SerializeAsString(), kTimeout, future.callback());
+    RaftFuture<std::string> future;
+    context.log.propose(command.SerializeAsString(), kTimeout, future.make_completion_callback());
     if (future.get(stop)) return;
   }
 }

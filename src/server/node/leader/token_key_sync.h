@@ -9,6 +9,6 @@ namespace cc::node {
 
 // Returns when the state has the keys of this node's settings, or a stop is requested. They differ after a change of
 // security.jwt_secret, and after a restore.
-void sync_token_keys(const LeaderJobContext& context, const std::stop_token& stop);
+void sync_token_public_keys(const LeaderJobContext& context, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -37,7 +37,7 @@ std::string node_url(const Settings& settings, std::uint16_t port) {
 }
 
 // A rule with the name of one of the product's alerts links to its runbook, unless it has another link.
-monitoring::AlertRules with_runbooks(monitoring::AlertRules rules, const std::string& url) {
+monitoring::AlertingConfig with_runbooks(monitoring::AlertingConfig rules, const std::string& url) {
   for (monitoring::AlertRule& rule : rules.rules) {
     if (const std::string path = monitoring::runbook_path(rule.name); !path.empty())
       rule.annotations.try_emplace("runbook_url", url + path);
@@ -65,7 +65,7 @@ std::string describe_failure(const WebhookResult& response) {
 
 }  // namespace
 
-Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& settings) {
+Result<std::optional<monitoring::AlertingConfig>> load_alert_rules(const Settings& settings) {
   const std::string& configured = settings.monitoring.alert_rules;
   if (configured.empty()) return std::nullopt;
   const bool is_list = configured.starts_with('[');
@@ -91,15 +91,15 @@ Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& s
   return rules;
 }
 
-AlertSender::AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port,
+AlertSender::AlertSender(monitoring::AlertingConfig rules, const Settings& settings, std::uint16_t port,
                          std::function<std::string()> scrape_metrics, const Clock& clock)
     : url_(node_url(settings, port)),
       evaluator_(with_runbooks(std::move(rules), url_), node_labels(format_host_and_port(settings.server.host, port))),
       scrape_metrics_(std::move(scrape_metrics)),
       clock_(clock) {
-  if (evaluator_.rules().webhook_urls.empty())
+  if (evaluator_.config().webhook_urls.empty())
     kAlertingLog.warn("alerts are only written to the log: set monitoring.alert_webhooks to send them");
-  for (const std::string& url : evaluator_.rules().webhook_urls) {
+  for (const std::string& url : evaluator_.config().webhook_urls) {
     WebhookQueue& queue = queues_.emplace_back();
     queue.url = url;
     queue.thread = std::jthread([&queue](const std::stop_token& stop) { send_queued(queue, stop); });
@@ -128,7 +128,7 @@ void AlertSender::evaluate_rules(const std::stop_token& stop) {
       for (WebhookQueue& queue : queues_)
         enqueue(queue, notification);
     }
-    interruptible_sleep(evaluator_.rules().evaluation_interval, stop);
+    interruptible_sleep(evaluator_.config().evaluation_interval, stop);
   }
 }
 
@@ -164,7 +164,7 @@ void AlertSender::send_queued(WebhookQueue& queue, const std::stop_token& stop) 
                         {{"webhook", server}, {"reason", describe_failure(response)}});
     }
     for (Backoff backoff; is_retryable(response); response = outgoing.post(post, {})) {
-      backoff.wait(stop);
+      backoff.sleep(stop);
       if (stop.stop_requested()) return;
     }
     if (response->status >= 300)

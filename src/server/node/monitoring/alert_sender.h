@@ -18,12 +18,12 @@
 namespace cc::node {
 
 // Loads the rules and their webhooks from the settings or the rules file. Returns nullopt if there are none.
-Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& settings);
+Result<std::optional<monitoring::AlertingConfig>> load_alert_rules(const Settings& settings);
 
 class AlertSender {
  public:
   // `port` is the API port. `scrape_metrics` may block on the I/O threads. `clock` must outlive this object.
-  AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port,
+  AlertSender(monitoring::AlertingConfig rules, const Settings& settings, std::uint16_t port,
               std::function<std::string()> scrape_metrics, const Clock& clock);
   ~AlertSender();  // waits a few seconds at most for a notification that is being sent
   AlertSender(const AlertSender&) = delete;

@@ -116,7 +116,7 @@ void add_cluster(monitoring::ExpositionBuilder& page, const consensus::Status& s
   const auto clock = std::ranges::find(status.clock_skews, status.node_id, &consensus::ClockSkew::node);
   page.add("config_center_clock_ahead_seconds",
            clock == status.clock_skews.end() ? 0.0 : std::chrono::duration<double>(clock->offset).count());
-  page.add("config_center_raft_leader_id", static_cast<double>(status.leader_id.number()));
+  page.add("config_center_raft_leader_id", static_cast<double>(status.leader_id.to_number_or_zero()));
   if (!status.leader_id.empty()) page.add("config_center_raft_leader", 1, {{"leader", status.leader_id.text()}});
   for (const MemberType membership : {MemberType::voter, MemberType::observer, MemberType::joining}) {
     const auto count = std::ranges::count(status.members, membership, &consensus::Status::MemberStatus::type);
@@ -176,7 +176,7 @@ void add_counters(monitoring::ExpositionBuilder& page, const NodeStats& counters
 void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources& sources) {
   std::map<std::string, std::uint64_t> reads, publishes, deletes;
   for (const auto& thread : sources.io_threads)
-    thread->read_counts().merge_into(reads);
+    thread->config_read_counts().merge_into(reads);
   {
     const MutexLock lock(sources.node_stats.mutex);
     publishes = sources.node_stats.publishes_by_environment;
@@ -234,8 +234,8 @@ void add_backups(monitoring::ExpositionBuilder& page, const BackupScheduler::Sta
   if (status.last_success_at) add("last_success_timestamp_seconds", to_unix_seconds(status.last_success_at));
   if (status.last_attempt_at) add("last_attempt_timestamp_seconds", to_unix_seconds(status.last_attempt_at));
   if (status.last_verified_at) add("last_verified_timestamp_seconds", to_unix_seconds(status.last_verified_at));
-  if (status.last_restore_failure_at)
-    add("last_restore_failure_timestamp_seconds", to_unix_seconds(status.last_restore_failure_at));
+  if (status.last_restore_test_failure_at)
+    add("last_restore_failure_timestamp_seconds", to_unix_seconds(status.last_restore_test_failure_at));
   if (status.last_size_bytes != 0) add("last_bytes", static_cast<double>(status.last_size_bytes));
   if (status.success_count != 0)
     add("last_duration_seconds", std::chrono::duration<double>(status.last_duration).count());
@@ -278,7 +278,7 @@ void add_security(monitoring::ExpositionBuilder& page, const MetricsSources& sou
       sources.queries.list_access_key_times(now).value_or(std::vector<state::AccessKeyTimes>()),
       [&](const state::AccessKeyTimes& key) { return is_expiring_soon(key.created_at, key.expires_at, now); });
   page.add("config_center_access_keys_expiring", static_cast<double>(expiring));
-  page.add("config_center_ldap_check_failing", sources.node_stats.ldap_check_failing ? 1 : 0);
+  page.add("config_center_ldap_check_failing", sources.node_stats.is_ldap_sync_failing ? 1 : 0);
   const service::AuditWriter::Status audit = sources.audit.status();
   page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog_records));
   page.add("config_center_audit_blocked", audit.is_disk_failing ? 1 : 0, {{"at", "disk"}});
@@ -301,7 +301,7 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
   page.add("config_center_watchers", static_cast<double>(watchers));
   page.add("config_center_configs", static_cast<double>(stats.config_count));
   page.add("config_center_config_bytes", static_cast<double>(stats.content_bytes));
-  page.add("config_center_index_lag", static_cast<double>(sources.node_stats.index_lag.load()));
+  page.add("config_center_index_lag", static_cast<double>(sources.node_stats.search_index_lag.load()));
   page.add("config_center_revision", static_cast<double>(stats.revision));
   page.add("config_center_http_connections", static_cast<double>(sources.resource_usage.connection_count.load()));
   page.add("config_center_http_connections_max", static_cast<double>(sources.resource_usage.max_connections));
@@ -318,7 +318,7 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
   if (sources.archive != nullptr) add_archive(page, sources.archive->status(stats.revision));
   const consensus::Status status = sources.log.status();
   add_log(page, status);
-  add_cluster(page, status, sources.log.is_stale());
+  add_cluster(page, status, sources.log.is_local_read_stale());
   add_disk(page, sources.settings.data_dir);
   page.add("config_center_disk_free_min_bytes", static_cast<double>(sources.settings.server.min_free_disk));
   add_security(page, sources);

@@ -111,7 +111,7 @@ double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current,
   return 1000 * kBounds.back();
 }
 
-Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& recent_metrics, const Clock& clock) {
+Task<> run_metrics_sampler(MetricsSources sources, service::RecentMetrics& recent_metrics, const Clock& clock) {
   asio::steady_timer timer(co_await asio::this_coro::executor);
   std::optional<Totals> before;
   for (SteadyTime last = clock.now();;) {

@@ -15,6 +15,6 @@ double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current,
 
 // Takes a sample now and every RecentMetrics::kSampleInterval until cancelled. Runs on an I/O thread, and reads file
 // sizes on a worker. The arguments must outlive the task.
-Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& recent_metrics, const Clock& clock);
+Task<> run_metrics_sampler(MetricsSources sources, service::RecentMetrics& recent_metrics, const Clock& clock);
 
 }  // namespace cc::node

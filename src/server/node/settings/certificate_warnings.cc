@@ -18,7 +18,7 @@ constexpr std::size_t kMaxLookups = 5;  // maximum number of DNS lookups
 // The host names and addresses by which clients may reach a node that listens on `host`. Without localhost if it
 // listens for other machines.
 std::vector<std::string> client_facing_hosts(const std::string& host) {
-  const LocalAddresses local = list_local_addresses();
+  const LocalIpAddresses local = list_local_ip_addresses();
   const bool is_wildcard = host == "0.0.0.0" || host == "::";
   std::vector<std::string> hosts{host, local_host_name()};
   if (is_wildcard) hosts.insert(hosts.end(), local.non_loopback.begin(), local.non_loopback.end());
@@ -71,8 +71,8 @@ std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& set
   const CertificateInfo& info = certificate->info;
   if (std::ranges::any_of(hosts, [&](const std::string& host) { return info.matches_host(host); })) return std::nullopt;
   if (resolves_to_any(info.alt_names, hosts)) return std::nullopt;
-  const ErrorValue names =
-      info.alt_names.empty() ? ErrorValue(errors::WarningCertificateNoName{}) : ErrorValue(info.alt_names);
+  const MessageArg names =
+      info.alt_names.empty() ? MessageArg(errors::WarningCertificateNoName{}) : MessageArg(info.alt_names);
   return errors::WarningCertificateOtherNames{
       .setting = kServerCertificateSetting, .file = certificate->file, .names = names, .hosts = hosts};
 }

@@ -18,7 +18,7 @@ ConfiguredCertificate certificate_for(std::vector<std::string> names, Timestamp 
 }
 
 std::string english_warning(const std::optional<LocalizedMessage>& warning) {
-  return warning ? format_message(*warning, ErrorLanguage::english) : "";
+  return warning ? format_message(*warning, MessageLanguage::english) : "";
 }
 
 TEST(Certificates, ReportInvalidAndExpiringCertificates) {

@@ -9,9 +9,9 @@
 namespace cc::node {
 
 // requires: the settings are valid.
-std::vector<Mapping> make_initial_mappings(const Settings& settings);
+std::vector<NameMappingEntry> make_initial_mappings(const Settings& settings);
 
 // Logs the mappings of the settings that the cluster does not have, except the default one: they have no effect.
-void warn_about_ignored_mappings(const Settings& settings, const NameMappings& cluster_mappings);
+void warn_about_ignored_mappings(const Settings& settings, const NameMappings& stored_mappings);
 
 }  // namespace cc::node

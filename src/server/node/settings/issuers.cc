@@ -63,12 +63,12 @@ Result<IssuerSettings> read_issuer(const YAML::Node& item) {
   if (issuer.url == "github") issuer.url = "https://token.actions.githubusercontent.com";
   if (issuer.url == "gitlab") issuer.url = "https://gitlab.com";
   const bool has_url = !issuer.jwks_url.empty(), has_file = !issuer.jwks_file.empty();
-  issuer.is_in_cluster = issuer.url == "kubernetes";
+  issuer.is_local_kubernetes = issuer.url == "kubernetes";
   // A token must not be sent to an address from a discovery document.
   if ((has_url && has_file) || (!issuer.token_file.empty() && !has_url) ||
-      (issuer.is_in_cluster && (has_url || has_file || !issuer.ca_file.empty())))
+      (issuer.is_local_kubernetes && (has_url || has_file || !issuer.ca_file.empty())))
     return fail(errors::IssuerKeySourcesConflict{.name = issuer.name});
-  if (!issuer.is_in_cluster && !has_file) TRYV(validate_jwks_url(has_url ? issuer.jwks_url : issuer.url));
+  if (!issuer.is_local_kubernetes && !has_file) TRYV(validate_jwks_url(has_url ? issuer.jwks_url : issuer.url));
   return issuer;
 }
 
@@ -80,7 +80,7 @@ std::string kubernetes_api_server() {
 }
 
 Result<> complete_issuer(IssuerSettings& issuer) {
-  if (issuer.is_in_cluster)
+  if (issuer.is_local_kubernetes)
     TRYV(configure_in_cluster_issuer(issuer, "/var/run/secrets/kubernetes.io/serviceaccount", kubernetes_api_server()));
   for (const std::string& file : {issuer.ca_file, issuer.token_file}) {
     if (!file.empty()) TRYV(read_file(file));
@@ -99,7 +99,7 @@ Result<std::vector<IssuerSettings>> parse_issuers(std::string_view setting_value
   if (setting_value.empty()) return issuers;
   const std::string list =
       setting_value.starts_with('[') ? std::string(setting_value) : fmt::format("[{}]", setting_value);
-  TRYV(validate_syntax(Format::yaml, list));  // rejects input on which yaml-cpp does not terminate
+  TRYV(validate_syntax(ConfigFormat::yaml, list));  // rejects input on which yaml-cpp does not terminate
   try {
     const YAML::Node items = YAML::Load(list);
     if (!items.IsSequence() || items.size() > kMaxIssuers) return fail(errors::IssuerListInvalid{});
@@ -138,7 +138,7 @@ Result<> configure_in_cluster_issuer(IssuerSettings& issuer, const Path& service
 }
 
 Result<> validate_jwks_url(const std::string& url) {
-  const auto parsed = curl::parse_url(url);
+  const auto parsed = curl::parse_url_origin(url);
   const bool is_local = parsed && (parsed->host == "localhost" || parsed->host == "::1" ||
                                    identity::is_ip_in_range(parsed->host, "127.0.0.0/8"));
   if (parsed && (url.starts_with("https://") || is_local)) return {};

@@ -13,7 +13,7 @@ TEST(Issuers, AreNamesOrMappings) {
       parse_issuers("github, {name: b, issuer: kubernetes}, {name: c, issuer: x, jwks_file: k}").value();
   ASSERT_EQ(issuers.size(), 3u);
   EXPECT_EQ(issuers[0].url, "https://token.actions.githubusercontent.com");
-  EXPECT_TRUE(issuers[1].is_in_cluster);
+  EXPECT_TRUE(issuers[1].is_local_kubernetes);
   EXPECT_EQ(issuers[2].jwks_file, "k");
   EXPECT_EQ(parse_issuers("[gitlab]").value().at(0).url, "https://gitlab.com");
   EXPECT_TRUE(parse_issuers("").value().empty());

@@ -45,8 +45,8 @@ std::optional<LocalizedMessage> find_secret_weakness(std::string_view secret) {
   return {};
 }
 
-std::vector<ErrorValue> collect_weak_secret_warnings(const Settings& settings) {
-  std::vector<ErrorValue> warnings;
+std::vector<MessageArg> collect_weak_secret_warnings(const Settings& settings) {
+  std::vector<MessageArg> warnings;
   if (!settings.is_production()) return warnings;
   for (const auto& [name, secret] : {std::pair("security.jwt_secret", &settings.security.jwt_secret),
                                      std::pair("security.encryption_key", &settings.security.encryption_key),

@@ -19,6 +19,6 @@ bool is_well_known_secret(std::string_view secret);
 std::optional<LocalizedMessage> find_secret_weakness(std::string_view secret);
 
 // In production: a warning for each weak secret, with what to do.
-std::vector<ErrorValue> collect_weak_secret_warnings(const Settings& settings);
+std::vector<MessageArg> collect_weak_secret_warnings(const Settings& settings);
 
 }  // namespace cc::node

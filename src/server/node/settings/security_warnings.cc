@@ -17,8 +17,8 @@ bool is_loopback(const std::string& host) {
 
 }  // namespace
 
-std::vector<ErrorValue> collect_security_warnings(const Settings& settings) {
-  std::vector<ErrorValue> warnings;
+std::vector<MessageArg> collect_security_warnings(const Settings& settings) {
+  std::vector<MessageArg> warnings;
   const auto& server = settings.server;
   if (settings.is_production() && server.tls_certificate_file.empty() && !server.tls_ends_at_proxy &&
       !is_loopback(server.host)) {
@@ -33,7 +33,7 @@ std::vector<ErrorValue> collect_security_warnings(const Settings& settings) {
     if (settings.security.local_passwords) warnings.emplace_back(errors::WarningPasswordsAvoidSecondFactor{});
     if (!settings.ldap.servers.empty()) warnings.emplace_back(errors::WarningLdapAvoidsSecondFactor{});
   }
-  for (const ErrorValue& weak : collect_weak_secret_warnings(settings))
+  for (const MessageArg& weak : collect_weak_secret_warnings(settings))
     warnings.push_back(weak);
   return warnings;
 }

@@ -11,6 +11,6 @@ struct Settings;
 
 // Warnings with what to do: about reading without a login on an address that other machines reach. In production also
 // about plain HTTP there, and about weak secrets.
-std::vector<ErrorValue> collect_security_warnings(const Settings& settings);
+std::vector<MessageArg> collect_security_warnings(const Settings& settings);
 
 }  // namespace cc::node

@@ -43,7 +43,7 @@ std::string format_setting_value(std::chrono::milliseconds value) {
 }
 
 Result<> parse_size_setting(std::uint64_t& out, std::string_view text) {
-  TRY(out, parse_size(text));
+  TRY(out, parse_byte_size(text));
   return {};
 }
 std::string format_size_setting(std::uint64_t value) {

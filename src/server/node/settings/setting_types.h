@@ -62,7 +62,7 @@ SettingDescriptor make_setting(std::string_view name, std::string_view default_v
 }
 
 template <class Accessor>
-SettingDescriptor size_setting(std::string_view name, std::string_view default_value, std::string_view description,
+SettingDescriptor make_size_setting(std::string_view name, std::string_view default_value, std::string_view description,
                                Accessor accessor) {
   return {.name = name,
           .default_value = default_value,
@@ -72,7 +72,7 @@ SettingDescriptor size_setting(std::string_view name, std::string_view default_v
 }
 
 template <class Accessor>
-SettingDescriptor secret_setting(std::string_view name, std::string_view description, Accessor accessor) {
+SettingDescriptor make_secret_setting(std::string_view name, std::string_view description, Accessor accessor) {
   SettingDescriptor setting = make_setting(name, "", description, accessor);
   setting.is_secret = true;
   return setting;
@@ -87,7 +87,7 @@ SettingDescriptor with_non_empty_check(SettingDescriptor setting, const Localize
 
 // Declares a setting that rejects values outside [min, max].
 template <class Accessor, class T>
-SettingDescriptor range_setting(std::string_view name, std::string_view default_value, std::string_view description,
+SettingDescriptor make_range_setting(std::string_view name, std::string_view default_value, std::string_view description,
                                 Accessor accessor, T min, T max) {
   SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, min, max](Settings& s, std::string_view text) -> Result<> {
@@ -102,7 +102,7 @@ SettingDescriptor range_setting(std::string_view name, std::string_view default_
 }
 
 template <class Accessor>
-SettingDescriptor choice_setting(std::string_view name, std::string_view default_value, std::string_view description,
+SettingDescriptor make_choice_setting(std::string_view name, std::string_view default_value, std::string_view description,
                                  Accessor accessor, std::vector<std::string_view> choices) {
   SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {

@@ -55,7 +55,7 @@ Error unknown_setting_error(std::string_view name) {
   const std::string_view suggestion = find_closest_match(name, names);
   return errors::SettingUnknown{
       .name = name,
-      .suggestion = suggestion.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = suggestion})};
+      .suggestion = suggestion.empty() ? MessageArg("") : MessageArg(errors::DidYouMean{.name = suggestion})};
 }
 
 Result<> apply_setting(Settings& settings, std::string_view name, std::string_view text, const std::string& origin) {
@@ -98,7 +98,7 @@ std::string read_setting_text(YamlFieldReader& section, const std::string& key) 
     });
     text = boost::json::serialize(members);
   } else if (name == "monitoring.alert_rules" || name == "workloads.issuers") {  // their items can be mappings
-    section.read_as_flag_value(key, text);
+    section.read_as_command_line_value(key, text);
   } else {
     std::vector<std::string> items;
     section.read(key, items);
@@ -114,7 +114,7 @@ class SettingsFile {
 
   Result<> read(std::string_view text) {
     TRYV(YamlFieldReader::read_document(text, errors_,
-                                        {.allow_empty = true, .type_error = errors::SettingsFileHasNoSections{}},
+                                        {.allow_empty = true, .wrong_type_message = errors::SettingsFileHasNoSections{}},
                                         [&](YamlFieldReader& root) { read_section(root); }));
     return errors_.to_result();
   }
@@ -313,7 +313,7 @@ Result<Settings> load_settings(const SettingSources& sources) {
                            : config_path != nullptr     ? config_path
                                                         : "";
   if (!file.empty()) TRYV(read_settings_file(settings, file));
-  TRYV(validate_environment_variables(sources.environment_variables));
+  TRYV(validate_environment_variables(sources.environment_variable_names));
   for (const SettingDescriptor& setting : all_settings()) {
     const auto from_variable = [&](const std::string& name, const std::string& from) -> Result<> {
       const char* value = sources.get_env(from.c_str());
@@ -380,7 +380,7 @@ std::vector<std::string> encryption_keys(const Settings& settings) {
   return keys;
 }
 
-std::vector<std::string> token_keys(const Settings& settings) {
+std::vector<std::string> token_public_keys(const Settings& settings) {
   const auto& security = settings.security;
   if (security.jwt_secret.empty()) return {};
   std::set<std::string> keys{derive_public_key(security.jwt_secret)};

@@ -186,7 +186,7 @@ struct SettingSources {
   std::string config_path;                   // "" for CONFIG_PATH, or no file
   std::map<std::string, std::string> flags;  // setting name → text
   std::function<const char*(const char*)> get_env = [](const char* name) -> const char* { return std::getenv(name); };
-  std::vector<std::string> environment_variables =
+  std::vector<std::string> environment_variable_names =
       list_environment_variables();  // "NAME=value"; only used to reject unknown settings
 };
 
@@ -214,7 +214,7 @@ Result<> generate_missing_secrets(Settings& settings);
 // security.encryption_key, followed by the previous keys.
 std::vector<std::string> encryption_keys(const Settings& settings);
 // The public keys of security.jwt_secret and of its previous value, sorted. None without that secret.
-std::vector<std::string> token_keys(const Settings& settings);
+std::vector<std::string> token_public_keys(const Settings& settings);
 
 // Returns YAML that load_settings() can read, with secrets as *** and the origin of each value that is not the
 // default.

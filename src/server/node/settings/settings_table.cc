@@ -33,7 +33,7 @@ Result<> check_addresses(std::string_view text) {
   return {};
 }
 
-template <MappingKind kind>
+template <NameMappingKind kind>
 Result<> check_mappings(std::string_view text) {
   TRYV(parse_mappings(kind, text));
   return {};
@@ -72,7 +72,7 @@ Result<> check_ldap_filter(std::string_view text) {
 }
 
 Result<> check_ldap_attribute(std::string_view text) {
-  return text.empty() ? Result<>() : ldap::validate_attribute(text);
+  return text.empty() ? Result<>() : ldap::validate_attribute_name(text);
 }
 
 // A pointer to a function: the templates of setting_types.h are then compiled for each type, not for each setting.
@@ -83,7 +83,7 @@ std::vector<SettingDescriptor> make_table() {
   static const std::string cores = std::to_string(default_thread_count());
   constexpr std::uint16_t kAnyPort = 0, kMaxPort = 65535;
   return {
-      with_env_alias(choice_setting("app_env", "development",
+      with_env_alias(make_choice_setting("app_env", "development",
                                     "development generates missing secrets; production refuses to start without them",
                                     AT(app_env), {"development", "production"}),
                      "APP_ENV"),
@@ -98,10 +98,10 @@ std::vector<SettingDescriptor> make_table() {
               "tmp under data_dir",
               AT(temp_dir)),
           "TEMP_DIR"),
-      with_env_alias(choice_setting("log.level", "info", "log level; reloaded on SIGHUP", AT(log.level),
+      with_env_alias(make_choice_setting("log.level", "info", "log level; reloaded on SIGHUP", AT(log.level),
                                     {"trace", "debug", "info", "warn", "error", "off"}),
                      "LOG_LEVEL"),
-      choice_setting("log.format", "automatic", "text, json, or automatic: text on a terminal", AT(log.format),
+      make_choice_setting("log.format", "automatic", "text, json, or automatic: text on a terminal", AT(log.format),
                      {"automatic", "text", "json"}),
       make_setting(
           "log.audit_file", "",
@@ -114,42 +114,42 @@ std::vector<SettingDescriptor> make_table() {
                        "address to listen on; \"::\" for all addresses, 0.0.0.0 for all IPv4 addresses",
                        AT(server.host)),
           errors::GiveServerHost{}),
-      range_setting("server.port", "8848", "HTTP API port; 0 picks a free port", AT(server.port), kAnyPort, kMaxPort),
+      make_range_setting("server.port", "8848", "HTTP API port; 0 picks a free port", AT(server.port), kAnyPort, kMaxPort),
       with_default_description(
-          range_setting("server.workers", cores,
+          make_range_setting("server.workers", cores,
                         "number of I/O threads; defaults to one per available core (CPU limit, affinity), up to 64 and "
                         "at most one per 64MiB of memory",
                         AT(server.workers), 1u, 256u),
           "cores"),
-      range_setting("server.max_connections", "100000",
+      make_range_setting("server.max_connections", "100000",
                     "maximum number of connections, capped at the open file limit minus a reserve. At the limit, a new "
                     "connection evicts an idle one from the address that has the most. If none is idle, everything but "
                     "health checks gets 503",
                     AT(server.max_connections), std::uint64_t{1}, std::uint64_t{10'000'000}),
-      range_setting("server.timeout", "30s", "request timeout, not counting the time a watch spends waiting",
+      make_range_setting("server.timeout", "30s", "request timeout, not counting the time a watch spends waiting",
                     AT(server.timeout), milliseconds(100ms), milliseconds(10min)),
-      range_setting("server.stop_timeout", "10s", "how long to wait for in-flight requests during shutdown",
+      make_range_setting("server.stop_timeout", "10s", "how long to wait for in-flight requests during shutdown",
                     AT(server.stop_timeout), milliseconds(0ms), milliseconds(10min)),
-      range_setting(
+      make_range_setting(
           "server.drain", "2s",
           "how long a stopping node keeps serving after /readyz returns 503, so that load balancers can switch to "
           "other nodes. If unset, a node in Kubernetes waits 5s, and a single-node cluster does not wait",
           AT(server.drain), milliseconds(0ms), milliseconds(10min)),
-      size_setting("server.max_content", "1MiB", "maximum size of a config", AT(server.max_content)),
-      size_setting(
+      make_size_setting("server.max_content", "1MiB", "maximum size of a config", AT(server.max_content)),
+      make_size_setting(
           "server.max_body", "8MiB",
           "maximum size of a request body, such as an import; exports and unpacked imports can be eight times as large",
           AT(server.max_body)),
-      size_setting(
+      make_size_setting(
           "server.transfer_memory", "0",
           "memory limit for request bodies, and separately for responses to slow clients; requests over the limit get "
           "503. 0: 1/8 of the node's available memory (respecting its cgroup limit), up to 256MiB",
           AT(server.transfer_memory)),
-      size_setting("server.min_free_disk", "64MiB", "refuse changes when free space in data_dir falls below this",
+      make_size_setting("server.min_free_disk", "64MiB", "refuse changes when free space in data_dir falls below this",
                    AT(server.min_free_disk)),
-      range_setting("server.header_timeout", "10s", "how long a client has to send the request headers",
+      make_range_setting("server.header_timeout", "10s", "how long a client has to send the request headers",
                     AT(server.header_timeout), milliseconds(100ms), milliseconds(10min)),
-      range_setting("server.idle_timeout", "5m", "close connections that have been idle this long",
+      make_range_setting("server.idle_timeout", "5m", "close connections that have been idle this long",
                     AT(server.idle_timeout), milliseconds(1s), milliseconds(24h)),
       with_validator(
           make_setting("server.trusted_proxies", "",
@@ -169,7 +169,7 @@ std::vector<SettingDescriptor> make_table() {
             TRYV(http::parse_external_url(text));
             return {};
           }),
-      range_setting("server.max_wait", "45s",
+      make_range_setting("server.max_wait", "45s",
                     "maximum time a request waits for a change, in any protocol; keep it below your proxy's timeout",
                     AT(server.max_wait), milliseconds(1s), milliseconds(5min)),
       make_setting("server.tls.certificate_file", "",
@@ -198,32 +198,32 @@ std::vector<SettingDescriptor> make_table() {
               "no archive",
               AT(database.host)),
           archive::validate_hosts),
-      range_setting("database.port", "5432", "port for hosts that do not specify one", AT(database.port), kAnyPort,
+      make_range_setting("database.port", "5432", "port for hosts that do not specify one", AT(database.port), kAnyPort,
                     kMaxPort),
       make_setting("database.username", "", "PostgreSQL user name", AT(database.username)),
-      secret_setting("database.password", "PostgreSQL password", AT(database.password)),
+      make_secret_setting("database.password", "PostgreSQL password", AT(database.password)),
       make_setting("database.database", "", "database name", AT(database.database)),
-      choice_setting("database.sslmode", "prefer", "whether to use TLS and what to verify, as in libpq",
+      make_choice_setting("database.sslmode", "prefer", "whether to use TLS and what to verify, as in libpq",
                      AT(database.sslmode), {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"}),
       make_setting("database.root_certificate", "", "PEM CA certificates for verify-ca and verify-full",
                    AT(database.root_certificate)),
-      range_setting("database.pool_size", "8", "maximum number of connections from this node, across all hosts",
+      make_range_setting("database.pool_size", "8", "maximum number of connections from this node, across all hosts",
                     AT(database.pool_size), 1u, 1000u),
-      range_setting("database.max_lifetime", "30m", "maximum age of a connection", AT(database.max_lifetime),
+      make_range_setting("database.max_lifetime", "30m", "maximum age of a connection", AT(database.max_lifetime),
                     milliseconds(1s), milliseconds(24h * 365)),
 
-      range_setting(
+      make_range_setting(
           "history.releases", "100000",
           "how many releases a node keeps per config. With an archive, nothing is removed until it is archived. "
           "The leader's value applies to all nodes",
           AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
-      range_setting(
+      make_range_setting(
           "history.age", "730d",
           "how long a node keeps a release after it is replaced, a config after it is deleted, a change request "
           "after it is closed, and an access key after it is revoked. With an archive, nothing is removed until it "
           "is archived. The leader's value applies to all nodes",
           AT(history.age), milliseconds(1s), milliseconds(24h * 36500)),
-      range_setting(
+      make_range_setting(
           "history.audit", "3650d",
           "how long a node keeps audit records, up to a million for ordinary changes and 100,000 for refused requests. "
           "With an archive, nothing is removed until it is archived. The leader's value applies to all nodes",
@@ -232,10 +232,10 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("cache.host", "",
                    "Redis primary host; not needed with cache.sentinels. If neither is set, there is no edge copy",
                    AT(cache.host)),
-      range_setting("cache.port", "6379", "Redis port", AT(cache.port), kAnyPort, kMaxPort),
+      make_range_setting("cache.port", "6379", "Redis port", AT(cache.port), kAnyPort, kMaxPort),
       make_setting("cache.username", "", "Redis ACL user; empty: the default user", AT(cache.username)),
-      secret_setting("cache.password", "Redis password; empty: none", AT(cache.password)),
-      range_setting("cache.pool_size", "8",
+      make_secret_setting("cache.password", "Redis password; empty: none", AT(cache.password)),
+      make_range_setting("cache.pool_size", "8",
                     "maximum number of connections to the primary. A node needs only three (for writes, monitoring and "
                     "shared counters) and pipelines its commands, so a higher limit has no effect",
                     AT(cache.pool_size), 3u, 1000u),
@@ -248,7 +248,7 @@ std::vector<SettingDescriptor> make_table() {
           check_addresses),
       make_setting("cache.sentinel_primary", "mymaster", "name under which the Sentinels monitor the primary",
                    AT(cache.sentinel_primary)),
-      secret_setting("cache.sentinel_password", "Sentinel password; empty: none", AT(cache.sentinel_password)),
+      make_secret_setting("cache.sentinel_password", "Sentinel password; empty: none", AT(cache.sentinel_password)),
       make_setting("cache.tls.enabled", "false", "use TLS for Redis and the Sentinels", AT(cache.tls_enabled)),
       make_setting(
           "cache.tls.ca_file", "",
@@ -286,7 +286,7 @@ std::vector<SettingDescriptor> make_table() {
           AT(raft.peers)),
       make_setting("raft.join", "false",
                    "make a new node wait to be added to a running cluster instead of creating one", AT(raft.join)),
-      choice_setting(
+      make_choice_setting(
           "raft.join_as", "none",
           "make a node with no data ask the cluster at raft.peers to add it as a voter or an observer; raft.peers "
           "does not have to list the node itself",
@@ -310,10 +310,10 @@ std::vector<SettingDescriptor> make_table() {
                        "continues alone on its next start; after that, the value has no effect",
                        AT(raft.recover)),
           check_recovery_code),
-      secret_setting("raft.secret",
+      make_secret_setting("raft.secret",
                      "authenticates the nodes to each other; must be at least 32 bytes and the same on all nodes",
                      AT(raft.secret)),
-      secret_setting(
+      make_secret_setting(
           "raft.previous_secret",
           "also accepted from other nodes while you rotate raft.secret: set it to the new value first, then to the "
           "old one",
@@ -326,37 +326,37 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("raft.tls.ca_file", "",
                    "PEM CA certificate; other nodes must present a certificate signed by this CA",
                    AT(raft.tls_ca_file)),
-      range_setting("raft.election_timeout", "1s",
+      make_range_setting("raft.election_timeout", "1s",
                     "elect a new leader after this long without contact with the current one",
                     AT(raft.election_timeout), milliseconds(50ms), milliseconds(1min)),
-      range_setting("raft.heartbeat_interval", "100ms", "how often a leader sends heartbeats",
+      make_range_setting("raft.heartbeat_interval", "100ms", "how often a leader sends heartbeats",
                     AT(raft.heartbeat_interval), milliseconds(10ms), milliseconds(10s)),
-      range_setting("raft.snapshot_entries", "0",
+      make_range_setting("raft.snapshot_entries", "0",
                     "compact the log into a snapshot after this many entries; 0: compact by size only",
                     AT(raft.snapshot_entries), 0u, 10'000'000u),
-      size_setting(
+      make_size_setting(
           "raft.copied_state", "256MiB",
           "copy the state at each log compaction if it is no larger than this, so that the node can restore it on its "
           "own; larger state is copied only when another node needs it",
           AT(raft.copied_state)),
 
-      secret_setting("security.jwt_secret",
+      make_secret_setting("security.jwt_secret",
                      "signs tokens; must be at least 32 bytes. Set it on voters only, never on observers",
                      AT(security.jwt_secret)),
-      secret_setting(
+      make_secret_setting(
           "security.previous_jwt_secret",
           "also accepted for tokens while you rotate security.jwt_secret: set it to the new value first, then to "
           "the old one",
           AT(security.previous_jwt_secret)),
-      range_setting("security.jwt_expiration", "24h",
+      make_range_setting("security.jwt_expiration", "24h",
                     "how long a login is valid; the console renews password logins for up to 7 times this long",
                     AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
-      secret_setting(
+      make_secret_setting(
           "security.encryption_key",
           "encrypts secret configs, drafts and backups; must be at least 32 bytes and the same on all voters. Each "
           "observer has its own key, and generates one if this is empty",
           AT(security.encryption_key)),
-      secret_setting(
+      make_secret_setting(
           "security.previous_encryption_key",
           "previous value of security.encryption_key; needed until config-center cluster encryption rotate reports "
           "that it "
@@ -382,9 +382,9 @@ std::vector<SettingDescriptor> make_table() {
                    "false: reject passwords stored in config-center, in all protocols, except for one hour after "
                    "config-center user reset-password. Must be the same on all nodes",
                    AT(security.local_passwords)),
-      range_setting("security.login_failures", "5", "number of failed logins per user and address before a lockout",
+      make_range_setting("security.login_failures", "5", "number of failed logins per user and address before a lockout",
                     AT(security.login_failures), 1u, 1000u),
-      range_setting(
+      make_range_setting(
           "security.login_lock", "10m",
           "maximum lockout after failed logins; the lockout starts at 1/64 of this and doubles with each further "
           "failure",
@@ -418,7 +418,7 @@ std::vector<SettingDescriptor> make_table() {
           "empty: off. See docs/operators/sso.md",
           AT(sso.issuer)),
       make_setting("sso.client_id", "config-center", "client ID registered with the provider", AT(sso.client_id)),
-      secret_setting("sso.client_secret", "client secret issued by the provider; empty: none", AT(sso.client_secret)),
+      make_secret_setting("sso.client_secret", "client secret issued by the provider; empty: none", AT(sso.client_secret)),
       make_setting("sso.name", "single sign-on", "button label on the login page", AT(sso.name)),
       make_setting("sso.scopes", "openid profile email", "scopes to request from the provider", AT(sso.scopes)),
       make_setting("sso.user_claim", "preferred_username", "claim that contains the user name", AT(sso.user_claim)),
@@ -445,13 +445,13 @@ std::vector<SettingDescriptor> make_table() {
               "off. See docs/operators/ldap.md",
               AT(ldap.servers)),
           check_ldap_servers),
-      choice_setting("ldap.preset", "openldap", "default filters and attributes: openldap or active-directory",
+      make_choice_setting("ldap.preset", "openldap", "default filters and attributes: openldap or active-directory",
                      AT(ldap.preset), {"openldap", "active-directory"}),
       with_validator(make_setting("ldap.base", "", "base DN for user searches", AT(ldap.base)), check_ldap_dn),
       make_setting("ldap.bind_dn", "",
                    "service account used to read users and groups: a DN (Active Directory also accepts NAME@DOMAIN)",
                    AT(ldap.bind_dn)),
-      secret_setting("ldap.bind_password", "service account password", AT(ldap.bind_password)),
+      make_secret_setting("ldap.bind_password", "service account password", AT(ldap.bind_password)),
       make_setting("ldap.ca_file", "", "PEM CA certificates for the directory; empty: the system's CA certificates",
                    AT(ldap.ca_file)),
       make_setting("ldap.plain_text", "false", "true: skip StartTLS for ldap://, which sends passwords unencrypted",
@@ -483,9 +483,9 @@ std::vector<SettingDescriptor> make_table() {
               "filter that finds a member's groups; {dn} and {name} stand for the member. Empty: use the preset",
               AT(ldap.group_filter)),
           check_ldap_filter),
-      range_setting("ldap.timeout", "10s", "timeout for one login, across all servers", AT(ldap.timeout),
+      make_range_setting("ldap.timeout", "10s", "timeout for one login, across all servers", AT(ldap.timeout),
                     milliseconds(100), milliseconds(60'000)),
-      range_setting("ldap.check_interval", "2m", "how often the leader checks for departed users and group changes",
+      make_range_setting("ldap.check_interval", "2m", "how often the leader checks for departed users and group changes",
                     AT(ldap.check_interval), milliseconds(100), milliseconds(240'000)),
 
       with_validator(
@@ -505,11 +505,11 @@ std::vector<SettingDescriptor> make_table() {
                        return {};
                      }),
 
-      range_setting("limits.requests_per_user", "0",
+      make_range_setting("limits.requests_per_user", "0",
                     "average requests per second allowed per owner (a user and their delegated access keys, or an "
                     "application in one environment), with short bursts of twice that. 0: unlimited",
                     AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
-      range_setting(
+      make_range_setting(
           "limits.requests_per_address", "0",
           "like limits.requests_per_user, but per IP address; behind a load balancer, set server.trusted_proxies. "
           "0: unlimited",
@@ -517,14 +517,14 @@ std::vector<SettingDescriptor> make_table() {
 
       make_setting("protocols.apollo", "true", "serve Apollo clients at /apollo/ENVIRONMENT on server.port",
                    AT(protocols.apollo)),
-      range_setting("protocols.apollo_port", "0",
+      make_range_setting("protocols.apollo_port", "0",
                     "additional port for Apollo clients that accept a host and port but not a path; 0: none",
                     AT(protocols.apollo_port), std::uint16_t{0}, kMaxPort),
       make_setting("protocols.apollo_environment", "", "environment to serve on the additional port",
                    AT(protocols.apollo_environment)),
       make_setting("protocols.spring", "true",
                    "serve Spring Cloud Config clients at /spring/ENVIRONMENT on server.port", AT(protocols.spring)),
-      range_setting("protocols.spring_port", "0",
+      make_range_setting("protocols.spring_port", "0",
                     "additional port for Spring Cloud Config clients that do not use a path; 0: none",
                     AT(protocols.spring_port), std::uint16_t{0}, kMaxPort),
       make_setting("protocols.spring_environment", "", "environment to serve on the additional port",
@@ -536,7 +536,7 @@ std::vector<SettingDescriptor> make_table() {
                    AT(protocols.consul_allow_empty)),
       make_setting("protocols.nacos", "true", "serve Nacos clients at /nacos on server.port, and over gRPC",
                    AT(protocols.nacos)),
-      range_setting(
+      make_range_setting(
           "protocols.nacos_grpc_port", "0",
           "gRPC port for Nacos clients. 0: server.port + 1000, which is what clients expect, or a free port if "
           "server.port is 0",
@@ -547,19 +547,19 @@ std::vector<SettingDescriptor> make_table() {
               "Nacos namespace mappings for a new cluster, such as public=dev, 7f3a=prod. To change them later, "
               "use config-center app mapping",
               AT(protocols.nacos_namespaces)),
-          check_mappings<MappingKind::nacos_namespace>),
+          check_mappings<NameMappingKind::nacos_namespace>),
       with_validator(make_setting("protocols.nacos_groups", "",
                                   "Nacos group mappings for a new cluster, such as DEFAULT_GROUP=shop",
                                   AT(protocols.nacos_groups)),
-                     check_mappings<MappingKind::nacos_group>),
+                     check_mappings<NameMappingKind::nacos_group>),
       with_validator(make_setting("protocols.nacos_data_ids", "",
                                   "Nacos dataId mappings for a new cluster, such as shop.yaml=application.yaml",
                                   AT(protocols.nacos_data_ids)),
-                     check_mappings<MappingKind::nacos_data_id>),
+                     check_mappings<NameMappingKind::nacos_data_id>),
 
       make_setting("monitoring.enabled", "true", "serve metrics", AT(monitoring.enabled)),
       make_setting("monitoring.host", "", "address to serve metrics on; empty: server.host", AT(monitoring.host)),
-      range_setting("monitoring.prometheus_port", "8849", "port for metrics, /livez and /readyz; 0 picks a free port",
+      make_range_setting("monitoring.prometheus_port", "8849", "port for metrics, /livez and /readyz; 0 picks a free port",
                     AT(monitoring.prometheus_port), kAnyPort, kMaxPort),
       make_setting("monitoring.tls", "false", "serve metrics over HTTPS, using the server.tls certificate",
                    AT(monitoring.tls)),
@@ -567,17 +567,17 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("monitoring.alert_rules", "",
                    "alert rules for this node to evaluate, as a list or a file name. See docs/operators/monitoring.md",
                    AT(monitoring.alert_rules)),
-      secret_setting("monitoring.alert_webhooks", "URLs that receive alerts from monitoring.alert_rules",
+      make_secret_setting("monitoring.alert_webhooks", "URLs that receive alerts from monitoring.alert_rules",
                      AT(monitoring.alert_webhooks)),
 
       make_setting("notifications.enabled", "true", "notify subscribers of changes. See docs/users/notifications.md",
                    AT(notifications.enabled)),
-      choice_setting(
+      make_choice_setting(
           "notifications.receivers", "private",
           "allowed receivers: public (internet addresses only), private (private networks too) or any (the node's "
           "own machine too). Link-local addresses and metadata services are always blocked",
           AT(notifications.receivers), {"public", "private", "any"}),
-      range_setting("notifications.give_up_after", "3d",
+      make_range_setting("notifications.give_up_after", "3d",
                     "how long to retry a message before dropping it and marking it as failed",
                     AT(notifications.give_up_after), milliseconds(1s), milliseconds(24h * 30)),
       make_setting("notifications.console_url", "",
@@ -602,11 +602,11 @@ std::vector<SettingDescriptor> make_table() {
                      check_mail_server),
       make_setting("notifications.mail.username", "", "user name for the mail server; empty: none",
                    AT(notifications.mail_username)),
-      secret_setting("notifications.mail.password", "password for the mail server", AT(notifications.mail_password)),
+      make_secret_setting("notifications.mail.password", "password for the mail server", AT(notifications.mail_password)),
       with_validator(make_setting("notifications.mail.from", "config-center@localhost",
                                   "sender's email address, without a display name", AT(notifications.mail_from)),
                      check_mail_sender),
-      choice_setting("notifications.mail.starttls", "required",
+      make_choice_setting("notifications.mail.starttls", "required",
                      "STARTTLS for smtp://: required, offered (if the server supports it) or never",
                      AT(notifications.mail_start_tls), {"required", "offered", "never"}),
 
@@ -614,12 +614,12 @@ std::vector<SettingDescriptor> make_table() {
           make_setting("backup.schedule.cron", "0 3 * * *", "backup schedule, in cron syntax", AT(backup.cron)),
           backup::validate_cron),
       make_setting("backup.schedule.enabled", "true", "enable scheduled backups", AT(backup.enabled)),
-      choice_setting(
+      make_choice_setting(
           "backup.priority", "idle",
           "idle: backups use only spare CPU time, which can be very slow on a busy machine; normal: backups run at "
           "full speed",
           AT(backup.priority), {"idle", "normal"}),
-      choice_setting(
+      make_choice_setting(
           "backup.archive", "referenced",
           "how backups cover archived history: referenced (only the archive's location and position) or included "
           "(all of its rows)",
@@ -634,10 +634,10 @@ std::vector<SettingDescriptor> make_table() {
           "how often the leader runs a trial restore, which starts a temporary node from a backup; 7d is weekly. "
           "Needs three times the size of the state in temp_dir, and memory for a second copy. 0s: never",
           AT(backup.restored_every)),
-      range_setting("backup.retention.max_backups", "7", "maximum number of backups to keep", AT(backup.max_backups),
+      make_range_setting("backup.retention.max_backups", "7", "maximum number of backups to keep", AT(backup.max_backups),
                     1u, 100'000u),
       make_setting("backup.retention.max_age", "30d", "maximum age of backups", AT(backup.max_age)),
-      choice_setting(
+      make_choice_setting(
           "backup.storage.type", "local",
           "where to store backups: a local directory or an object store (s3 works with any S3-compatible store)",
           AT(backup.type), {"local", "s3", "azure", "gcs"}),
@@ -648,18 +648,18 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("backup.storage.endpoint", "",
                    "object store URL (http:// or https://); empty: the provider's default", AT(backup.endpoint)),
       make_setting("backup.storage.region", "us-east-1", "bucket region, for s3", AT(backup.region)),
-      choice_setting(
+      make_choice_setting(
           "backup.storage.addressing", "automatic",
           "for s3: whether the bucket goes in the path or the host name; automatic: in the path if endpoint is set",
           AT(backup.addressing), {"automatic", "path", "virtual"}),
-      secret_setting(
+      make_secret_setting(
           "backup.storage.credentials",
           "s3: KEY_ID SECRET; gcs: the same, or a service account's JSON key; azure: a connection string. Empty: "
           "use the provider's standard environment variables, or the pod's identity",
           AT(backup.credentials)),
       make_setting("backup.storage.ca_file", "",
                    "PEM CA certificates for the endpoint; empty: the system's CA certificates", AT(backup.ca_file)),
-      range_setting("backup.storage.timeout", "30s",
+      make_range_setting("backup.storage.timeout", "30s",
                     "retry an object store request that makes no progress for this long", AT(backup.timeout),
                     milliseconds(1s), milliseconds(10min)),
 
@@ -667,7 +667,7 @@ std::vector<SettingDescriptor> make_table() {
                                   "schedule for data directory maintenance, in cron syntax", AT(maintenance.cron)),
                      backup::validate_cron),
       make_setting("maintenance.schedule.enabled", "true", "enable scheduled maintenance", AT(maintenance.enabled)),
-      range_setting("maintenance.keep", "30d", "how long to keep data that a restore has set aside",
+      make_range_setting("maintenance.keep", "30d", "how long to keep data that a restore has set aside",
                     AT(maintenance.keep), milliseconds(1h), milliseconds(24h * 3650)),
   };
 }

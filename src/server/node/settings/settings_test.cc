@@ -46,8 +46,8 @@ class SettingsTest : public testing::Test {
 
 std::vector<std::string> english_security_warnings(const Settings& settings) {
   std::vector<std::string> all;
-  for (const ErrorValue& warning : collect_security_warnings(settings))
-    all.push_back(format_message(warning, ErrorLanguage::english));
+  for (const MessageArg& warning : collect_security_warnings(settings))
+    all.push_back(format_message(warning, MessageLanguage::english));
   return all;
 }
 

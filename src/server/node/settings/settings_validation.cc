@@ -81,7 +81,7 @@ Result<> check_name_in_certificate(const Settings& settings) {
   const auto& raft = settings.raft;
   if (raft.tls_certificate_file.empty()) return {};
   TRY(const auto loaded, http::TlsContext::load(raft.tls_certificate_file, raft.tls_key_file));
-  if (loaded->current_certificate().has_name(raft.node_id.text())) return {};
+  if (loaded->current_certificate().has_subject_name(raft.node_id.text())) return {};
   return fail(errors::RaftCertificateMissingNodeId{.file = raft.tls_certificate_file, .node = raft.node_id.text()});
 }
 

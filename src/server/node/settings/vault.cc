@@ -91,7 +91,7 @@ class VaultClient {
   }
 
  private:
-  std::string origin() const { return curl::parse_url(settings_.vault.url).value_or(curl::Url{}).origin; }
+  std::string origin() const { return curl::parse_url_origin(settings_.vault.url).value_or(curl::UrlOrigin{}).origin; }
 
   Result<curl::Response> send(const std::string& path, const boost::json::object& body) {
     const std::string& url = settings_.vault.url;

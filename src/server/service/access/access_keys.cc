@@ -30,19 +30,19 @@ constexpr std::size_t kMaxAddresses = 100, kMaxKeyApplications = 100, kMaxAccess
 constexpr std::chrono::days kKeyInUseWindow{7};
 
 bool is_permitted_in_all_scopes(const identity::Caller& caller, Permission permission,
-                                const std::vector<Scope>& scopes) {
+                                const std::vector<AccessScope>& scopes) {
   return std::ranges::all_of(
-      scopes, [&](const Scope& scope) { return caller.has_permission_in_entire_scope(permission, scope); });
+      scopes, [&](const AccessScope& scope) { return caller.has_permission_in_entire_scope(permission, scope); });
 }
 
 // Administrators could grant any permission in these scopes, so their keys need not depend on their own.
-bool administers_all(const identity::Caller& caller, const std::vector<Scope>& scopes) {
+bool administers_all(const identity::Caller& caller, const std::vector<AccessScope>& scopes) {
   return is_permitted_in_all_scopes(caller, Permission::manage_users, scopes);
 }
 
 // The role `keys` gives no power over other users' keys, since revoking one stops an application.
 bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
-  const std::vector<Scope> scopes = access_key_scopes(key.environment, key.applications);
+  const std::vector<AccessScope> scopes = access_key_scopes(key.environment, key.applications);
   return administers_all(caller, scopes) ||
          (key.created_by == caller.name && is_permitted_in_all_scopes(caller, Permission::manage_keys, scopes));
 }
@@ -50,7 +50,7 @@ bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
 // Keys that depend on their creator are revoked or paused with the creator's permissions, so they are never orphaned. A
 // workload rule has no secret, but can name the creator's repository or namespace.
 bool is_orphaned_key(const identity::UserDirectory& directory, const AccessKey& key, Timestamp now) {
-  if (key.depends_on_creator()) return false;
+  if (key.requires_creator_permissions()) return false;
   const identity::CallerPtr creator = directory.find_caller_by_name(key.created_by, now);
   return !creator || !is_permitted_in_all_scopes(*creator, Permission::manage_keys,
                                                  access_key_scopes(key.environment, key.applications));
@@ -96,8 +96,8 @@ Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, R
 }
 
 // A key with a rule has no secret.
-Result<identity::GeneratedAccessKey> make_workload_key(const ServiceContext& services, const WorkloadRule& rule) {
-  const identity::WorkloadVerifier* const verifier = services.user_directory->policy().workload_verifier;
+Result<identity::GeneratedAccessKey> make_workload_key(const ServiceContext& services, const WorkloadIdentityRule& rule) {
+  const identity::WorkloadVerifier* const verifier = services.user_directory->auth_policy().workload_verifier;
   if (verifier == nullptr || verifier->issuers().empty()) return fail(errors::NoWorkloadIssuers{});
   const auto& issuers = verifier->issuers();
   const auto issuer = std::ranges::find(issuers, rule.issuer, &identity::WorkloadVerifier::Issuer::name);
@@ -115,8 +115,8 @@ Result<identity::GeneratedAccessKey> make_workload_key(const ServiceContext& ser
 
 // The caller needs all permissions that the key gets.
 Result<> authorize_role(ServiceContext& services, const RequestContext& ctx, Role role, bool secrets,
-                        const Scope& scope) {
-  for (const Permission permission : key_creation_permissions(role, secrets)) {
+                        const AccessScope& scope) {
+  for (const Permission permission : permissions_to_create_access_key(role, secrets)) {
     if (ctx.caller->has_permission_in_entire_scope(permission, scope)) continue;
     TRYV(authorize(services, ctx, permission, AuditAction::key_create, scope.application, scope.environment,
                    scope.application));
@@ -172,8 +172,8 @@ Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(Serv
     TRY(const std::vector<Timestamp> stored,
         services.queries.with_deadline(deadline).get_access_key_last_used_times(ids));
     FanOut fan_out(services, deadline);
-    fan_out.skip_unreachable();
-    const std::vector<Timestamp> recent = query_cluster_key_usage(fan_out, ids);
+    fan_out.skip_unreachable_nodes();
+    const std::vector<Timestamp> recent = query_access_key_last_use_times(fan_out, ids);
     const Timestamp now = services.clock.wall_time();
     std::vector<contract::AccessKeyResponse> described;
     described.reserve(keys.size());
@@ -192,15 +192,15 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   if (request.application) request.applications.push_back(*request.application);
   std::ranges::sort(request.applications);
   request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
-  const std::vector<Scope> scopes = access_key_scopes(request.environment, request.applications);
-  for (const Scope& scope : scopes) {
+  const std::vector<AccessScope> scopes = access_key_scopes(request.environment, request.applications);
+  for (const AccessScope& scope : scopes) {
     CO_TRYV(authorize(services, ctx, Permission::manage_keys, AuditAction::key_create, scope.application,
                       scope.environment, scope.application));
   }
   CO_TRYV(validate_key_request(request, role, services.limits, services.clock.wall_time()));
   const bool secrets = role == Role::viewer && request.can_read_secrets.value_or(
                                                    is_permitted_in_all_scopes(*ctx.caller, Permission::reveal, scopes));
-  for (const Scope& scope : scopes)
+  for (const AccessScope& scope : scopes)
     CO_TRYV(authorize_role(services, ctx, role, secrets, scope));
   identity::GeneratedAccessKey generated;
   if (request.workload) {
@@ -233,7 +233,7 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   payload.set_environment(request.environment);
   if (role != Role::viewer) payload.set_role(std::string(to_string(role)));
   for (const std::string& range : request.allowed_ips)
-    payload.add_addresses(range);
+    payload.add_allowed_ips(range);
   if (request.expires_at) payload.set_expires_ms(request.expires_at->time_since_epoch().count());
   CO_TRY(const log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
   if (ctx.dry_run) co_return contract::CreateAccessKeyResponse{};

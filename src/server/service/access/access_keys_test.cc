@@ -106,7 +106,7 @@ TEST_F(AccessKeysTest, RejectsARepeatedRequestIfItsKeyIsGone) {
   replace_user_directory(
       node.services(),
       std::make_shared<identity::UserDirectory>(
-          identity::UserDirectory::Data{.users = {before->users().begin(), before->users().end()}}, before->policy()));
+          identity::UserDirectory::Snapshot{.users = {before->users().begin(), before->users().end()}}, before->auth_policy()));
   const auto repeated = create(ctx, {.applications = {"shop"}});
   ASSERT_FALSE(repeated);
   EXPECT_EQ(repeated.error().code, Code::conflict);

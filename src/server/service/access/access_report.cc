@@ -21,13 +21,13 @@ class AccessReport {
   AccessReport(const identity::UserDirectory& directory, std::vector<ConfigAddress> scopes)
       : directory_(directory), scopes_(std::move(scopes)) {
     probe_.application_teams = directory.application_teams();
-    probe_.shared_application = directory.policy().shared_application;
+    probe_.shared_application = directory.auth_policy().shared_application;
   }
 
   // Sorted by sort_key().
-  std::vector<contract::AccessEntry> entries(Timestamp now) {
-    std::vector<contract::AccessEntry> result;
-    if (contract::AccessEntry entry = anonymous_entry(); !entry.read_environments.empty())
+  std::vector<contract::AccessReportEntry> entries(Timestamp now) {
+    std::vector<contract::AccessReportEntry> result;
+    if (contract::AccessReportEntry entry = anonymous_entry(); !entry.read_environments.empty())
       result.push_back(std::move(entry));
     for (const User& user : directory_.users()) {
       if (!user.disabled)
@@ -44,7 +44,7 @@ class AccessReport {
     for (const AccessKey& key : directory_.access_keys()) {
       const identity::CallerPtr caller = directory_.make_caller_if_valid(key, now);
       if (!caller) continue;
-      contract::AccessEntry entry{
+      contract::AccessReportEntry entry{
           .kind = "access_key", .name = caller->name, .description = key.description, .created_by = key.created_by};
       add_other_grants(entry, *caller, "key");
       if (!entry.reasons.empty()) result.push_back(with_permissions(std::move(entry), *caller));
@@ -53,15 +53,15 @@ class AccessReport {
     return result;
   }
 
-  static std::string sort_key(const contract::AccessEntry& entry) {
+  static std::string sort_key(const contract::AccessReportEntry& entry) {
     return (entry.kind == "anonymous" ? "0" : entry.kind == "user" ? "1" : "2") + entry.name;
   }
 
  private:
-  void add_user_entry(std::vector<contract::AccessEntry>& result, contract::AccessEntry entry, const User& user) {
+  void add_user_entry(std::vector<contract::AccessReportEntry>& result, contract::AccessReportEntry entry, const User& user) {
     const identity::Caller caller = directory_.make_caller(user);
     probe_.config_teams = caller.config_teams;
-    for (const GrantWithSource& held : directory_.memberships().grants_with_sources(user)) {
+    for (const GrantWithSource& held : directory_.team_memberships().grants_with_sources(user)) {
       const char* const source = held.team.empty() ? "own" : held.group.empty() ? "team" : "group";
       add_reason(entry, {.source = source, .grant = held.grant, .team = held.team, .group = held.group});
     }
@@ -76,12 +76,12 @@ class AccessReport {
   }
 
   // It has no reasons if the setting of the node opens all applications.
-  contract::AccessEntry anonymous_entry() const {
+  contract::AccessReportEntry anonymous_entry() const {
     const identity::Caller& anonymous = directory_.anonymous_caller();
-    contract::AccessEntry entry{.kind = "anonymous", .name = anonymous.name};
+    contract::AccessReportEntry entry{.kind = "anonymous", .name = anonymous.name};
     for (const ConfigAddress& target : scopes_) {
       if (anonymous.has_permission(Permission::read) || !anonymous.has_permission(Permission::read, target)) continue;
-      const Scope scope{.environment = target.environment, .application = target.application};
+      const AccessScope scope{.environment = target.environment, .application = target.application};
       entry.reasons.push_back({.source = "own", .grant = {.role = Role::viewer, .scope = scope}});
     }
     return with_permissions(std::move(entry), anonymous);
@@ -96,21 +96,21 @@ class AccessReport {
   }
 
   // Includes supplementary roles such as emergency, so that they can be found and revoked.
-  void add_reason(contract::AccessEntry& entry, contract::AccessReason reason) {
+  void add_reason(contract::AccessReportEntry& entry, contract::AccessReason reason) {
     if (reason.grant.role != Role::operator_ && grant_applies(reason.grant) &&
         std::ranges::find(entry.reasons, reason) == entry.reasons.end())
       entry.reasons.push_back(std::move(reason));
   }
 
   // Adds the caller's grants that are not listed yet.
-  void add_other_grants(contract::AccessEntry& entry, const identity::Caller& caller, const char* source) {
+  void add_other_grants(contract::AccessReportEntry& entry, const identity::Caller& caller, const char* source) {
     for (const Grant& grant : caller.grants) {
       if (std::ranges::find(entry.reasons, grant, &contract::AccessReason::grant) == entry.reasons.end())
         add_reason(entry, {.source = source, .grant = grant});
     }
   }
 
-  contract::AccessEntry with_permissions(contract::AccessEntry entry, const identity::Caller& caller) const {
+  contract::AccessReportEntry with_permissions(contract::AccessReportEntry entry, const identity::Caller& caller) const {
     for (const ConfigAddress& target : scopes_) {
       if (caller.has_permission(Permission::read, target)) entry.read_environments.push_back(target.environment);
       if (caller.has_permission(Permission::reveal, target)) entry.reveal_environments.push_back(target.environment);
@@ -126,8 +126,8 @@ class AccessReport {
 
 }  // namespace
 
-Task<Result<Page<contract::AccessEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
-                                                              contract::AccessQuery query) {
+Task<Result<Page<contract::AccessReportEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
+                                                              contract::AccessReportQuery query) {
   if (!ctx.caller->has_permission_anywhere(Permission::inspect, query.environment, query.application)) {
     CO_TRYV(authorize(services, ctx, Permission::inspect, AuditAction::access_report, query.application,
                       query.environment, query.application));
@@ -136,7 +136,7 @@ Task<Result<Page<contract::AccessEntry>>> build_access_report(ServiceContext& se
   if (!query.environment.empty()) CO_TRYV(co_await read_environment(services, ctx, query.environment));
   const identity::UserDirectoryPtr directory = services.user_directory;
   const Timestamp now = services.clock.wall_time();
-  const auto make_page = [&](const state::Queries& queries) -> Result<Page<contract::AccessEntry>> {
+  const auto make_page = [&](const state::Queries& queries) -> Result<Page<contract::AccessReportEntry>> {
     TRY(const std::vector<Environment> environments, queries.list_environments());
     std::vector<ConfigAddress> scopes;
     for (const Environment& environment : environments) {
@@ -146,7 +146,7 @@ Task<Result<Page<contract::AccessEntry>>> build_access_report(ServiceContext& se
     }
     AccessReport report(*directory, std::move(scopes));
     return paginate_by_name(report.entries(now), query.page, &AccessReport::sort_key,
-                            [](const contract::AccessEntry&) { return true; });
+                            [](const contract::AccessReportEntry&) { return true; });
   };
   co_return co_await query_state(services, ctx, WorkKind::scan, make_page);
 }

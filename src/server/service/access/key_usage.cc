@@ -10,7 +10,7 @@
 
 namespace cc::service {
 
-void KeyUsageTracker::record_use(std::string_view key_id, Timestamp now) {
+void AccessKeyUsageTracker::record_use(std::string_view key_id, Timestamp now) {
   now = std::chrono::floor<std::chrono::seconds>(now);
   const MutexLock lock(mutex_);
   if (const auto it = last_used_.find(key_id); it != last_used_.end()) {
@@ -25,13 +25,13 @@ void KeyUsageTracker::record_use(std::string_view key_id, Timestamp now) {
   last_used_.emplace(std::string(key_id), now);
 }
 
-Timestamp KeyUsageTracker::last_used_at(std::string_view key_id) const {
+Timestamp AccessKeyUsageTracker::last_used_at(std::string_view key_id) const {
   const MutexLock lock(mutex_);
   const auto it = last_used_.find(key_id);
   return it == last_used_.end() ? Timestamp{} : it->second;
 }
 
-std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vector<std::string>& key_ids) {
+std::vector<Timestamp> query_access_key_last_use_times(FanOut& fan_out, const std::vector<std::string>& key_ids) {
   constexpr std::size_t kKeysPerRequest = 1000;  // keeps a response within FanOut's minimum size limit
   std::vector<Timestamp> last_used(key_ids.size());
   for (std::size_t first = 0; first < key_ids.size(); first += kKeysPerRequest) {
@@ -42,13 +42,13 @@ std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vecto
     for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t) { return request; })) {
       const auto parsed = consensus::parse_proto<peer::KeyUsesResponse>(response.payload);
       if (!parsed || std::cmp_not_equal(parsed->ages_size(), count)) {
-        fan_out.mark_missing(response.node);
+        fan_out.mark_node_missing(response.node);
         continue;
       }
       for (std::size_t i = 0; i < count; ++i) {
         // Nodes record whole seconds. Rounding removes the network delay, so that a use always has the same time.
         const Timestamp used = std::chrono::round<std::chrono::seconds>(
-            decode_age(parsed->ages(static_cast<int>(i)), response.received_at));
+            decode_relative_timestamp(parsed->ages(static_cast<int>(i)), response.received_at));
         last_used[first + i] = std::max(last_used[first + i], std::min(used, response.received_at));
       }
     }
@@ -56,11 +56,11 @@ std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vecto
   return last_used;
 }
 
-std::string handle_key_usage_request(const FanOutSources& sources, const peer::KeyUsesQuery& request) {
-  const Timestamp now = sources.clock.wall_time();
+std::string handle_key_usage_request(const FanOutDependencies& dependencies, const peer::KeyUsesQuery& request) {
+  const Timestamp now = dependencies.clock.wall_time();
   peer::KeyUsesResponse out;
   for (const std::string& key_id : request.ids())
-    out.add_ages(sources.key_usage == nullptr ? 0 : encode_age(sources.key_usage->last_used_at(key_id), now));
+    out.add_ages(dependencies.key_usage == nullptr ? 0 : encode_relative_timestamp(dependencies.key_usage->last_used_at(key_id), now));
   return out.SerializeAsString();
 }
 

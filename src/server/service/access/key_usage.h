@@ -19,10 +19,10 @@ class KeyUsesQuery;
 namespace cc::service {
 
 class FanOut;
-struct FanOutSources;
+struct FanOutDependencies;
 
 // Records the uses on this node. Thread-safe.
-class KeyUsageTracker {
+class AccessKeyUsageTracker {
  public:
   // A session records its use only this often, so that most reads take no lock.
   static constexpr std::chrono::seconds kRecordInterval{30};
@@ -39,9 +39,9 @@ class KeyUsageTracker {
 };
 
 // Returns, in the order of `key_ids`, the last use that any node has in memory, or Timestamp{} if none has. Blocks.
-std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vector<std::string>& key_ids);
+std::vector<Timestamp> query_access_key_last_use_times(FanOut& fan_out, const std::vector<std::string>& key_ids);
 
-// Returns this node's serialized response to query_cluster_key_usage().
-std::string handle_key_usage_request(const FanOutSources& sources, const peer::KeyUsesQuery& request);
+// Returns this node's serialized response to query_access_key_last_use_times().
+std::string handle_key_usage_request(const FanOutDependencies& dependencies, const peer::KeyUsesQuery& request);
 
 }  // namespace cc::service

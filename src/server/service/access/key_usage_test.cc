@@ -27,7 +27,7 @@ class KeyUsageTest : public testing::Test {
     return node_.run(describe_access_keys(node_.services(), ctx, {created_.key})).value().at(0);
   }
 
-  KeyUsageTracker local_, remote_;
+  AccessKeyUsageTracker local_, remote_;
   TestNode node_;
   contract::CreateAccessKeyResponse created_;
 };
@@ -35,7 +35,7 @@ class KeyUsageTest : public testing::Test {
 TEST_F(KeyUsageTest, ASessionNotesItsUseOnlyTwiceAMinute) {
   const Timestamp first = node_.clock().wall_time();
   use();
-  node_.clock().advance(KeyUsageTracker::kRecordInterval - std::chrono::seconds(1));
+  node_.clock().advance(AccessKeyUsageTracker::kRecordInterval - std::chrono::seconds(1));
   use();
   EXPECT_EQ(local_.last_used_at(created_.key.id), first);
   node_.clock().advance(std::chrono::seconds(1));

@@ -110,10 +110,10 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
     return true;
   };
   LoginQueue::Attempt login{.client_ip = ctx.client_ip,
-                            .is_known_login = services.lockout.is_known_login(lockout_name, client),
-                            .memory_bytes = estimate_login_bytes(password),
+                            .is_known_login = services.lockout.has_previous_login(lockout_name, client),
+                            .memory_bytes = estimate_login_memory_bytes(password),
                             .deadline = deadline,
-                            .verify = check,
+                            .verify_password = check,
                             .on_done = {}};
   CO_TRYV(co_await enqueue_and_wait(*services.ldap_login_queue, std::move(login)));
   co_return found;
@@ -154,15 +154,15 @@ Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const
   co_return user;
 }
 
-std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::AuthResult& account) {
-  const std::string display_name = ldap_display_name(account.user);
-  if (!user.disabled_by_directory && user.display_name == display_name && user.groups == account.groups)
+std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::AuthResult& auth_result) {
+  const std::string display_name = ldap_display_name(auth_result.user);
+  if (!user.disabled_by_directory && user.display_name == display_name && user.groups == auth_result.groups)
     return std::nullopt;
   log::PutUser payload;
   payload.set_name(user.name);
   payload.set_expected_account(user.external_account);
   payload.set_display_name(display_name);
-  payload.mutable_groups()->mutable_names()->Add(account.groups.begin(), account.groups.end());
+  payload.mutable_groups()->mutable_names()->Add(auth_result.groups.begin(), auth_result.groups.end());
   if (user.disabled_by_directory) payload.set_disabled(false);
   return payload;
 }
@@ -175,11 +175,11 @@ Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services
     check.steps.push_back({.name = "server", .error = Error(errors::LdapNotSetUp{})});
     co_return check;
   }
-  const auto diagnose = [&](const Deadline& deadline) -> Result<ldap::Diagnosis> {
-    return services.ldap->diagnose(request.name, deadline);
+  const auto diagnose = [&](const Deadline& deadline) -> Result<ldap::LoginDiagnosis> {
+    return services.ldap->diagnose_login(request.name, deadline);
   };
-  CO_TRY(const ldap::Diagnosis diagnosis, co_await run_on_worker(services, ctx, WorkKind::ldap, diagnose));
-  for (const ldap::Diagnosis::Step& step : diagnosis.steps)
+  CO_TRY(const ldap::LoginDiagnosis diagnosis, co_await run_on_worker(services, ctx, WorkKind::ldap, diagnose));
+  for (const ldap::LoginDiagnosis::Step& step : diagnosis.steps)
     check.steps.push_back({.name = step.name, .result = step.detail, .error = step.error});
   if (!diagnosis.result) co_return check;
   check.groups = diagnosis.result->groups;
@@ -193,7 +193,7 @@ Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services
   User user = *admitted != nullptr ? **admitted : User{.name = person.name};
   user.groups = check.groups;
   check.steps.push_back({.name = "user", .result = user.name});
-  check.grants = services.user_directory->memberships().effective_grants(user);
+  check.grants = services.user_directory->team_memberships().effective_grants(user);
   check.can_log_in = true;
   co_return check;
 }

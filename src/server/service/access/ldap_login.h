@@ -28,7 +28,7 @@ Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const
 // Returns the update that brings `user` in line with its active LDAP account, or nullopt if none is needed. It
 // re-enables a user that the directory had disabled. The state rejects it if an administrator has deleted or disabled
 // the user in the meantime.
-std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::AuthResult& account);
+std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::AuthResult& auth_result);
 
 // Tests each step of an LDAP login. Requires the permission `manage_users` everywhere.
 Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services, const RequestContext& ctx,

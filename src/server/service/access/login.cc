@@ -51,10 +51,10 @@ Task<Result<bool>> verify_login_password(ServiceContext& services, const Request
     return outcome && *outcome != Outcome::correct_cached;
   };
   LoginQueue::Attempt login{.client_ip = ctx.client_ip,
-                            .is_known_login = services.lockout.is_known_login(user, client),
-                            .memory_bytes = estimate_login_bytes(password),
+                            .is_known_login = services.lockout.has_previous_login(user, client),
+                            .memory_bytes = estimate_login_memory_bytes(password),
                             .deadline = Deadline(services.clock, ctx.deadline, stop.get_token()),
-                            .verify = check,
+                            .verify_password = check,
                             .on_done = {}};
   CO_TRYV(co_await enqueue_and_wait(services.login_queue, std::move(login)));
   if (!outcome) co_return fail(std::move(outcome).error());
@@ -108,33 +108,33 @@ contract::LoginResponse make_token(const ServiceContext& services, const std::st
 
 }  // namespace
 
-Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string user,
+Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string username,
                                              std::string password, std::string device_token) {
   // A voter that is cut off must still let its applications log in. That is safe: a token that was issued for an old
   // password, or to a user who was disabled, is invalid at each node that has the change.
   static_cast<void>(co_await ensure_fresh_state(
       services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
-  auto device = identity::verify_device_token(device_token, user, services.jwt_secret);
+  auto device = identity::verify_device_token(device_token, username, services.jwt_secret);
   const bool keeps_device_token = device.has_value();
-  if (!device) device = identity::verify_device_token(device_token, user, services.previous_jwt_secret);
-  if (device) services.lockout.add_known_login(user, *device);
+  if (!device) device = identity::verify_device_token(device_token, username, services.previous_jwt_secret);
+  if (device) services.lockout.record_previous_login(username, *device);
   // Names longer than the limit are cut, because no user can have such a name.
-  user.resize(std::min(user.size(), services.limits.max_name_bytes + 1));
-  const auto authenticate = uses_ldap(services, user) ? authenticate_ldap_user : authenticate_local_user;
+  username.resize(std::min(username.size(), services.limits.max_name_bytes + 1));
+  const auto authenticate = uses_ldap(services, username) ? authenticate_ldap_user : authenticate_local_user;
   CO_TRY(const std::string name,
-         co_await authenticate(services, ctx, user, device.value_or(ctx.client_ip), std::move(password)));
+         co_await authenticate(services, ctx, username, device.value_or(ctx.client_ip), std::move(password)));
   contract::LoginResponse login =
-      issue_login_token(services, ctx, name, identity::kMaxTokenLifetimesPerLogin * services.token_lifetime);
-  login.device_token = keeps_device_token && name == user ? std::move(device_token)
+      issue_login_token(services, ctx, name, identity::kMaxSessionToTokenTtlRatio * services.token_lifetime);
+  login.device_token = keeps_device_token && name == username ? std::move(device_token)
                                                           : identity::make_device_token(name, services.jwt_secret);
   co_return login;
 }
 
 Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services, const RequestContext& ctx,
-                                                       std::string code, std::string verifier) {
-  auto login_code = identity::verify_login_code(code, verifier, services.jwt_secret, services.clock.wall_time());
+                                                       std::string code, std::string code_verifier) {
+  auto login_code = identity::verify_login_code(code, code_verifier, services.jwt_secret, services.clock.wall_time());
   if (!login_code)
-    login_code = identity::verify_login_code(code, verifier, services.previous_jwt_secret, services.clock.wall_time());
+    login_code = identity::verify_login_code(code, code_verifier, services.previous_jwt_secret, services.clock.wall_time());
   if (login_code) {  // another node may just have created the user
     static_cast<void>(co_await ensure_fresh_state(
         services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
@@ -151,10 +151,10 @@ Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services,
                        login_code->issued_at + services.token_lifetime);
 }
 
-contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& user,
+contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& username,
                                           std::chrono::milliseconds max_lifetime) {
-  record_audit(services, ctx, user, AuditAction::login, user);
-  return make_token(services, user, random_id(), services.clock.wall_time() + max_lifetime);
+  record_audit(services, ctx, username, AuditAction::login, username);
+  return make_token(services, username, random_id(), services.clock.wall_time() + max_lifetime);
 }
 
 Result<contract::LoginResponse> renew_login(ServiceContext& services, const RequestContext& ctx) {
@@ -193,34 +193,34 @@ Task<Result<CommitResult>> log_out(ServiceContext& services, const RequestContex
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string user,
+Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string username,
                                         std::string password, std::optional<std::string> current_password) {
-  const bool is_self = ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == user;
+  const bool is_self = ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == username;
   if (is_self && !current_password) co_return fail(errors::CurrentPasswordMissing{});
-  if (!is_self) CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_password, user));
+  if (!is_self) CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_password, username));
   if (!services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
-  const User* found = services.user_directory->find_user(user);
-  if (found == nullptr) co_return fail(errors::UserNotFound{.name = user});
-  if (uses_ldap(services, user)) co_return fail(errors::PasswordIsInLdap{.name = user});
-  CO_TRYV(identity::validate_password(password, user));
+  const User* found = services.user_directory->find_user(username);
+  if (found == nullptr) co_return fail(errors::UserNotFound{.name = username});
+  if (uses_ldap(services, username)) co_return fail(errors::PasswordIsInLdap{.name = username});
+  CO_TRYV(identity::validate_password_strength(password, username));
   log::Command command;
   log::SetPassword& payload = *command.mutable_set_password();
-  payload.set_name(user);
+  payload.set_name(username);
   if (is_self) {
     payload.set_epoch(found->token_epoch);
-    const std::string hash = active_password_hash(services, user);
+    const std::string hash = active_password_hash(services, username);
     auto verified =
-        co_await verify_login_password(services, ctx, user, ctx.client_ip, hash, *std::move(current_password));
+        co_await verify_login_password(services, ctx, username, ctx.client_ip, hash, *std::move(current_password));
     if (verified && !*verified) verified = fail(errors::WrongCurrentPassword{});
     if (!verified) {
-      record_audit(services, ctx, user, AuditAction::user_password, user, &verified.error());
+      record_audit(services, ctx, username, AuditAction::user_password, username, &verified.error());
       co_return fail(std::move(verified).error());
     }
   }
   CO_TRY(*payload.mutable_password_hash(),
-         co_await run_on_worker(services, ctx, WorkKind::password,
+         co_await run_on_worker(services, ctx, WorkKind::password_hash,
                                 [&](const Deadline&) { return identity::hash_password(password); }));
-  payload.set_password_hash(encrypt_credential(services, password_encryption_context(user), payload.password_hash()));
+  payload.set_password_hash(encrypt_credential(services, password_encryption_context(username), payload.password_hash()));
   // The caller's token may have been revoked while the password was hashed.
   if (ctx.session) CO_TRYV(ctx.session->resolve_caller(services.user_directory, services.clock.wall_time()));
   co_return co_await commit_command(services, ctx, std::move(command));

@@ -27,18 +27,18 @@ namespace cc::service {
 //
 // `device_token` comes from the user's earlier login on the same device. It keeps other clients at the same IP address
 // from locking the user out.
-Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string user,
+Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string username,
                                              std::string password, std::string device_token = {});
 
 // Exchanges a code obtained in a browser (see server/identity/login_code.h) for a login, which ends
 // security.jwt_expiration after the code was issued. Repeating the request returns the same login. Any invalid code is
 // audited and fails with unauthenticated.
 Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services, const RequestContext& ctx,
-                                                       std::string code, std::string verifier);
+                                                       std::string code, std::string code_verifier);
 
-// Issues a token and audits the login. `user` must be authenticated and in the user directory. The login ends after
+// Issues a token and audits the login. `username` must be authenticated and in the user directory. The login ends after
 // `max_lifetime`, however often it is renewed.
-contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& user,
+contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& username,
                                           std::chrono::milliseconds max_lifetime);
 
 // Issues a new token, valid for a full token lifetime or until the login ends. It keeps the old token's ID, so
@@ -53,7 +53,7 @@ Task<Result<CommitResult>> log_out(ServiceContext& services, const RequestContex
 
 // Changes a password and ends all of the user's sessions. Changing one's own requires `current_password`; changing
 // another user's requires the permission `manage_users`. Fails with conflict if the password changed concurrently.
-Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string user,
+Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string username,
                                         std::string password, std::optional<std::string> current_password);
 
 }  // namespace cc::service

@@ -58,7 +58,7 @@ void LoginQueue::run_next_lane() {
     if (attempt.deadline.is_expired()) {
       attempt.on_done(fail(errors::ExpiredBeforeStart{}));
     } else {
-      hashed = attempt.verify();
+      hashed = attempt.verify_password();
       attempt.on_done({});
     }
     lock.lock();
@@ -80,14 +80,14 @@ void LoginQueue::drop_expired() {
 }
 
 LoginQueue::Lane& LoginQueue::find_or_add_lane(const Attempt& attempt) {
-  const std::string name = (attempt.is_known_login ? "known " : "new ") + identity::client_network(attempt.client_ip);
+  const std::string name = (attempt.is_known_login ? "known " : "new ") + identity::client_network_prefix(attempt.client_ip);
   const auto [it, is_new] = lanes_.try_emplace(name);
   Lane& lane = it->second;
   if (!is_new) return lane;
   lane.name = name;
   lane.client_ip = attempt.client_ip;
   if (!attempt.is_known_login) {
-    lane.isp_network = identity::isp_network(attempt.client_ip);
+    lane.isp_network = identity::coarse_network_prefix(attempt.client_ip);
     ++lanes_per_isp_[lane.isp_network];
   }
   mark_ready(lane);
@@ -126,7 +126,7 @@ void LoginQueue::remove_lane(Lane& lane) {
   lanes_.erase(lanes_.find(lane.name));
 }
 
-std::size_t estimate_login_bytes(std::string_view password) {
+std::size_t estimate_login_memory_bytes(std::string_view password) {
   constexpr std::size_t kOverheadBytes = 4u << 10;
   return kOverheadBytes + 2 * password.size();  // the request has it, too
 }

@@ -24,7 +24,7 @@
 #include "base/async/task.h"
 #include "base/mutex.h"
 #include "base/result.h"
-#include "server/identity/lockout.h"
+#include "server/identity/login_lockout.h"
 
 namespace cc::service {
 
@@ -32,18 +32,18 @@ class LoginQueue {
  public:
   struct Attempt {
     std::string client_ip;
-    bool is_known_login = false;   // see Lockout::is_known_login()
+    bool is_known_login = false;   // see LoginLockout::is_known_login()
     std::size_t memory_bytes = 0;  // memory held while queued; must not be 0
     Deadline deadline{};
     // Runs on a worker thread, and must not throw. Returns whether it has computed a hash.
-    std::move_only_function<bool()> verify;
-    // Called once, on any thread: after `verify`, or instead of it with exhausted (no memory) or timeout.
+    std::move_only_function<bool()> verify_password;
+    // Called once, on any thread: after `verify_password`, or instead of it with exhausted (no memory) or timeout.
     std::move_only_function<void(Result<>)> on_done;
   };
 
   // Uses up to `thread_count` threads of `workers`, which must be joined before this is destroyed. `lockout` must
   // outlive the queue.
-  LoginQueue(identity::Lockout& lockout, boost::asio::any_io_executor workers, std::size_t thread_count,
+  LoginQueue(identity::LoginLockout& lockout, boost::asio::any_io_executor workers, std::size_t thread_count,
              std::size_t max_bytes = std::size_t{128} << 20)
       : lockout_(lockout), workers_(std::move(workers)), thread_count_(thread_count), max_bytes_(max_bytes) {}
 
@@ -77,7 +77,7 @@ class LoginQueue {
   Attempt take_attempt(std::uint64_t attempt_id) REQUIRES(mutex_);
   void remove_lane(Lane& lane) REQUIRES(mutex_);
 
-  identity::Lockout& lockout_;
+  identity::LoginLockout& lockout_;
   const boost::asio::any_io_executor workers_;
   const std::size_t thread_count_, max_bytes_;
 
@@ -96,7 +96,7 @@ class LoginQueue {
 };
 
 // Returns an estimate for LoginQueue::Attempt::memory_bytes.
-std::size_t estimate_login_bytes(std::string_view password);
+std::size_t estimate_login_memory_bytes(std::string_view password);
 
 // Enqueues `attempt`, replacing its `on_done`, and waits until it has run or been rejected.
 Task<Result<>> enqueue_and_wait(LoginQueue& queue, LoginQueue::Attempt attempt);

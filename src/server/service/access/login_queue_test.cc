@@ -21,7 +21,7 @@ class LoginQueueTest : public testing::Test {
                    .is_known_login = is_known,
                    .memory_bytes = 1,
                    .deadline = std::move(deadline),
-                   .verify =
+                   .verify_password =
                        [this, name] {
                          checked.push_back(name);
                          return !name.starts_with("remembered");
@@ -33,7 +33,7 @@ class LoginQueueTest : public testing::Test {
   }
 
   ManualClock clock;
-  identity::Lockout lockout{clock};
+  identity::LoginLockout lockout{clock};
   boost::asio::io_context workers;
   LoginQueue queue{lockout, workers.get_executor(), 2, kQueueSlots};
   std::vector<std::string> checked, refused;

@@ -37,7 +37,7 @@ class LoginTest : public testing::Test {
   }
   Result<contract::LoginResponse> sign_on(const std::string& subject, const std::string& name) {
     const RequestContext ctx = node.anonymous_context();
-    return node.run(log_in_with_sso(node.services(), ctx, {.subject = subject, .name = name}));
+    return node.run(log_in_with_sso(node.services(), ctx, {.subject = subject, .username = name}));
   }
   Result<identity::CallerPtr> authenticate(const contract::LoginResponse& login) {
     ServiceContext& services = node.services();
@@ -180,7 +180,7 @@ TEST_F(LoginTest, ServesManyLoginsAtOnce) {
     logins.push_back(node.start(service::log_in(node.services(), ctx, "ann", "password of ann")));
   for (const auto& login : logins)
     ASSERT_TRUE(login->wait_for_result());
-  EXPECT_EQ(node.services().audit.stats().logins_by_outcome.at("done"), 500u);
+  EXPECT_EQ(node.services().audit_writer.stats().logins_by_outcome.at("done"), 500u);
 }
 
 TEST_F(LoginTest, DoesNotAcceptARememberedPasswordAfterAChangeOfTheUser) {
@@ -198,7 +198,7 @@ TEST_F(LoginTest, DoesNotAcceptARememberedPasswordAfterAChangeOfTheUser) {
 TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
   const RequestContext ctx = node.anonymous_context();
   const auto trying = node.start(service::log_in(node.services(), ctx, "ann", "password of ann"));
-  auto directory = identity::UserDirectory::Data{.users = all_users(node.services())};
+  auto directory = identity::UserDirectory::Snapshot{.users = all_users(node.services())};
   for (User& user : directory.users)
     user.disabled = true;
   replace_user_directory(node.services(),
@@ -209,7 +209,7 @@ TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
 TEST_F(LoginTest, RejectsASingleSignOnOfAUserWhoIsDeletedMeanwhile) {
   const RequestContext ctx = node.anonymous_context();
   node.state_machine().pause();
-  const auto trying = node.start(log_in_with_sso(node.services(), ctx, {.subject = "1", .name = "mei"}));
+  const auto trying = node.start(log_in_with_sso(node.services(), ctx, {.subject = "1", .username = "mei"}));
   node.run_until([&] { return node.state_machine().has_pending_batches(); });
   const auto deleting = node.start(delete_user(node.services(), admin, "mei"));
   node.run_until([&] { return node.state_machine().has_pending_batches(2); });
@@ -233,7 +233,7 @@ TEST_F(LoginTest, FindsTheUserOfASingleSignOnByItsSubject) {
 TEST_F(LoginTest, StoresTheGroupsOfASingleSignOnIfTheyHaveChanged) {
   const RequestContext ctx = node.anonymous_context();
   const auto with_groups = [&](std::vector<std::string> groups) {
-    SsoIdentity mei{.subject = "1", .name = "mei", .groups = std::move(groups)};
+    SsoIdentity mei{.subject = "1", .username = "mei", .groups = std::move(groups)};
     return node.run(provision_sso_user(node.services(), ctx, std::move(mei))).value();
   };
   const User first = with_groups({"shop", "ops", "shop", "", "x\nplatform"});
@@ -249,7 +249,7 @@ TEST_F(LoginTest, RedeemsACodeForOneLoginOfAnEnabledUser) {
                                        .token_epoch = node.services().user_directory->find_user("mei")->token_epoch,
                                        .issued_at = node.clock().wall_time()};
   const std::string code =
-      identity::sign_login_code(login_code, identity::compute_code_challenge("mine"), node.services().jwt_secret);
+      identity::sign_login_code(login_code, identity::compute_pkce_challenge("mine"), node.services().jwt_secret);
   const RequestContext ctx = node.anonymous_context();
   const auto redeem = [&](const std::string& verifier) {
     return node.run(log_in_with_code(node.services(), ctx, code, verifier));
@@ -278,7 +278,7 @@ TEST_F(LoginTest, AcceptsOnlyARecentlyResetPasswordWhileLocalPasswordsAreOff) {
     user.password_reset_at = node.clock().wall_time();
   replace_user_directory(node.services(),
                          std::make_shared<identity::UserDirectory>(
-                             identity::UserDirectory::Data{.users = std::move(users)}, identity::AuthPolicy{}));
+                             identity::UserDirectory::Snapshot{.users = std::move(users)}, identity::AuthPolicy{}));
   EXPECT_TRUE(log_in("ann", "password of ann"));
   node.clock().advance(1h);
   EXPECT_FALSE(log_in("ann", "password of ann"));
@@ -450,10 +450,10 @@ TEST_F(LoginTest, RejectsAPasswordChangeAfterALogoutDuringTheCheck) {
   const RequestContext ann = node.make_context("Bearer " + login.token);
   const auto changing = node.start(set_password(node.services(), ann, "ann", "a new password", "password of ann"));
   EXPECT_FALSE(changing->done()) << "a worker looks at the password";
-  auto content = identity::UserDirectory::Data{.users = all_users(node.services())};
+  auto content = identity::UserDirectory::Snapshot{.users = all_users(node.services())};
   content.revoked_tokens.emplace(ann.caller->token_id, ann.caller->expires_at);
   replace_user_directory(node.services(), std::make_shared<identity::UserDirectory>(
-                                              std::move(content), node.services().user_directory->policy()));
+                                              std::move(content), node.services().user_directory->auth_policy()));
   EXPECT_EQ(changing->wait_for_result().error().code, Code::unauthenticated);
   EXPECT_TRUE(log_in("ann", "password of ann"));
 }

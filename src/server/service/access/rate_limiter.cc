@@ -53,12 +53,12 @@ bool RateLimiter::is_idle(SteadyTime now) const {
   return next_free_ns_.load(std::memory_order_relaxed) <= to_steady_nanos(now);
 }
 
-RateLimiterPtr RateLimiterRegistry::user_limiter(std::string_view name) {
-  return find_or_create(fmt::format("user {}", name), limits_.per_user_rps, "limits.requests_per_user");
+RateLimiterPtr RateLimiterRegistry::user_limiter(std::string_view username) {
+  return find_or_create(fmt::format("user {}", username), limits_.per_user_rps, "limits.requests_per_user");
 }
 
 RateLimiterPtr RateLimiterRegistry::ip_limiter(std::string_view ip) {
-  return find_or_create(fmt::format("network {}", identity::client_network(ip)), limits_.per_ip_rps,
+  return find_or_create(fmt::format("network {}", identity::client_network_prefix(ip)), limits_.per_ip_rps,
                         "limits.requests_per_address");
 }
 
@@ -77,11 +77,11 @@ RateLimiterPtr RateLimiterRegistry::find_or_create(std::string name, std::uint64
   return limiter;
 }
 
-void RateLimiterRegistry::add_remote_requests(const std::string& name, std::uint64_t count, SteadyTime since) {
+void RateLimiterRegistry::add_remote_requests(const std::string& limiter_key, std::uint64_t count, SteadyTime since) {
   RateLimiterPtr limiter;
   {
     const MutexLock lock(mutex_);
-    const auto it = limiters_.find(name);
+    const auto it = limiters_.find(limiter_key);
     if (it == limiters_.end()) return;
     limiter = it->second;
   }
@@ -94,8 +94,8 @@ void RateLimiterRegistry::for_each(const std::function<void(const std::string&, 
     const MutexLock lock(mutex_);
     snapshot.assign(limiters_.begin(), limiters_.end());
   }
-  for (const auto& [name, limiter] : snapshot)
-    visitor(name, *limiter);
+  for (const auto& [limiter_key, limiter] : snapshot)
+    visitor(limiter_key, *limiter);
 }
 
 }  // namespace cc::service

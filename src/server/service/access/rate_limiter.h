@@ -58,13 +58,13 @@ class RateLimiterRegistry {
   RateLimiterRegistry(Limits limits, const Clock& clock) : limits_(limits), clock_(clock) {}
 
   // These return null if there is no limit.
-  RateLimiterPtr user_limiter(std::string_view name);
+  RateLimiterPtr user_limiter(std::string_view username);
   RateLimiterPtr ip_limiter(std::string_view ip);
 
   // Calls `visitor` for each recently used limiter, without holding the lock.
   void for_each(const std::function<void(const std::string& name, RateLimiter& limiter)>& visitor);
   // Adds requests that other nodes have admitted since `since`. Ignores unknown names.
-  void add_remote_requests(const std::string& name, std::uint64_t count, SteadyTime since);
+  void add_remote_requests(const std::string& limiter_key, std::uint64_t count, SteadyTime since);
 
  private:
   RateLimiterPtr find_or_create(std::string name, std::uint64_t requests_per_second, std::string_view setting_name);

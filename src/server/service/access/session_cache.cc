@@ -34,7 +34,7 @@ void Session::record_key_use(Timestamp now) {
     next_record_at_ = Timestamp::max();
     return;
   }
-  next_record_at_ = now + KeyUsageTracker::kRecordInterval;
+  next_record_at_ = now + AccessKeyUsageTracker::kRecordInterval;
   key_usage_->record_use(parse_access_key_actor(user.name).id, now);
   for (const std::string& name : user.access_key_names)
     key_usage_->record_use(parse_access_key_actor(name).id, now);
@@ -42,28 +42,28 @@ void Session::record_key_use(Timestamp now) {
 
 Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& directory, Timestamp now) {
   if (!credential_) {
-    TRY(credential_, directory.parse_credential(authorization_, client_ip_, now));
+    TRY(credential_, directory.verify_credential(authorization_header_, client_ip_, now));
   }
   return directory.resolve_caller(*credential_, client_ip_, now, recently_revoked_);
 }
 
-identity::Owner Session::owner() const {
-  return caller_ && *caller_ ? (*caller_)->owner(client_ip_) : identity::Owner::from_ip(client_ip_);
+identity::QuotaOwner Session::quota_owner() const {
+  return caller_ && *caller_ ? (*caller_)->quota_owner(client_ip_) : identity::QuotaOwner::from_ip(client_ip_);
 }
 
 // A workload whose key is replaced counts for the old key until its session ends.
 void Session::set_rate_limiters(RateLimiterRegistry& limiters) {
   ip_limiter_ = limiters.ip_limiter(client_ip_);
   if (caller_ && *caller_ && (*caller_)->kind != identity::Caller::Kind::anonymous)
-    user_limiter_ = limiters.user_limiter(owner().id());
+    user_limiter_ = limiters.user_limiter(quota_owner().id());
 }
 
 void Session::wake_waiters() const {
-  for (const auto* wake : waiters_)
+  for (const auto* wake : change_listeners_)
     (*wake)();
 }
 
-SteadyTime::duration clamp_to_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout) {
+SteadyTime::duration clamp_to_credential_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout) {
   if (caller.expires_at == Timestamp{}) return timeout;
   // In milliseconds: nanoseconds would overflow for keys that are valid for long.
   const auto remaining = caller.expires_at - now;
@@ -72,27 +72,27 @@ SteadyTime::duration clamp_to_expiry(const identity::Caller& caller, Timestamp n
 
 std::size_t SessionCache::KeyHash::operator()(const Key& key) const noexcept {
   const std::hash<std::string_view> hash;
-  return hash(key.authorization) * 31 + hash(key.client_ip);
+  return hash(key.authorization_header) * 31 + hash(key.client_ip);
 }
 
 Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory,
-                                               std::string_view authorization, std::string_view client_ip,
+                                               std::string_view authorization_header, std::string_view client_ip,
                                                Timestamp now) {
-  return get_or_create(directory, authorization, std::nullopt, client_ip, now);
+  return get_or_create(directory, authorization_header, std::nullopt, client_ip, now);
 }
 
 Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key,
                                                std::string_view client_ip, Timestamp now) {
-  return get_or_create(directory, key.id, identity::Credential{.token_claims = {}, .access_key_hash = key.secret_hash},
+  return get_or_create(directory, key.id, identity::VerifiedCredential{.token_claims = {}, .access_key_hash = key.secret_hash},
                        client_ip, now);
 }
 
 Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory,
-                                               std::string_view authorization,
-                                               std::optional<identity::Credential> credential,
+                                               std::string_view authorization_header,
+                                               std::optional<identity::VerifiedCredential> credential,
                                                std::string_view client_ip, Timestamp now) {
   const bool is_signed = credential.has_value();
-  if (const auto it = sessions_.find(Key{authorization, client_ip, is_signed}); it != sessions_.end()) {
+  if (const auto it = sessions_.find(Key{authorization_header, client_ip, is_signed}); it != sessions_.end()) {
     const auto& caller = it->second->resolve_caller(directory, now);
     if (caller) return it->second;
     Error error = caller.error();
@@ -100,13 +100,13 @@ Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr&
     sessions_.erase(it);
     return fail(std::move(error));
   }
-  auto session = std::make_shared<Session>(authorization, client_ip, recently_revoked_);
+  auto session = std::make_shared<Session>(authorization_header, client_ip, recently_revoked_);
   session->credential_ = std::move(credential);
   session->key_usage_ = key_usage_;
   if (const auto& caller = session->resolve_caller(directory, now); !caller) return fail(caller.error());
   if (limiters_ != nullptr) session->set_rate_limiters(*limiters_);
   if (sessions_.size() >= sweep_threshold_) evict_unused();
-  sessions_.emplace(Key{session->authorization_, session->client_ip_, is_signed}, session);
+  sessions_.emplace(Key{session->authorization_header_, session->client_ip_, is_signed}, session);
   return session;
 }
 
@@ -144,7 +144,7 @@ void SessionCache::revoke_tokens(const identity::RevokedTokens& tokens, Timestam
   }
 }
 
-void SessionCache::recheck_workloads() {
+void SessionCache::revalidate_workload_tokens() {
   for (const auto& [key, session] : sessions_) {
     if (!session->credential_->workload) continue;
     session->directory_.reset();  // must be looked up again
@@ -152,7 +152,7 @@ void SessionCache::recheck_workloads() {
   }
 }
 
-void SessionCache::wake_all() const {
+void SessionCache::notify_all_listeners() const {
   for (const auto& [key, session] : sessions_)
     session->wake_waiters();
 }

@@ -14,26 +14,26 @@
 #include "base/result.h"
 #include "server/identity/user_directory.h"
 #include "server/service/access/rate_limiter.h"
-#include "server/service/reader_id.h"
+#include "server/service/requester_id.h"
 
 namespace cc::service {
 
-class KeyUsageTracker;
+class AccessKeyUsageTracker;
 
 // One credential used from one IP address, shared by all such requests. The SessionCache must outlive it.
 class Session {
  public:
-  Session(std::string_view authorization, std::string_view client_ip, const identity::RevokedTokens& recently_revoked)
-      : authorization_(authorization), client_ip_(client_ip), recently_revoked_(recently_revoked) {}
+  Session(std::string_view authorization_header, std::string_view client_ip, const identity::RevokedTokens& recently_revoked)
+      : authorization_header_(authorization_header), client_ip_(client_ip), recently_revoked_(recently_revoked) {}
 
   // Returns the caller, looking it up again if the directory has changed or the credential has expired. Counts as a use
   // of the caller's access keys.
   const Result<identity::CallerPtr>& resolve_caller(const identity::UserDirectoryPtr& directory, Timestamp now);
 
-  const std::uint64_t id = next_reader_id();
+  const std::uint64_t id = next_requester_id();
 
   // Returns the owner whose quotas the session's requests count against.
-  identity::Owner owner() const;
+  identity::QuotaOwner quota_owner() const;
 
   // Fails with exhausted if the user or IP address exceeds its rate limit. Call it once per request.
   Result<> check_rate_limit(const Clock& clock) const {
@@ -42,12 +42,12 @@ class Session {
     return {};
   }
 
-  // Registers a callback that runs when the session ends, its permissions change, or the node stops. `wake` must stay
-  // alive until remove_waiter(). It runs during an iteration over the waiters, so it must post any work that adds or
+  // Registers a callback that runs when the session ends, its permissions change, or the node stops. `listener` must stay
+  // alive until remove_change_listener(). It runs during an iteration over the waiters, so it must post any work that adds or
   // destroys one.
-  void add_waiter(const std::function<void()>& wake) { waiters_.insert(&wake); }
-  void remove_waiter(const std::function<void()>& wake) { waiters_.erase(&wake); }
-  std::size_t waiter_count() const { return waiters_.size(); }
+  void add_change_listener(const std::function<void()>& listener) { change_listeners_.insert(&listener); }
+  void remove_change_listener(const std::function<void()>& listener) { change_listeners_.erase(&listener); }
+  std::size_t change_listener_count() const { return change_listeners_.size(); }
 
  private:
   friend class SessionCache;
@@ -56,21 +56,21 @@ class Session {
   void wake_waiters() const;
   void record_key_use(Timestamp now);
 
-  std::string authorization_, client_ip_;
+  std::string authorization_header_, client_ip_;
   const identity::RevokedTokens& recently_revoked_;
-  std::optional<identity::Credential> credential_;  // set after it was parsed
+  std::optional<identity::VerifiedCredential> credential_;  // set after it was parsed
   // The directory that `caller_` came from. Holding it prevents reuse of its address, so comparing pointers is safe.
   identity::UserDirectoryPtr directory_;
   Result<identity::CallerPtr> caller_;
   RateLimiterPtr user_limiter_, ip_limiter_;  // null if unlimited
-  std::set<const std::function<void()>*> waiters_;
-  KeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
+  std::set<const std::function<void()>*> change_listeners_;
+  AccessKeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
   Timestamp next_record_at_{};  // when to record the next use of the access keys
 };
 using SessionPtr = std::shared_ptr<Session>;
 
 // Returns `timeout`, or the time until the caller's credential expires if that is shorter.
-SteadyTime::duration clamp_to_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout);
+SteadyTime::duration clamp_to_credential_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout);
 
 class SessionCache {
  public:
@@ -80,17 +80,17 @@ class SessionCache {
   // Applies rate limits to sessions opened from now on. `limiters` must outlive this.
   void set_rate_limiters(RateLimiterRegistry& limiters) { limiters_ = &limiters; }
   // Records access key uses for sessions opened from now on. `tracker` must outlive this.
-  void set_key_usage_tracker(KeyUsageTracker& tracker) { key_usage_ = &tracker; }
-  const KeyUsageTracker* key_usage_tracker() const { return key_usage_; }
+  void set_key_usage_tracker(AccessKeyUsageTracker& tracker) { key_usage_ = &tracker; }
+  const AccessKeyUsageTracker* key_usage_tracker() const { return key_usage_; }
 
   // Returns the session for the value of an Authorization header, or the authentication error.
-  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization_header,
                                    std::string_view client_ip, Timestamp now);
   // Returns the session for a request that was signed with `key`. The signature must already be verified.
   Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key,
                                    std::string_view client_ip, Timestamp now);
   // Returns true if `key` has recently signed a request from this IP address.
-  bool has_signed_session(const AccessKey& key, std::string_view client_ip) const {
+  bool has_access_key_session(const AccessKey& key, std::string_view client_ip) const {
     return sessions_.contains(Key{key.id, client_ip, true});
   }
   // Counts a request without valid credentials. Fails with exhausted if its IP address exceeds the rate limit.
@@ -102,30 +102,30 @@ class SessionCache {
   // Ends the sessions of revoked tokens that are still valid in the directory, and wakes their waiting requests.
   void revoke_tokens(const identity::RevokedTokens& tokens, Timestamp now);
   // Call when a token issuer withdraws a key. Invalidates the callers of workloads and wakes their waiting requests.
-  void recheck_workloads();
-  void wake_all() const;  // when the node stops, or mappings of names have changed
+  void revalidate_workload_tokens();
+  void notify_all_listeners() const;  // when the node stops, or mappings of names have changed
 
   std::size_t size() const { return sessions_.size(); }
 
  private:
   struct Key {
-    std::string_view authorization, client_ip;
-    // If set, `authorization` is an access key ID. The ID is not secret, so a header must never match such an entry.
+    std::string_view authorization_header, client_ip;
+    // If set, `authorization_header` is an access key ID. The ID is not secret, so a header must never match such an entry.
     bool is_signed = false;
     bool operator==(const Key&) const = default;
   };
   struct KeyHash {
     std::size_t operator()(const Key& key) const noexcept;
   };
-  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
-                                   std::optional<identity::Credential> credential, std::string_view client_ip,
+  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization_header,
+                                   std::optional<identity::VerifiedCredential> credential, std::string_view client_ip,
                                    Timestamp now);
   void evict_unused();
 
   std::unordered_map<Key, SessionPtr, KeyHash> sessions_;  // keys refer to strings of the values
   identity::RevokedTokens recently_revoked_;               // tokens revoked since the directory was created
   RateLimiterRegistry* limiters_ = nullptr;  // null if there are no rate limits
-  KeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
+  AccessKeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
   std::size_t max_entries_;
   // Number of entries at which unused ones are removed.
   std::size_t sweep_threshold_, revoked_sweep_threshold_;

@@ -51,7 +51,7 @@ TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
   create.set_id(key.id);
   create.set_secret_hash(key.secret_hash);
   create.add_applications("shop");
-  create.add_addresses("10.0.0.0/24");
+  create.add_allowed_ips("10.0.0.0/24");
   log::Command application;
   application.mutable_put_application()->set_name("shop");
   node.must_propose(std::move(application));
@@ -107,8 +107,8 @@ TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
 // A waiting task in a session; counts how often it was woken.
 class SessionWaiter {
  public:
-  explicit SessionWaiter(SessionPtr session) : session_(std::move(session)) { session_->add_waiter(wake_); }
-  ~SessionWaiter() { session_->remove_waiter(wake_); }
+  explicit SessionWaiter(SessionPtr session) : session_(std::move(session)) { session_->add_change_listener(wake_); }
+  ~SessionWaiter() { session_->remove_change_listener(wake_); }
   int woken = 0;
 
  private:
@@ -182,7 +182,7 @@ TEST(Sessions, WakeAllWaitingRequestsAtShutdown) {
   TestNode node;
   SessionWaiter first(node.make_context(node.make_bearer_token("admin")).session),
       other(node.anonymous_context().session);
-  cancel_all_waits(node.services());
+  cancel_waiting_requests(node.services());
   EXPECT_EQ(first.woken, 1);
   EXPECT_EQ(other.woken, 1);
 }

@@ -39,13 +39,13 @@ Result<User> require_sso_user(const ServiceContext& services, const std::string&
 
 Task<Result<>> create_sso_user(ServiceContext& services, const RequestContext& ctx, const SsoIdentity& identity,
                                const std::string& account) {
-  if (services.user_directory->find_user(identity.name) != nullptr) {
-    co_return fail(errors::SsoUserNameTaken{.name = identity.name});
+  if (services.user_directory->find_user(identity.username) != nullptr) {
+    co_return fail(errors::SsoUserNameTaken{.name = identity.username});
   }
-  CO_TRYV(validate_new_user_name(identity.name, services.user_directory->users(), services.limits));
+  CO_TRYV(validate_new_user_name(identity.username, services.user_directory->users(), services.limits));
   log::Command command;
   log::PutUser& payload = *command.mutable_put_user();
-  payload.set_name(identity.name);
+  payload.set_name(identity.username);
   payload.set_account(account);
   payload.set_create_only(true);
   payload.set_display_name(identity.display_name);

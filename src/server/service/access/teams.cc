@@ -25,14 +25,14 @@
 namespace cc::service {
 namespace {
 
-Scope team_scope(const std::string& team, const std::string& environment = {}) {
+AccessScope team_scope(const std::string& team, const std::string& environment = {}) {
   return {.environment = environment, .application = {}, .team = team};
 }
 
 std::set<std::string> user_team_names(const identity::UserDirectory& directory, const User* user) {
   std::set<std::string> names;
   if (user == nullptr) return names;
-  for (const MembershipIndex::Membership& membership : directory.memberships().find_memberships(*user))
+  for (const TeamMembershipIndex::Membership& membership : directory.team_memberships().find_memberships(*user))
     names.insert(membership.team->name);
   return names;
 }
@@ -122,12 +122,12 @@ Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemb
 }  // namespace
 
 Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx, Permission permission,
-                            AuditAction action, std::string_view target, const std::string& team,
+                            AuditAction action, std::string_view audit_target, const std::string& team,
                             const std::string& environment) {
   if (ctx.caller->has_permission_in_entire_scope(permission, team_scope(team, environment))) return {};
   if (ctx.caller->kind != identity::Caller::Kind::user)
-    return authorize(services, ctx, permission, action, target, environment);
-  return deny_team_action(services, ctx, action, target,
+    return authorize(services, ctx, permission, action, audit_target, environment);
+  return deny_team_action(services, ctx, action, audit_target,
                           errors::NotAdministratorOfTeam{.user = ctx.caller->name, .name = team});
 }
 
@@ -191,7 +191,7 @@ Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestCo
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx,
+Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, const RequestContext& ctx,
                                               contract::TeamMemberRequest request, bool remove) {
   const std::string& name = request.team.name;
   const AuditAction action = remove ? AuditAction::team_remove_member : AuditAction::team_add_member;
@@ -218,10 +218,10 @@ Task<Result<CommitResult>> change_team_member(ServiceContext& services, const Re
   co_return result;
 }
 
-Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx,
+Task<Result<CommitResult>> add_or_revoke_team_grant(ServiceContext& services, const RequestContext& ctx,
                                              contract::TeamGrantRequest request, bool revoke) {
   const std::string& name = request.team.name;
-  const Scope& scope = request.grant.scope;
+  const AccessScope& scope = request.grant.scope;
   const AuditAction action = revoke ? AuditAction::team_revoke : AuditAction::team_grant;
   // A role from another team would keep the administrators of this one from adding members.
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name, scope.environment));
@@ -249,7 +249,7 @@ Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const Reques
                           .freezes = std::move(request.freezes),
                           .added_freezes = std::move(request.added_freezes),
                           .steps = std::move(request.steps)};
-  CO_TRYV(validate_and_resolve_rules(services, rules));
+  CO_TRYV(validate_and_resolve_environment_rules(services, rules));
   log::Command command;
   log::PutTeamRules& payload = *command.mutable_put_team_rules();
   payload.set_team(name);

@@ -20,7 +20,7 @@ namespace cc::service {
 // Like authorize(), but for all applications of `team`, which need not exist. An empty `environment` means all
 // environments.
 Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx, Permission permission,
-                            AuditAction action, std::string_view target, const std::string& team,
+                            AuditAction action, std::string_view audit_target, const std::string& team,
                             const std::string& environment = {});
 
 // Returns the user's teams that the caller may see, sorted.
@@ -40,10 +40,10 @@ Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestConte
                                     contract::PutTeamRequest request);
 Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestContext& ctx, std::string name);
 // To add a member, the caller must be allowed to grant each role of the team.
-Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx,
+Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, const RequestContext& ctx,
                                               contract::TeamMemberRequest request, bool remove);
 // To grant a role, the caller must be allowed to grant it to a user. A team can give up each of its roles.
-Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx,
+Task<Result<CommitResult>> add_or_revoke_team_grant(ServiceContext& services, const RequestContext& ctx,
                                              contract::TeamGrantRequest request, bool revoke);
 Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx,
                                           contract::PutTeamRulesRequest request);

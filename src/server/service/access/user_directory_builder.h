@@ -10,7 +10,7 @@
 namespace cc::service {
 
 // Shares unchanged parts with `previous`, if given, so that they can be compared by pointer.
-identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, identity::AuthPolicy policy,
+identity::UserDirectoryPtr make_user_directory(state::IdentityData identity_data, identity::AuthPolicy policy,
                                                const identity::UserDirectoryPtr& previous = nullptr);
 
 // Returns a new directory with `update` applied. `previous` may be null only for a full update.

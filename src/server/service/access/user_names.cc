@@ -14,7 +14,7 @@ namespace cc::service {
 namespace {
 
 constexpr std::array<std::string_view, 4> kReservedUserNames{"anonymous", "system", "restore",
-                                                             identity::kSecretHolderSubject};
+                                                             identity::kClusterSecretTokenSubject};
 constexpr std::string_view kReservedUserPrefix = "key:";
 
 bool looks_reserved(std::string_view name) {

@@ -32,7 +32,7 @@ Result<> set_imported_hash(ServiceContext& services, std::string_view hash, log:
   if (hash.empty() && (services.has_ldap || !services.sso_name.empty()) &&
       services.user_directory->find_user(out.name()) == nullptr)
     return fail(errors::UserWithoutPasswordBlocksAccount{.name = out.name()});
-  if (!hash.empty()) TRYV(identity::validate_imported_hash(hash));
+  if (!hash.empty()) TRYV(identity::validate_imported_password_hash(hash));
   out.set_create_only(true);
   out.set_password_hash(encrypt_credential(services, password_encryption_context(out.name()),
                                            std::string(hash.empty() ? identity::kLockedPasswordHash : hash)));
@@ -77,7 +77,7 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
   if (request.display_name) CO_TRYV(validate_text_field(services.limits, *request.display_name, "display name"));
   if (request.display_name) CO_TRYV(validate_display_text(*request.display_name, "display name"));
   if (request.password && !services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
-  if (request.password) CO_TRYV(identity::validate_password(*request.password, request.name));
+  if (request.password) CO_TRYV(identity::validate_password_strength(*request.password, request.name));
   if (request.password && ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == request.name) {
     co_return fail(errors::OwnPasswordNeedsCurrent{});
   }
@@ -95,7 +95,7 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
   if (request.password_hash) CO_TRYV(set_imported_hash(services, *request.password_hash, payload));
   if (request.password) {
     CO_TRY(*payload.mutable_password_hash(),
-           co_await run_on_worker(services, ctx, WorkKind::password,
+           co_await run_on_worker(services, ctx, WorkKind::password_hash,
                                   [&](const Deadline&) { return identity::hash_password(*request.password); }));
     payload.set_password_hash(
         encrypt_credential(services, password_encryption_context(request.name), payload.password_hash()));
@@ -120,24 +120,24 @@ Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestCo
 }
 
 Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
-                         std::string_view target, const Scope& scope) {
+                         std::string_view audit_target, const AccessScope& scope) {
   if (ctx.caller->has_permission_in_entire_scope(Permission::manage_users, scope)) return {};
-  return authorize(services, ctx, Permission::manage_users, action, target, scope.environment, scope.application);
+  return authorize(services, ctx, Permission::manage_users, action, audit_target, scope.environment, scope.application);
 }
 
-Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool revoke) {
-  const Scope& scope = grant.scope;
+Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool is_revocation) {
+  const AccessScope& scope = grant.scope;
   for (const auto& [name, label] : {std::pair(&scope.environment, "environment"),
                                     std::pair(&scope.application, "application"), std::pair(&scope.team, "team")}) {
     if (name->empty()) continue;
-    TRYV(revoke ? validate_name(*name, label, services.limits.max_name_bytes)
+    TRYV(is_revocation ? validate_name(*name, label, services.limits.max_name_bytes)
                 : validate_new_name(*name, label, services.limits.max_name_bytes));
   }
   if (!scope.team.empty() && !scope.application.empty()) return fail(errors::GrantApplicationAndTeam{});
   return {};
 }
 
-Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
+Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
                                         Grant grant, bool revoke) {
   CO_TRYV(
       authorize_grant(services, ctx, revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, grant.scope));

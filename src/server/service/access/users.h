@@ -34,10 +34,10 @@ Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestCo
 
 // Fails, and writes an audit record, unless the caller may grant and revoke roles in `scope`.
 Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
-                         std::string_view target, const Scope& scope);
+                         std::string_view audit_target, const AccessScope& scope);
 // Checks that the names in the grant's scope are valid and can be combined.
-Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool revoke);
-Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
+Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool is_revocation);
+Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
                                         Grant grant, bool revoke);
 
 }  // namespace cc::service

@@ -30,7 +30,7 @@ class UsersTest : public testing::Test {
     return node.run(put_user(node.services(), ctx, std::move(change)));
   }
   Result<CommitResult> change(const RequestContext& ctx, const std::string& user, Grant grant, bool revoke = false) {
-    return node.run(change_grant(node.services(), ctx, user, std::move(grant), revoke));
+    return node.run(add_or_revoke_grant(node.services(), ctx, user, std::move(grant), revoke));
   }
   const User* find(std::string_view name) { return node.services().user_directory->find_user(name); }
 

@@ -44,7 +44,7 @@ void encode_journal_record(const JournalRecord& entry, std::uint64_t number, log
   item.set_outcome(record.outcome);
   item.set_message(record.message);
   item.set_count(record.attempt_count);
-  if (entry.owner != record.actor) item.set_owner(entry.owner);
+  if (entry.quota_owner_id != record.actor) item.set_owner(entry.quota_owner_id);
   item.set_forwarded_by(entry.forwarded_by);
   item.set_release_number(entry.release_number);
 }

@@ -23,7 +23,7 @@ namespace cc::service {
 
 struct JournalRecord {
   AuditRecord record;
-  std::string owner{};  // identity::Owner::id(); empty means the actor
+  std::string quota_owner_id{};  // identity::Owner::id(); empty means the actor
   std::string forwarded_by{};  // RequestContext::forwarded_by
   std::uint64_t release_number = 0;  // the release that was revealed, if any
 };

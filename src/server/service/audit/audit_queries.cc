@@ -29,7 +29,7 @@ void strip_checksum_fields(std::string& object) {
 void hide_checksums(const ServiceContext& services, const identity::Caller& caller, AuditRecord& record) {
   const view::PackedRelease* const published = services.view.find_packed(record.target);
   // A record this old may belong to a purged config, which may have been secret.
-  const bool is_secret = (published != nullptr && published->secret()) ||
+  const bool is_secret = (published != nullptr && published->is_secret()) ||
                          (record.revision != 0 && record.revision <= services.purged_revision);
   if (record.action.starts_with("draft.") || is_secret ||
       !caller.has_permission(Permission::read, ConfigAddress::from_parts(split_config_address(record.target))))
@@ -104,7 +104,7 @@ Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& 
     CO_TRYV(allowed);
   }
   filter.actor = expand_actor(services, filter.actor);
-  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.list_audit_records(filter, page);
          }));
   const bool reads_only_application =
@@ -115,7 +115,7 @@ Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& 
     if (reads_only_application) restrict_to_application(record, std::string(scope.application));
     redact_draft_quotes(*ctx.caller, record);
   }
-  CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
     return add_comments(queries, ctx, found.value.items);
   }));
   co_return found;

@@ -41,7 +41,7 @@ bool is_anonymous_record(const AuditRecord& record) {
 // same key, since an attacker can vary the target.
 std::string rejection_dedup_key(const AuditRecord& record) {
   if (is_anonymous_record(record) && record.action == AuditAction::authenticate)
-    return fmt::format("{}\n{}\n{}", record.actor, identity::client_network(record.client_ip), record.action);
+    return fmt::format("{}\n{}\n{}", record.actor, identity::client_network_prefix(record.client_ip), record.action);
   return fmt::format("{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, record.action, record.outcome,
                      record.target);
 }
@@ -84,8 +84,8 @@ AuditWriter::AuditWriter(Path directory, consensus::Log& log, const Clock& clock
     : clock_(clock),
       limits_(limits),
       journal_(std::move(directory), log, clock),
-      owner_budgets_(limits.owner_burst_records, kBudgetRefill),
-      repeat_budgets_(limits.repeat_burst_records, kRepeatsRefill),
+      owner_budgets_(limits.burst_records_per_caller, kBudgetRefill),
+      repeat_budgets_(limits.burst_duplicate_records, kRepeatsRefill),
       thread_([this] { run(); }) {}
 
 AuditWriter::~AuditWriter() {
@@ -97,28 +97,28 @@ AuditWriter::~AuditWriter() {
   thread_.join();
 }
 
-void AuditWriter::record(AuditRecord record, std::string owner, std::string forwarded_by) {
+void AuditWriter::record(AuditRecord record, std::string quota_owner_id, std::string forwarded_by) {
   record.target = sanitize_audit_text(record.target);
   record.message = sanitize_audit_text(record.message);
-  if (owner.empty()) owner = record.actor;
-  JournalRecord entry{.record = std::move(record), .owner = std::move(owner), .forwarded_by = std::move(forwarded_by)};
+  if (quota_owner_id.empty()) quota_owner_id = record.actor;
+  JournalRecord entry{.record = std::move(record), .quota_owner_id = std::move(quota_owner_id), .forwarded_by = std::move(forwarded_by)};
   const MutexLock lock(mutex_);
   if (successes_.empty() && rejections_.records.empty()) changed_.notify_all();
   if (entry.record.action == AuditAction::login) ++stats_.logins_by_outcome[entry.record.outcome];
   if (entry.record.outcome == to_string(Code::permission_denied)) ++stats_.denial_count;
   if (entry.record.outcome != "done") return add_rejection(std::move(entry));
   // The event has happened and cannot be rejected. Dropping its IP address lets it be merged as a repeat.
-  if (!check_budget_locked(entry.owner)) entry.record.client_ip.clear();
-  add_success(success_dedup_key(entry, entry.record.target, 0), entry.owner, [&] { return entry; }, successes_);
+  if (!check_budget_locked(entry.quota_owner_id)) entry.record.client_ip.clear();
+  add_success(success_dedup_key(entry, entry.record.target, 0), entry.quota_owner_id, [&] { return entry; }, successes_);
 }
 
-void AuditWriter::record_durably(const JournalRecord& prototype, const std::vector<SecretReveal>& reveals,
+void AuditWriter::record_durably(const JournalRecord& record_template, const std::vector<SecretReveal>& reveals,
                                  DoneCallback on_done) {
   if (journal_.backlog().record_count >= limits_.max_backlog_records) return on_done(fail(errors::AuditBacklogFull{}));
   std::vector<Hash128> dedup_keys;
   dedup_keys.reserve(reveals.size());
   for (const SecretReveal& reveal : reveals)
-    dedup_keys.push_back(success_dedup_key(prototype, reveal.target, reveal.release_number));
+    dedup_keys.push_back(success_dedup_key(record_template, reveal.audit_target, reveal.release_number));
 
   MutexLock lock(mutex_);
   Result<> admitted;
@@ -126,17 +126,17 @@ void AuditWriter::record_durably(const JournalRecord& prototype, const std::vect
     admitted = fail(errors::AuditDiskFails{});
   } else if (!std::ranges::all_of(dedup_keys,
                                   [&](const Hash128& key) REQUIRES(mutex_) { return recent_records_.contains(key); })) {
-    admitted = check_budget_locked(prototype.owner);
+    admitted = check_budget_locked(record_template.quota_owner_id);
   }
   if (admitted) {
     for (std::size_t i = 0; i < reveals.size(); ++i) {
       const auto make_record = [&] {
-        JournalRecord entry = prototype;
-        entry.record.target = sanitize_audit_text(reveals[i].target);
+        JournalRecord entry = record_template;
+        entry.record.target = sanitize_audit_text(reveals[i].audit_target);
         entry.release_number = reveals[i].release_number;
         return entry;
       };
-      add_success(dedup_keys[i], prototype.owner, make_record, reveals_);
+      add_success(dedup_keys[i], record_template.quota_owner_id, make_record, reveals_);
     }
     // A repeat that is only counted waits, too: the record of the first one may not be written yet.
     if (!reveals_.empty() || writing_since_) {
@@ -173,7 +173,7 @@ void AuditWriter::add_success(const Hash128& dedup_key, const std::string& owner
 void AuditWriter::flush_repeats(bool force) {
   const SteadyTime now = clock_.now();
   const auto take = [&](std::unique_ptr<JournalRecord>& repeats) REQUIRES(mutex_) {
-    owner_budgets_.consume(repeats->owner, 1, now);
+    owner_budgets_.consume(repeats->quota_owner_id, 1, now);
     successes_.push_back(std::move(*repeats));
     repeats.reset();
   };
@@ -181,7 +181,7 @@ void AuditWriter::flush_repeats(bool force) {
     const auto it = recent_records_.find(expiry_queue_.front().second);
     expiry_queue_.pop_front();
     // Repeats are admitted without a budget. With an empty one that must end, or they would cause records for ever.
-    const bool should_extend = it->second && check_budget_locked(it->second->owner).has_value();
+    const bool should_extend = it->second && check_budget_locked(it->second->quota_owner_id).has_value();
     if (it->second) take(it->second);
     if (should_extend) {
       expiry_queue_.emplace_back(now + kRepeatWindow, it->first);
@@ -199,14 +199,14 @@ void AuditWriter::add_rejection(JournalRecord rejection) {
   AuditRecord& record = rejection.record;
   const bool is_anonymous = is_anonymous_record(record);
   std::string dedup_key = rejection_dedup_key(record);
-  const auto counted = rejections_.count_by_owner.find(rejection.owner);
+  const auto counted = rejections_.count_by_owner.find(rejection.quota_owner_id);
   const std::size_t owner_count = counted == rejections_.count_by_owner.end() ? 0 : counted->second;
   if (!is_anonymous && owner_count >= kMaxRejectionsPerOwner && !rejections_.index.contains(dedup_key)) {
-    dedup_key = fmt::format("{}\n{}", rejection.owner, record.outcome);
+    dedup_key = fmt::format("{}\n{}", rejection.quota_owner_id, record.outcome);
     record.target.clear();
     record.client_ip.clear();
     record.message =
-        fmt::format("further refusals of {} and its access keys, with any action and target", rejection.owner);
+        fmt::format("further refusals of {} and its access keys, with any action and target", rejection.quota_owner_id);
   }
   if (const auto equal = rejections_.index.find(dedup_key); equal != rejections_.index.end()) {
     ++rejections_.records[equal->second].record.attempt_count;
@@ -225,7 +225,7 @@ void AuditWriter::add_rejection(JournalRecord rejection) {
       ++rejections_.dropped_count;
       return;
     }
-    ++rejections_.count_by_owner[rejection.owner];
+    ++rejections_.count_by_owner[rejection.quota_owner_id];
   }
   rejections_.index.emplace(std::move(dedup_key), rejections_.records.size());
   rejections_.records.push_back(std::move(rejection));
@@ -253,15 +253,15 @@ Result<> AuditWriter::check_budget_locked(const std::string& owner) const {
               fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
 }
 
-Result<> AuditWriter::check_budget(const std::string& owner) const {
+Result<> AuditWriter::check_rate_limit(const std::string& rate_limit_key) const {
   const MutexLock lock(mutex_);
-  return check_budget_locked(owner);
+  return check_budget_locked(rate_limit_key);
 }
 
-void AuditWriter::charge_budget(const std::string& owner, std::uint64_t record_count) {
+void AuditWriter::charge_rate_limit(const std::string& rate_limit_key, std::uint64_t record_count) {
   if (record_count == 0) return;
   const MutexLock lock(mutex_);
-  owner_budgets_.consume(owner, record_count, clock_.now());
+  owner_budgets_.consume(rate_limit_key, record_count, clock_.now());
 }
 
 AuditWriter::Stats AuditWriter::stats() const {
@@ -349,19 +349,19 @@ void AuditWriter::write(const std::vector<JournalRecord>& records) {
   mutex_.lock();
 }
 
-std::string audit_budget_key(const RequestContext& ctx, bool is_emergency) {
-  return ctx.owner().id() + (is_emergency ? " (emergencies)" : "");
+std::string audit_rate_limit_key(const RequestContext& ctx, bool is_emergency) {
+  return ctx.quota_owner().id() + (is_emergency ? " (emergencies)" : "");
 }
 
 void record_audit(const ServiceContext& services, const RequestContext& ctx, std::string_view actor, AuditAction action,
-                  std::string_view target, const Error* rejection) {
+                  std::string_view audit_target, const Error* rejection) {
   // At a login the caller is not the actor yet.
   const bool is_caller = ctx.caller && ctx.caller->name == actor && actor != "anonymous";
-  services.audit.record(make_audit_record(services, ctx, actor, action, target, rejection),
-                        is_caller ? ctx.owner().id() : "", ctx.forwarded_by);
+  services.audit_writer.record(make_audit_record(services, ctx, actor, action, audit_target, rejection),
+                        is_caller ? ctx.quota_owner().id() : "", ctx.forwarded_by);
 }
 
-Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<SecretReveal> reveals) {
+Task<Result<>> audit_secret_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<SecretReveal> reveals) {
   if (reveals.empty() || ctx.caller->kind != identity::Caller::Kind::user) co_return Result<>{};
   std::ranges::sort(reveals);
   reveals.erase(std::ranges::unique(reveals).begin(), reveals.end());
@@ -369,11 +369,11 @@ Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ct
   const bool is_emergency = !ctx.emergency_reason.empty() && ctx.caller->has_permission_anywhere(Permission::emergency);
   const JournalRecord prototype{
       .record = make_audit_record(services, ctx, ctx.caller->name, AuditAction::config_reveal, "", nullptr),
-      .owner = audit_budget_key(ctx, is_emergency),
+      .quota_owner_id = audit_rate_limit_key(ctx, is_emergency),
       .forwarded_by = ctx.forwarded_by};
   const auto recorded =
       co_await await_log_response(services, ctx.deadline, [&](auto, consensus::Log::ResponseCallback response) {
-        services.audit.record_durably(prototype, reveals, [response = std::move(response)](Result<> written) mutable {
+        services.audit_writer.record_durably(prototype, reveals, [response = std::move(response)](Result<> written) mutable {
           response(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
         });
       });
@@ -381,7 +381,7 @@ Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ct
   // The errors of the wait itself name the log, which is not involved.
   Error error = recorded.error();
   if (!error.is<errors::AuditBudgetUsed>() && !error.is<errors::AuditBacklogFull>()) error = errors::AuditDiskFails{};
-  record_audit(services, ctx, ctx.caller->name, AuditAction::config_reveal, reveals.front().target, &error);
+  record_audit(services, ctx, ctx.caller->name, AuditAction::config_reveal, reveals.front().audit_target, &error);
   co_return fail(std::move(error));
 }
 

@@ -44,8 +44,8 @@ struct AuditLimits {
   std::chrono::milliseconds flush_interval{200};  // for records that no request is waiting for
   std::size_t max_rejections_per_flush = 500;
   std::uint64_t max_backlog_records = 200'000;  // reveals fail once the journal holds this many
-  std::uint64_t owner_burst_records = 50'000;  // each owner's budget; refills at five records per second
-  std::uint64_t repeat_burst_records = 1000;  // the part available for repeats; refills at one per minute
+  std::uint64_t burst_records_per_caller = 50'000;  // each owner's budget; refills at five records per second
+  std::uint64_t burst_duplicate_records = 1000;  // the part available for repeats; refills at one per minute
 };
 
 class AuditWriter {
@@ -54,17 +54,17 @@ class AuditWriter {
   AuditWriter(Path directory, consensus::Log& log, const Clock& clock, AuditLimits limits = {});
   ~AuditWriter();  // writes the remaining records
 
-  // Buffers a record until the next flush. See JournalRecord for `owner` and `forwarded_by`.
-  void record(AuditRecord record, std::string owner = {}, std::string forwarded_by = {});
+  // Buffers a record until the next flush. See JournalRecord for `quota_owner_id` and `forwarded_by`.
+  void record(AuditRecord record, std::string quota_owner_id = {}, std::string forwarded_by = {});
   using DoneCallback = std::move_only_function<void(Result<>)>;
-  // Writes a copy of `prototype` for each reveal. Calls `on_done` exactly once, on any thread, when they are on disk or
-  // with one of the errors of record_reveals().
-  void record_durably(const JournalRecord& prototype, const std::vector<SecretReveal>& reveals, DoneCallback on_done);
+  // Writes a copy of `record_template` for each reveal. Calls `on_done` exactly once, on any thread, when they are on disk or
+  // with one of the errors of audit_secret_reveals().
+  void record_durably(const JournalRecord& record_template, const std::vector<SecretReveal>& reveals, DoneCallback on_done);
 
-  // These apply the budget to changes, whose records the state writes. check_budget() fails with exhausted if the owner
+  // These apply the budget to changes, whose records the state writes. check_rate_limit() fails with exhausted if the owner
   // has used it up.
-  Result<> check_budget(const std::string& owner) const;
-  void charge_budget(const std::string& owner, std::uint64_t record_count);
+  Result<> check_rate_limit(const std::string& rate_limit_key) const;
+  void charge_rate_limit(const std::string& rate_limit_key, std::uint64_t record_count);
 
   struct Stats {
     std::map<std::string, std::uint64_t> logins_by_outcome;  // keyed by AuditRecord::outcome
@@ -139,11 +139,11 @@ class AuditWriter {
 
 // Returns the name of the budget to charge for a request's records. Each owner has a separate one for emergencies, so
 // that they work when the normal budget is empty, yet cannot flood the log.
-std::string audit_budget_key(const RequestContext& ctx, bool is_emergency);
+std::string audit_rate_limit_key(const RequestContext& ctx, bool is_emergency);
 
 // Records what `actor` did, or its `rejection`, without waiting for the disk. Do not call it for successful changes:
 // applying a command audits it.
 void record_audit(const ServiceContext& services, const RequestContext& ctx, std::string_view actor, AuditAction action,
-                  std::string_view target, const Error* rejection = nullptr);
+                  std::string_view audit_target, const Error* rejection = nullptr);
 
 }  // namespace cc::service

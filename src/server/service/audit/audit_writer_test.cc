@@ -42,11 +42,11 @@ struct StandaloneWriter : TempDirectory, AuditWriter {
 Result<> reveal_range(AuditWriter& trail, const std::string& user, int first, int last) {
   std::vector<SecretReveal> reveals;
   for (int i = first; i <= last; ++i)
-    reveals.push_back({.target = std::to_string(i), .release_number = 7});
+    reveals.push_back({.audit_target = std::to_string(i), .release_number = 7});
   std::promise<Result<>> written;
   auto result = written.get_future();
   trail.record_durably(
-      {.record = {.actor = user, .action = "config.reveal", .outcome = "done"}, .owner = user}, reveals,
+      {.record = {.actor = user, .action = "config.reveal", .outcome = "done"}, .quota_owner_id = user}, reveals,
       [written = std::move(written)](Result<> outcome) mutable { written.set_value(std::move(outcome)); });
   return result.get();
 }
@@ -83,7 +83,7 @@ TEST(AuditWriter, HasARevealOnDiskWhenItAnswersAndStoresItOnce) {
 
 TEST(AuditWriter, RefusesRevealsWhileTheDiskFailsButKeepsOtherRecords) {
   TestNode node;
-  StandaloneWriter trail(node, {.repeat_burst_records = 1});
+  StandaloneWriter trail(node, {.burst_duplicate_records = 1});
   ASSERT_TRUE(write_file(trail.path() / "audit", "not a folder"));
   for (int attempt = 0; attempt < 3; ++attempt) {
     const Result<> revealed = reveal_range(trail, "vera", 1, 1);
@@ -124,7 +124,7 @@ TEST(AuditWriter, RefusesRevealsWhileTheBacklogIsFullAndSendsItInParts) {
 
 TEST(AuditWriter, CountsFrequentEqualRevealsInOneRecord) {
   TestNode node;
-  StandaloneWriter trail(node, {.repeat_burst_records = 2});
+  StandaloneWriter trail(node, {.burst_duplicate_records = 2});
   for (int i = 0; i < 100; ++i)
     ASSERT_TRUE(reveal_range(trail, "vera", 1, 1));
   flush(node, trail);
@@ -133,7 +133,7 @@ TEST(AuditWriter, CountsFrequentEqualRevealsInOneRecord) {
 
 TEST(AuditWriter, SlowsOnlyTheOwnerWhoFillsTheLog) {
   TestNode node;
-  StandaloneWriter trail(node, {.owner_burst_records = 10, .repeat_burst_records = 0});
+  StandaloneWriter trail(node, {.burst_records_per_caller = 10, .burst_duplicate_records = 0});
   ASSERT_TRUE(reveal_range(trail, "vera", 1, 14));
   const Result<> revealed = reveal_range(trail, "vera", 15, 15);
   EXPECT_TRUE(!revealed && revealed.error().code == Code::exhausted);
@@ -154,7 +154,7 @@ TEST(AuditWriter, ChargesLastingChangesAndStillLetsAccessBeEnded) {
     command.mutable_put_user()->set_disabled(disabled);
     return node.run(propose(node.services(), node.admin_context(), command));
   };
-  node.services().audit.charge_budget("admin", AuditLimits{}.owner_burst_records - 1);
+  node.services().audit_writer.charge_rate_limit("admin", AuditLimits{}.burst_records_per_caller - 1);
   EXPECT_TRUE(set_user("one", false));
   const auto slowed = set_user("two", false);
   EXPECT_TRUE(!slowed && slowed.error().is<errors::AuditBudgetUsed>());
@@ -163,9 +163,9 @@ TEST(AuditWriter, ChargesLastingChangesAndStillLetsAccessBeEnded) {
 
 TEST(AuditWriter, EndsRepeatsOfAnOwnerWithAnEmptyBudget) {
   TestNode node;
-  StandaloneWriter trail(node, {.owner_burst_records = 10, .repeat_burst_records = 0});
+  StandaloneWriter trail(node, {.burst_records_per_caller = 10, .burst_duplicate_records = 0});
   ASSERT_TRUE(reveal_range(trail, "vera", 1, 1));
-  trail.charge_budget("vera", 100'000);
+  trail.charge_rate_limit("vera", 100'000);
   ASSERT_TRUE(reveal_range(trail, "vera", 1, 1));
   node.clock().advance(std::chrono::minutes(11));
   flush(node, trail);
@@ -175,8 +175,8 @@ TEST(AuditWriter, EndsRepeatsOfAnOwnerWithAnEmptyBudget) {
 
 TEST(AuditWriter, HasOwnBudgetsForEmergenciesAndLogouts) {
   TestNode node;
-  AuditWriter& trail = node.services().audit;
-  trail.charge_budget("admin", 2 * AuditLimits{}.owner_burst_records);
+  AuditWriter& trail = node.services().audit_writer;
+  trail.charge_rate_limit("admin", 2 * AuditLimits{}.burst_records_per_caller);
   RequestContext urgent = node.admin_context();
   urgent.emergency_reason = "the shop is down";
   const auto publish = [&](RequestContext ctx) {
@@ -193,8 +193,8 @@ TEST(AuditWriter, HasOwnBudgetsForEmergenciesAndLogouts) {
   EXPECT_FALSE(publish(node.admin_context()));
   EXPECT_TRUE(publish(urgent));
   EXPECT_TRUE(
-      node.run(record_reveals(node.services(), urgent, {{.target = "dev/shop/default/a.txt", .release_number = 1}})));
-  trail.charge_budget(audit_budget_key(urgent, true), 2 * AuditLimits{}.owner_burst_records);
+      node.run(audit_secret_reveals(node.services(), urgent, {{.audit_target = "dev/shop/default/a.txt", .release_number = 1}})));
+  trail.charge_rate_limit(audit_rate_limit_key(urgent, true), 2 * AuditLimits{}.burst_records_per_caller);
   EXPECT_FALSE(publish(urgent)) << "a loop of emergencies";
 
   log::Command logout, password;
@@ -221,7 +221,7 @@ TEST(AuditWriter, GivesAllAccessKeysOfAnOwnerOneShareOfRefusals) {
 
 TEST(AuditWriter, RecordsCanBeQueried) {
   TestNode node;
-  node.services().audit.record({.time = node.clock().wall_time(),
+  node.services().audit_writer.record({.time = node.clock().wall_time(),
                                 .actor = "vera",
                                 .client_ip = "10.0.0.9",
                                 .request_id = "r1",
@@ -236,7 +236,7 @@ TEST(AuditWriter, RecordsCanBeQueried) {
   EXPECT_EQ(records[0].request_id, "r1");
   EXPECT_EQ(records[0].outcome, "unauthenticated");
   EXPECT_EQ(records[0].message, "wrong password");
-  const auto counts = node.services().audit.stats();
+  const auto counts = node.services().audit_writer.stats();
   EXPECT_EQ(counts.logins_by_outcome, (std::map<std::string, std::uint64_t>{{"unauthenticated", 1}}));
   EXPECT_EQ(counts.denial_count, 0u);
   EXPECT_EQ(records[0].revision, 0u);
@@ -244,7 +244,7 @@ TEST(AuditWriter, RecordsCanBeQueried) {
 
 TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
   TestNode node;
-  StandaloneWriter trail(node, {.repeat_burst_records = 2});
+  StandaloneWriter trail(node, {.burst_duplicate_records = 2});
   for (int i = 0; i < 1004; ++i)
     trail.record(
         {.actor = "vera", .client_ip = i % 2 == 0 ? "10.0.0.1" : "10.0.0.2", .action = "login", .outcome = "done"});
@@ -254,7 +254,7 @@ TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
 
 TEST(AuditWriter, MakesInvalidTextPrintable) {
   TestNode node;
-  node.services().audit.record({.time = node.clock().wall_time(),
+  node.services().audit_writer.record({.time = node.clock().wall_time(),
                                 .actor = "anonymous",
                                 .action = "user.read",
                                 .target = "\xff\x1b[31m配置",
@@ -269,8 +269,8 @@ TEST(AuditWriter, MakesInvalidTextPrintable) {
 TEST(AuditWriter, TruncatesLongTexts) {
   TestNode node;
   for (char c = 'a'; c < 'a' + 20; ++c)
-    node.services().audit.record(rejection(std::string(8u << 20, c)));
-  node.services().audit.record(rejection("the last"));
+    node.services().audit_writer.record(rejection(std::string(8u << 20, c)));
+  node.services().audit_writer.record(rejection("the last"));
   const auto records = node.audit_records({.action = "config.publish"});
   ASSERT_EQ(records.size(), 21u);
   EXPECT_EQ(records[0].target, "the last");
@@ -396,7 +396,7 @@ TEST(AuditWriter, AcceptsRecordsFromSeveralThreads) {
   for (int t = 0; t < 4; ++t) {
     threads.emplace_back([&, t] {
       for (int i = 0; i < 25; ++i)
-        node.services().audit.record(rejection(std::to_string(t) + "/" + std::to_string(i)));
+        node.services().audit_writer.record(rejection(std::to_string(t) + "/" + std::to_string(i)));
     });
   }
   for (auto& thread : threads)

@@ -41,7 +41,7 @@ Task<Result<ChangeRequest>> load_change_request(ServiceContext& services, const 
                                                 std::uint64_t number) {
   // Contents that the caller may not read are not loaded. require_all_visible() then refuses the request.
   const state::VisibilityFilter readable = make_visibility_filter(ctx, Permission::read_draft);
-  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
     return queries.get_change_request(number, readable);
   });
 }
@@ -49,11 +49,11 @@ Task<Result<ChangeRequest>> load_change_request(ServiceContext& services, const 
 // `seen_revision`: the revision of the contents that the user has seen.
 Task<Result<ChangeRequest>> load_publishable_request(ServiceContext& services, const RequestContext& ctx,
                                                      std::uint64_t number, std::optional<Revision> seen_revision) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::change_request_publish));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read_draft, AuditAction::change_request_publish));
   CO_TRY(ChangeRequest request, co_await load_change_request(services, ctx, number));
   if (seen_revision.value_or(0) > request.revision) {  // on another node, which is ahead of this one
     // Without a leader, the proposal fails, too.
-    static_cast<void>(co_await await_consistency(services, ctx.session, ctx.deadline, {.strong = true}));
+    static_cast<void>(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
     CO_TRY(request, co_await load_change_request(services, ctx, number));
   }
   CO_TRYV(require_visible(services, ctx, AuditAction::change_request_publish, request));
@@ -66,7 +66,7 @@ Task<Result<ChangeRequest>> load_publishable_request(ServiceContext& services, c
 Task<Result<>> add_abandoned_grays(ServiceContext& services, const RequestContext& ctx, const ProposedConfig& config,
                                    log::PublishConfigs::Item& item) {
   const std::string key = config.address.to_string();
-  CO_TRY(const auto running, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(const auto running, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_gray_releases("", true, {});
          }));
   for (const GrayRelease& gray : running) {
@@ -96,7 +96,7 @@ Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& servic
   }
   // The policy hides the errors from all callers. One who may see the content gets its checksums.
   if (is_secret_proposal(services, config) && !ctx.caller->matches_actor(config.author))
-    try_reveal_secret(ctx, name, 0);
+    authorize_secret_reveal(ctx, name, 0);
   auto content = decrypt_without_access_check(services.keyring.get(), name, config.content);
   if (!content) co_return fail(errors::ProposedContentNotDecryptable{.name = name});
   const bool secret = config.secret.value_or(is_secret(services, address));

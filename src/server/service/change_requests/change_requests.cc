@@ -81,9 +81,9 @@ void put_seen_configs(const ChangeRequest& request, const contract::ReviewReques
 // Reads only the contents that `with_content` selects.
 Task<Result<ChangeRequest>> find_request(ServiceContext& services, const RequestContext& ctx, std::uint64_t number,
                                          state::VisibilityFilter with_content = no_content) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::change_request_read));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read_draft, AuditAction::change_request_read));
   CO_TRY(ChangeRequest request,
-         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.get_change_request(number, with_content);
          }));
   CO_TRYV(require_visible(services, ctx, AuditAction::change_request_read, request));
@@ -93,7 +93,7 @@ Task<Result<ChangeRequest>> find_request(ServiceContext& services, const Request
 // Reads and decrypts the draft. `hidden`: errors must not show its content, because the caller may not see it.
 Task<Result<>> load_draft_content(ServiceContext& services, const RequestContext& ctx, ChangeRequestItem& input,
                                   bool& hidden, std::string& author) {
-  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.get_draft(input.address);
          }));
   if (draft.revision != *input.draft_revision) {
@@ -141,7 +141,7 @@ Task<Result<log::ChangeItem>> make_change_item(ServiceContext& services, const R
   CO_TRYV(validate_new_address(services, address));
   if (!input.allow_empty && !input.draft_revision) CO_TRYV(check_content_not_cleared(services, address, content));
   if (secret) CO_TRYV(check_not_masked(content, address.name));
-  const Format format = input.format ? *input.format : default_config_format(services, address, content);
+  const ConfigFormat format = input.format ? *input.format : default_config_format(services, address, content);
   const auto checked =
       co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name, format,
                                          content, to_plaintext_policy(input.rolled_back_from != 0));
@@ -199,7 +199,7 @@ Task<Result<>> put_items(ServiceContext& services, const RequestContext& ctx,
     CO_TRY(log::ChangeItem item, co_await make_change_item(services, ctx, input));
     total += item.content().size();
     if (total > services.limits.max_transfer_bytes) {
-      co_return fail(errors::ChangeRequestTooLarge{.limit = format_size(services.limits.max_transfer_bytes)},
+      co_return fail(errors::ChangeRequestTooLarge{.limit = format_byte_size(services.limits.max_transfer_bytes)},
                      boost::json::serialize(boost::json::object{{"limit_bytes", services.limits.max_transfer_bytes}}));
     }
     *out.add_items() = std::move(item);
@@ -233,7 +233,7 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const en
   const identity::Caller& caller = *ctx.caller;
   const auto is_comparable = [&](const log::ChangeItem& item, const ProposedConfig& old) {
     // The result must not confirm a guess of a secret content.
-    const bool is_known = (!old.masked && !secret.contains(old.address)) || can_reveal(caller, old.address) ||
+    const bool is_known = (!old.masked && !secret.contains(old.address)) || can_reveal_secret(caller, old.address) ||
                           (caller.matches_actor(old.author) && item.draft_revision() == 0);
     return is_known && item.remove() == old.remove && item.rolled_back_from() == 0 && old.rolled_back_from == 0 &&
            (item.has_secret() ? std::optional(item.secret()) : std::nullopt) == old.secret &&
@@ -242,7 +242,7 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const en
   const auto is_equal = [&](const log::ChangeItem& item, const ProposedConfig& old) {
     if (!is_comparable(item, old)) return false;
     const std::string name = old.address.to_string();
-    const StoredText stored{.address = name,
+    const MaybeEncryptedText stored{.address = name,
                             .content = old.content,
                             .is_secret = old.masked || secret.contains(old.address),
                             .author = old.author};
@@ -290,7 +290,7 @@ void record_replaced_secret_access(const ServiceContext& services, const Request
   for (const ProposedConfig& old : existing.configs) {
     if (replaced.contains(old.address) && !ctx.caller->matches_actor(old.author) &&
         (old.masked || is_secret(services, old.address)))
-      try_reveal_secret(ctx, old.address.to_string(), 0);
+      authorize_secret_reveal(ctx, old.address.to_string(), 0);
   }
 }
 
@@ -337,7 +337,7 @@ contract::ProposedConfigDetails describe_proposed_config(const RequestContext& c
   response.release_number = 0;
   response.outdated = (exists ? published->revision : 0) != config.base_revision;
   if (exists) response.published_format = published->format;
-  response.published_secret = published && published->secret;
+  response.published_secret = published && published->is_secret;
   if (masked) {
     response.content = config.remove ? "" : std::string(kSecretMask);
     response.published_content = exists ? std::string(kSecretMask) : "";
@@ -348,7 +348,7 @@ contract::ProposedConfigDetails describe_proposed_config(const RequestContext& c
       reveal_text(keyring, ctx,
                   {.address = name, .content = config.content, .is_secret = secret, .author = config.author})
           .value_or("");
-  std::string before = exists ? reveal_content(ctx, *mask_unless_permitted(*ctx.caller, published)) : "";
+  std::string before = exists ? reveal_content(ctx, *mask_secrets_unless_permitted(*ctx.caller, published)) : "";
   response.diff = format_unified_diff(
       before, content, exists ? fmt::format("{} (release {})", name, published->number) : "(nothing published)",
       config.remove ? "(deleted)" : name);
@@ -360,14 +360,14 @@ contract::ProposedConfigDetails describe_proposed_config(const RequestContext& c
 // What a publish of the change request would change. Secret configs are left out for all callers. Blocks.
 KeyDiffSummary summarize_open_request(const std::vector<contract::ProposedConfigDetails>& configs,
                                       const std::vector<bool>& secret) {
-  KeySummarizer summarizer;
+  KeyDiffSummarizer summarizer;
   for (std::size_t i = 0; i < configs.size(); ++i) {
     const contract::ProposedConfigDetails& config = configs[i];
     if (secret[i]) {
-      summarizer.add_unsummarized();
+      summarizer.add_omitted_config();
     } else {
-      summarizer.add_config(config.address.to_string(), config.published_format.value_or(Format::text),
-                            *config.published_content, config.format.value_or(Format::text), *config.content);
+      summarizer.add_config(config.address.to_string(), config.published_format.value_or(ConfigFormat::text),
+                            *config.published_content, config.format.value_or(ConfigFormat::text), *config.content);
     }
   }
   return summarizer.summarize(kMaxSummarizedKeys);
@@ -404,8 +404,8 @@ void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& sourc
       base = std::move(found->value);
     }
     contract::ProposedConfigDetails& config = response.configs[i];
-    const StoredText stored{.address = name, .content = proposed.content, .is_secret = secret[i] || base->secret};
-    config.masked = stored.is_secret && !can_reveal(*ctx.caller, proposed.address);
+    const MaybeEncryptedText stored{.address = name, .content = proposed.content, .is_secret = secret[i] || base->is_secret};
+    config.masked = stored.is_secret && !can_reveal_secret(*ctx.caller, proposed.address);
     if (config.masked) continue;
     std::string content = reveal_text(keyring, ctx, stored).value_or("");
     remaining_bytes -= std::min<std::uint64_t>(remaining_bytes, base->content.size() + content.size());
@@ -422,31 +422,31 @@ void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& sourc
 // `remaining_bytes` bytes of contents. Blocks.
 void put_published_changes(const RequestContext& ctx, const HistorySource& source, const std::vector<bool>& secret,
                            std::uint64_t remaining_bytes, contract::ChangeRequestWithContent& response) {
-  KeySummarizer summarizer;
+  KeyDiffSummarizer summarizer;
   for (std::size_t i = 0; i < response.configs.size(); ++i) {
     contract::ProposedConfigDetails& config = response.configs[i];
-    const bool reveals = can_reveal(*ctx.caller, config.address);
+    const bool reveals = can_reveal_secret(*ctx.caller, config.address);
     config.masked = secret[i] && !reveals;
     if (config.masked || remaining_bytes == 0) {
-      summarizer.add_unsummarized();
+      summarizer.add_omitted_config();
       continue;
     }
     const auto releases = releases_around(source, config);
     if (!releases) {
       if (releases.error().code != Code::not_found)
         remaining_bytes = 0;  // the archive is down: do not wait for it again
-      summarizer.add_unsummarized();
+      summarizer.add_omitted_config();
       continue;
     }
     const auto& [before, after] = *releases;
     const std::string name = config.address.to_string();
     remaining_bytes -= std::min<std::uint64_t>(remaining_bytes, before->content.size() + after->content.size());
-    if (secret[i] || before->secret || after->secret) {
-      summarizer.add_unsummarized();
+    if (secret[i] || before->is_secret || after->is_secret) {
+      summarizer.add_omitted_config();
       config.masked = !reveals;
       if (config.masked) continue;
     } else {
-      summarizer.add_config(name, before->format, content_if_public(*before), after->format, content_if_public(*after));
+      summarizer.add_config(name, before->format, content_unless_secret(*before), after->format, content_unless_secret(*after));
     }
     config.diff = format_unified_diff(
         reveal_content(ctx, *before), reveal_content(ctx, *after),
@@ -485,7 +485,7 @@ Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(
   };
   if (std::ranges::none_of(ctx.caller->grants, only_inspects)) co_return Response();
   CO_TRY(ChangeRequest request,
-         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.get_change_request(number, no_content);
          }));
   const state::VisibilityFilter drafts = make_visibility_filter(ctx, Permission::read_draft),
@@ -603,7 +603,7 @@ Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services
     return review.line && address.to_string() == review.address;
   };
   CO_TRY(const ChangeRequest request, co_await find_request(services, ctx, number, has_comment));
-  const auto action = find_review_action(review.verdict);
+  const auto action = verdict_to_audit_action(review.verdict);
   if (!action) co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
   const bool is_author = ctx.caller->matches_actor(request.author);
   if (review.verdict == "approve" || review.verdict == "send_back") {
@@ -613,7 +613,7 @@ Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services
   } else {
     // The actor of a workload must be a key that sees the request. Each role that reads drafts may also edit them.
     for (const ProposedConfig& config : request.configs)
-      identity::narrow_to_authorized_keys(ctx.caller, Permission::edit_draft, config.address.environment,
+      identity::narrow_to_authorized_access_keys(ctx.caller, Permission::edit_draft, config.address.environment,
                                           config.address.application);
   }
   CO_TRYV(validate_text_field(services.limits, review.text, "comment"));
@@ -639,11 +639,11 @@ Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(Service
   query.filter.caller = ctx.caller->name;
   const ChangeRequestFilter& filter = query.filter;
   if (!ctx.caller->has_permission_anywhere(Permission::inspect, filter.environment, filter.application)) {
-    CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::change_request_list,
+    CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read_draft, AuditAction::change_request_list,
                                filter.environment, filter.application));
   }
   CO_TRY(Page<ChangeRequest> found,
-         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_change_requests(filter, query.page, visible_or_inspected(ctx));
          }));
   Page<contract::ChangeRequestResponse> response{.items = {}, .next_cursor = std::move(found.next_cursor)};
@@ -673,7 +673,7 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   std::vector<ReleasePtr> published;
   std::vector<bool> masked, secret;
   for (const ProposedConfig& config : request.configs) {
-    published.push_back(with_encrypted_values(services.view.find(config.address.to_string())));
+    published.push_back(without_decrypted_values(services.view.find(config.address.to_string())));
     masked.push_back(is_hidden_from_caller(services, ctx, config));
     secret.push_back(is_secret_proposal(services, config));
   }

@@ -27,7 +27,7 @@ class ChangeRequestsTest : public testing::Test {
     node.must_propose(std::move(command));
   }
   Result<PublishResult> publish(const std::string& content) {
-    return node.run(service::publish(node.services(), node.admin_context(),
+    return node.run(service::publish_config(node.services(), node.admin_context(),
                                      {.address = kReviewed, .content = content, .format = {}, .comment = {}}));
   }
   RequestContext as(const std::string& user) { return node.make_context(node.make_bearer_token(user)); }
@@ -68,7 +68,7 @@ TEST_F(ChangeRequestsTest, KeepsConfigsAsTheyAre) {
 
   RequestContext emergency = node.admin_context();
   emergency.emergency_reason = "the shop is down";
-  ASSERT_TRUE(node.run(service::publish(node.services(), emergency, {.address = other, .content = "b: 9\n"})));
+  ASSERT_TRUE(node.run(service::publish_config(node.services(), emergency, {.address = other, .content = "b: 9\n"})));
   ASSERT_TRUE(put(1, {{.address = kReviewed, .content = "a: 3\n"}, {.address = other, .keep = true}}));
   const ChangeRequest now = read(1);
   ASSERT_EQ(now.configs.size(), 2u);
@@ -234,7 +234,7 @@ TEST_F(ChangeRequestsTest, RequiresPermissionAndAReasonForAnEmergency) {
   RequestContext ctx = as("li");
   ctx.emergency_reason = "the shop is down";
   const auto publish_so = [&] {
-    return node.run(service::publish(node.services(), ctx,
+    return node.run(service::publish_config(node.services(), ctx,
                                      {.address = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
   };
   EXPECT_EQ(publish_so().error().code, Code::permission_denied);
@@ -245,7 +245,7 @@ TEST_F(ChangeRequestsTest, RequiresPermissionAndAReasonForAnEmergency) {
   ctx.emergency_reason = "the shop is down";
   const auto done = publish_so();
   ASSERT_TRUE(done) << done.error().message;
-  EXPECT_TRUE(done->emergency);
+  EXPECT_TRUE(done->is_emergency);
 }
 
 TEST_F(ChangeRequestsTest, RecognisesARepeatedEmergency) {
@@ -263,7 +263,7 @@ TEST_F(ChangeRequestsTest, RequiresPermissionForAnEmergencyInAllApplicationsOfAG
   const ConfigAddress other = ConfigAddress::parse("prod/store/default/application.yaml").value();
   RequestContext admin = node.admin_context();
   admin.emergency_reason = "the store is down";
-  ASSERT_TRUE(node.run(service::publish(node.services(), admin, {.address = other, .content = "b: 1\n"})));
+  ASSERT_TRUE(node.run(service::publish_config(node.services(), admin, {.address = other, .content = "b: 1\n"})));
   ASSERT_TRUE(node.run(put_change_request(
       node.services(), as("li"),
       {.title = "Both",

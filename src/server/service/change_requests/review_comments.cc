@@ -74,7 +74,7 @@ bool is_secret_proposal(const ServiceContext& services, const ProposedConfig& co
 
 bool is_hidden_from_caller(const ServiceContext& services, const RequestContext& ctx, const ProposedConfig& config) {
   return !ctx.caller->matches_actor(config.author) && is_secret_proposal(services, config) &&
-         !can_reveal(*ctx.caller, config.address);
+         !can_reveal_secret(*ctx.caller, config.address);
 }
 
 Result<> add_review_comment(const ServiceContext& services, const RequestContext& ctx, const ChangeRequest& request,
@@ -125,7 +125,7 @@ Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext&
     if (event.current_line == 0 || config == configs.end()) continue;
     const ProposedConfig& proposed = *config->second;
     if (ctx.caller->matches_actor(proposed.author) || !is_secret_proposal(services, proposed) ||
-        try_reveal_secret(ctx, event.address, 0))
+        authorize_secret_reveal(ctx, event.address, 0))
       comments[event.address].emplace(event.current_line, event.id);
   }
   if (comments.empty() || out.items().empty()) co_return Result<>{};
@@ -169,7 +169,7 @@ void mask_comments(const ServiceContext& services, const RequestContext& ctx, Ch
         !request.is_closed() && (caller.matches_actor(event.user) || caller.matches_actor(event.content_author));
     const bool concerns_secret = is_about_secret(services, event, config);
     if (concerns_secret) mark_response_private(ctx);
-    event.masked = concerns_secret && !is_own && !try_reveal_secret(ctx, event.address, 0);
+    event.masked = concerns_secret && !is_own && !authorize_secret_reveal(ctx, event.address, 0);
     if (event.masked) {
       event.text = kSecretMask;
       event.quote.clear();

@@ -18,16 +18,16 @@
 namespace cc::service {
 namespace {
 
-contract::Problem to_check_problem(const Error& error, bool is_error = true) {
+contract::ValidationProblem to_check_problem(const Error& error, bool is_error = true) {
   const boost::json::object details = parse_error_details(error);
   const boost::json::value* const reason = details.if_contains("reason");
   return contract::make_problem(is_error, error, reason != nullptr ? std::string(reason->as_string()) : error.message,
                                 std::nullopt);
 }
 
-std::vector<contract::Problem> collect_problems(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<contract::ValidationProblem> collect_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                                 const Deadline& deadline) {
-  std::vector<contract::Problem> problems;
+  std::vector<contract::ValidationProblem> problems;
   for (const lint::Problem& found : lint_content(policy, format, content, deadline)) {
     Error error =
         errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::to_error_value(found)};
@@ -43,7 +43,7 @@ Task<Result<bool>> environment_exists(ServiceContext& services, const RequestCon
                                       const ConfigAddress& address) {
   if (services.view.find_packed(address.to_string()) != nullptr) co_return true;
   CO_TRY(const auto environments,
-         co_await query_state(services, ctx, WorkKind::query,
+         co_await query_state(services, ctx, WorkKind::sql_query,
                               [](const state::Queries& queries) { return queries.list_environments(); }));
   co_return std::ranges::find(environments, address.environment, &Environment::name) != environments.end();
 }
@@ -63,8 +63,8 @@ Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& service
   // the caller has written the content, so warnings may quote it
   const ContentPolicy policy = make_content_policy(services, address, false);
   const bool is_encrypted = is_secret(services, address);
-  const auto find = [&](const Deadline& deadline) -> Result<std::vector<contract::Problem>> {
-    std::vector<contract::Problem> problems = collect_problems(policy, result.format, request.content, deadline);
+  const auto find = [&](const Deadline& deadline) -> Result<std::vector<contract::ValidationProblem>> {
+    std::vector<contract::ValidationProblem> problems = collect_problems(policy, result.format, request.content, deadline);
     if (!is_encrypted && validate_syntax(result.format, request.content))
       result.plaintext_secrets = contract::to_plaintext_secrets(find_plaintext_secrets(result.format, request.content));
     TRYV(check_deadline(deadline));

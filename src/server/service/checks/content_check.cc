@@ -21,17 +21,17 @@ namespace {
 constexpr std::size_t kLargeContentBytes = 32 * 1024;
 
 // Rules can ask for a check in another format than the declared one.
-bool needs_no_parser(const ContentPolicy& policy, Format format) {
-  return format == Format::text && policy.refused_warnings.empty() && policy.schemas.empty();
+bool needs_no_parser(const ContentPolicy& policy, ConfigFormat format) {
+  return format == ConfigFormat::text && policy.refused_warnings.empty() && policy.schemas.empty();
 }
 
 }  // namespace
 
-Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view name) {
+Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view display_name) {
   if (content.size() <= limits.max_content_bytes) return {};
   return fail(
       errors::ContentTooLarge{
-          .name = name, .size = format_size(content.size()), .limit = format_size(limits.max_content_bytes)},
+          .name = display_name, .size = format_byte_size(content.size()), .limit = format_byte_size(limits.max_content_bytes)},
       boost::json::serialize(
           boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.max_content_bytes}}));
 }
@@ -47,11 +47,11 @@ Result<> validate_text_field(const SizeLimits& limits, std::string_view text, st
   return {};
 }
 
-Format default_config_format(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
+ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
   const view::PackedRelease* const published = services.view.find_packed(address.to_string());
-  if (published != nullptr && !published->deleted()) return published->format();
-  const Format named = detect_format(address.name, content);
-  if (published == nullptr || named != Format::text) return named;
+  if (published != nullptr && !published->is_deleted()) return published->format();
+  const ConfigFormat named = detect_format(address.name, content);
+  if (published == nullptr || named != ConfigFormat::text) return named;
   return make_content_policy(services, address, false).published_format.value_or(named);
 }
 
@@ -70,7 +70,7 @@ Result<> check_content_not_cleared(const ServiceContext& services, const ConfigA
   return fail(errors::EmptyContentReplacesVersion{.version = published->number, .key = published->address_text});
 }
 
-bool needs_worker_thread(std::string_view content) {
+bool should_parse_on_worker(std::string_view content) {
   return !is_cheap_to_parse(content);
 }
 
@@ -83,10 +83,10 @@ WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view co
   return policy.schemas.empty() ? select_parse_work_kind(content) : WorkKind::parse;
 }
 
-Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                         std::string_view name, const Deadline& deadline) {
+Result<ContentCheckResult> check_content(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
+                                         std::string_view display_name, const Deadline& deadline) {
   auto warnings = enforce_content_policy(policy, format, content, deadline);
-  if (!warnings) return fail(std::move(warnings).error().with_context(name));
+  if (!warnings) return fail(std::move(warnings).error().with_context(display_name));
   return ContentCheckResult{.md5 = md5_hex(content),
                             .sha256 = sha256_hex(content),
                             .warnings = *std::move(warnings),
@@ -94,22 +94,22 @@ Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format for
 }
 
 Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx,
-                                                     const ContentPolicy& policy, Format format,
-                                                     std::string_view content, std::string_view name) {
+                                                     const ContentPolicy& policy, ConfigFormat format,
+                                                     std::string_view content, std::string_view display_name) {
   if (needs_no_parser(policy, format) && content.size() < kLargeContentBytes)
-    co_return check_content(policy, format, content, name);
+    co_return check_content(policy, format, content, display_name);
   // A check can take milliseconds. Queueing on this thread would not help: other owners' reads would still wait for
   // one.
-  const identity::Owner owner = ctx.owner();
-  if (policy.schemas.empty() && !needs_worker_thread(content) &&
+  const identity::QuotaOwner owner = ctx.quota_owner();
+  if (policy.schemas.empty() && !should_parse_on_worker(content) &&
       !services.cpu_budget.is_exhausted(services.clock, owner)) {
     Result<ContentCheckResult> checked;
-    services.cpu_budget.run(services.clock, owner, [&] { checked = check_content(policy, format, content, name); });
+    services.cpu_budget.run_and_charge(services.clock, owner, [&] { checked = check_content(policy, format, content, display_name); });
     co_return checked;
   }
   co_return co_await run_on_worker(
       services, ctx, select_check_work_kind(policy, content),
-      [&](const Deadline& deadline) { return check_content(policy, format, content, name, deadline); });
+      [&](const Deadline& deadline) { return check_content(policy, format, content, display_name, deadline); });
 }
 
 }  // namespace cc::service

@@ -15,13 +15,13 @@
 namespace cc::service {
 
 // Fails with exhausted if the content exceeds the size limit.
-Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view name);
+Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view display_name);
 // Fails with invalid_argument if a comment or description is too long or not UTF-8. `field_name` appears in the error.
 Result<> validate_text_field(const SizeLimits& limits, std::string_view text, std::string_view field_name);
 
 // Returns the format of the published release, or else the one detected from the name. A deleted config whose name
 // implies no format keeps its last one while a schema applies.
-Format default_config_format(const ServiceContext& services, const ConfigAddress& address, std::string_view content);
+ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address, std::string_view content);
 
 // Names of new configs must be in Unicode form NFC.
 Result<> validate_new_address(const ServiceContext& services, const ConfigAddress& address);
@@ -40,17 +40,17 @@ struct ContentCheckResult {
 };
 
 // Returns true if the content is too expensive to parse on an I/O thread.
-bool needs_worker_thread(std::string_view content);
+bool should_parse_on_worker(std::string_view content);
 // Selects the pool for parsing `content`, so that short jobs do not wait behind imports.
 WorkKind select_parse_work_kind(std::string_view content);
 // Selects the pool for checking `content`. With a schema, even small content can be slow.
 WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view content);
-// Calls enforce_content_policy() and computes the checksums. `name` prefixes error messages. Blocks.
-Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                         std::string_view name, const Deadline& deadline = {});
+// Calls enforce_content_policy() and computes the checksums. `display_name` prefixes error messages. Blocks.
+Result<ContentCheckResult> check_content(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
+                                         std::string_view display_name, const Deadline& deadline = {});
 // Like check_content(), but moves to a worker if it may be slow. The arguments must outlive the task.
 Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx,
-                                                     const ContentPolicy& policy, Format format,
-                                                     std::string_view content, std::string_view name);
+                                                     const ContentPolicy& policy, ConfigFormat format,
+                                                     std::string_view content, std::string_view display_name);
 
 }  // namespace cc::service

@@ -20,8 +20,8 @@ constexpr std::size_t kMaxListed = 100;         // maximum number of problems in
 constexpr std::size_t kMaxStoredWarnings = 20;  // maximum number of warnings that are stored with a release
 constexpr std::size_t kMaxInMessage = 3;
 
-lint::Parsers resolve_parsers(const auto& names) {
-  lint::Parsers items;
+lint::ParserSpecs resolve_parsers(const auto& names) {
+  lint::ParserSpecs items;
   for (const auto& name : names) {
     // The name may come from a newer version.
     if (auto parser = lint::resolve_parser(name)) items.push_back(*std::move(parser));
@@ -39,7 +39,7 @@ void escalate_refused_warnings(const ContentPolicy& policy, std::vector<lint::Pr
   for (lint::Problem& problem : problems) {
     if (!is_refused(policy, problem)) continue;
     problem.severity = lint::Severity::error;
-    add_remark(problem,
+    append_to_message(problem,
                errors::EnvironmentRefusesWarning{.environment = policy.address.environment, .code = problem.code});
   }
 }
@@ -64,7 +64,7 @@ void redact_problem(lint::Problem& problem) {
   problem = {.severity = problem.severity,
              .code = problem.code,
              .offset = problem.offset,
-             .message = format_message(hidden, ErrorLanguage::english),
+             .message = format_message(hidden, MessageLanguage::english),
              .line = problem.line,
              .column = problem.column,
              .localized_message = hidden};
@@ -77,7 +77,7 @@ Error content_problems_error(const ContentPolicy& policy, const std::vector<lint
   boost::json::array items;
   for (const lint::Problem& problem : problems) {
     if (problem.severity != lint::Severity::error) continue;
-    const ErrorValue text = to_error_value(problem);
+    const MessageArg text = to_error_value(problem);
     if (items.empty() && problem.code == lint::kSyntaxErrorCode) {
       error = errors::SyntaxError{.line = problem.line, .column = problem.column, .problem = text};
     } else if (items.empty()) {
@@ -98,18 +98,18 @@ Error content_problems_error(const ContentPolicy& policy, const std::vector<lint
 }
 
 // The format in which applications read the config, whatever format its author declares; text: unknown.
-Format effective_format(const ContentPolicy& policy) {
-  const Format named = infer_enforced_format(policy.address.name);
-  return named != Format::text ? named : policy.published_format.value_or(Format::text);
+ConfigFormat effective_format(const ContentPolicy& policy) {
+  const ConfigFormat named = infer_validation_format(policy.address.name);
+  return named != ConfigFormat::text ? named : policy.published_format.value_or(ConfigFormat::text);
 }
 
-bool has_applicable_schemas(const ContentPolicy& policy, Format format) {
+bool has_applicable_schemas(const ContentPolicy& policy, ConfigFormat format) {
   return !policy.schemas.empty() && schema::supports_schema(format);
 }
 
 // Most codes begin with the name of their format.
-bool refuses_format_warnings(const ContentPolicy& policy, Format format) {
-  return format != Format::text && std::ranges::any_of(policy.refused_warnings, [&](std::string_view code) {
+bool refuses_format_warnings(const ContentPolicy& policy, ConfigFormat format) {
+  return format != ConfigFormat::text && std::ranges::any_of(policy.refused_warnings, [&](std::string_view code) {
            return parse_format(code.substr(0, code.find('-'))).value_or(format) == format;
          });
 }
@@ -119,15 +119,15 @@ bool has_syntax_error(const std::vector<lint::Problem>& problems) {
 }
 
 // Explains the syntax error of a content that was declared in another format.
-std::vector<lint::Problem> add_format_remark(std::vector<lint::Problem> problems, Format format) {
+std::vector<lint::Problem> add_format_remark(std::vector<lint::Problem> problems, ConfigFormat format) {
   for (lint::Problem& problem : problems) {
     if (problem.code != lint::kSyntaxErrorCode) continue;
-    add_remark(problem, errors::FormatRequiredByPolicy{.format = to_string(format)});
+    append_to_message(problem, errors::FormatRequiredByPolicy{.format = to_string(format)});
   }
   return problems;
 }
 
-std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                                   schema::EvaluationBudget& budget) {
   std::vector<std::string_view> texts;
   texts.reserve(policy.schemas.size());
@@ -138,7 +138,7 @@ std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, F
 
 // A warning that the environment refuses for the default parsers is refused for every application. Its configured or
 // detected parsers only select which other warnings are shown.
-std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, Format format, std::string_view content) {
+std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content) {
   // Parsers of other formats are ignored.
   const bool named = !lint::filter_parsers(format, policy.parsers).empty();
   std::vector<lint::Problem> problems;
@@ -164,7 +164,7 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, For
   return problems;
 }
 
-std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                                 schema::EvaluationBudget& budget) {
   std::vector<lint::Problem> problems = find_parser_problems(policy, format, content);
   if (policy.schemas.empty() || has_syntax_error(problems)) return problems;
@@ -174,25 +174,25 @@ std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, For
 }
 
 // If the name implies no format, switching a config to plain text would exempt its next release from the schemas.
-std::vector<lint::Problem> find_schema_bypass(const ContentPolicy& policy, Format format) {
-  const Format read_as = effective_format(policy);
-  if (infer_enforced_format(policy.address.name) != Format::text || schema::supports_schema(format) ||
+std::vector<lint::Problem> find_schema_bypass(const ContentPolicy& policy, ConfigFormat format) {
+  const ConfigFormat read_as = effective_format(policy);
+  if (infer_validation_format(policy.address.name) != ConfigFormat::text || schema::supports_schema(format) ||
       !has_applicable_schemas(policy, read_as))
     return {};
   const LocalizedMessage reason =
       errors::FormatFixedBySchema{.format = to_string(format), .required = to_string(read_as)};
   return {lint::Problem{.severity = lint::Severity::error,
-                        .code = schema::kViolationCode,
-                        .message = format_message(reason, ErrorLanguage::english),
+                        .code = schema::kViolationProblemCode,
+                        .message = format_message(reason, MessageLanguage::english),
                         .localized_message = reason}};
 }
 
 // Only the problems that concern the schemas. requires: `content` passes validate_syntax()
-std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                                 const Deadline& deadline) {
   if (auto problems = find_schema_bypass(policy, format); !problems.empty()) return problems;
   schema::EvaluationBudget budget{.deadline = deadline};
-  if (const Format read_as = effective_format(policy); read_as != format && has_applicable_schemas(policy, read_as)) {
+  if (const ConfigFormat read_as = effective_format(policy); read_as != format && has_applicable_schemas(policy, read_as)) {
     // Invalid content has only the syntax error.
     if (!validate_syntax(read_as, content)) return add_format_remark(lint::lint_content(read_as, content), read_as);
     std::vector<lint::Problem> problems = find_schema_violations(policy, read_as, content, budget);
@@ -203,13 +203,13 @@ std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, For
 
 }  // namespace
 
-lint::Parsers configured_parsers(const identity::ContentRules& rules, const std::string& application) {
+lint::ParserSpecs configured_parsers(const identity::ConfigPublishRules& rules, const std::string& application) {
   const auto parsers = rules.parsers_by_application.find(application);
-  return parsers == rules.parsers_by_application.end() ? lint::Parsers() : resolve_parsers(parsers->second);
+  return parsers == rules.parsers_by_application.end() ? lint::ParserSpecs() : resolve_parsers(parsers->second);
 }
 
 ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool is_secret) {
-  const identity::ContentRules& rules = services.user_directory->content_rules();
+  const identity::ConfigPublishRules& rules = services.user_directory->publish_rules();
   ContentPolicy policy{.address = address,
                        .is_secret = is_secret,
                        .parsers = configured_parsers(rules, address.application),
@@ -217,7 +217,7 @@ ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAd
                        .refused_warnings = {}};
   if (policy.parsers.empty() && services.instances != nullptr)
     policy.detected_parsers = resolve_parsers(
-        services.instances->detect_parsers(address.environment, address.application, services.clock.wall_time()));
+        services.instances->detect_client_parsers(address.environment, address.application, services.clock.wall_time()));
   if (const auto refused = rules.refused_warnings_by_environment.find(address.environment);
       refused != rules.refused_warnings_by_environment.end())
     policy.refused_warnings = refused->second;
@@ -229,17 +229,17 @@ ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAd
   policy.is_from_apollo = published != nullptr && published->is_from_apollo();
   if (!policy.refused_warnings.empty() || !policy.schemas.empty()) {
     // A deletion does not end the schemas.
-    if (published != nullptr && (!published->deleted() || !policy.schemas.empty()))
+    if (published != nullptr && (!published->is_deleted() || !policy.schemas.empty()))
       policy.published_format = published->format();
   }
   return policy;
 }
 
-std::vector<lint::Problem> lint_content(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<lint::Problem> lint_content(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                         const Deadline& deadline) {
   if (auto problems = find_schema_bypass(policy, format); !problems.empty()) return problems;
   schema::EvaluationBudget budget{.deadline = deadline};
-  const Format read_as = effective_format(policy);
+  const ConfigFormat read_as = effective_format(policy);
   if (read_as != format && (has_applicable_schemas(policy, read_as) || refuses_format_warnings(policy, read_as))) {
     std::vector<lint::Problem> problems = find_format_problems(policy, read_as, content, budget);
     if (lint::compute_verdict(problems) == lint::Verdict::reject)
@@ -253,15 +253,15 @@ Result<> check_deadline(const Deadline& deadline) {
   return fail(errors::ContentCheckTimeout{});
 }
 
-Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, const ErrorValue& name,
+Result<> check_schemas(const ContentPolicy& policy, ConfigFormat format, std::string_view content, const MessageArg& display_name,
                        const Deadline& deadline) {
   const std::vector<lint::Problem> problems = find_schema_problems(policy, format, content, deadline);
   if (problems.empty()) return {};
   TRYV(check_deadline(deadline));
-  return fail(content_problems_error(policy, problems).with_context(name));
+  return fail(content_problems_error(policy, problems).with_context(display_name));
 }
 
-Result<std::vector<lint::Problem>> enforce_content_policy(const ContentPolicy& policy, Format format,
+Result<std::vector<lint::Problem>> enforce_content_policy(const ContentPolicy& policy, ConfigFormat format,
                                                           std::string_view content, const Deadline& deadline) {
   std::vector<lint::Problem> problems = lint_content(policy, format, content, deadline);
   if (lint::compute_verdict(problems) == lint::Verdict::reject) {

@@ -19,12 +19,12 @@ namespace cc::service {
 struct ContentPolicy {
   ConfigAddress address;
   bool is_secret = false;          // messages do not quote the content, since they may appear in logs of pipelines
-  lint::Parsers parsers;  // configured for the application; empty means the defaults
-  lint::Parsers detected_parsers;  // guessed from its clients if none are configured; may be empty
+  lint::ParserSpecs parsers;  // configured for the application; empty means the defaults
+  lint::ParserSpecs detected_parsers;  // guessed from its clients if none are configured; may be empty
   std::vector<std::string> refused_warnings;              // codes of warnings that the environment refuses, or "all"
   std::vector<const state::Schema*> schemas{};            // schemas that the config must satisfy
   std::shared_ptr<const state::SchemaSet> all_schemas{};  // keeps `schemas` alive; null if there are none
-  std::optional<Format> published_format{};  // unset if nothing is published or no rules apply
+  std::optional<ConfigFormat> published_format{};  // unset if nothing is published or no rules apply
   // If set, errors reveal nothing about the content, not even its keys. Used for stored secrets that the recipient may
   // not see.
   bool redact_errors = false;
@@ -34,7 +34,7 @@ struct ContentPolicy {
 // Must be called on the I/O thread.
 ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool is_secret);
 
-lint::Parsers configured_parsers(const identity::ContentRules& rules, const std::string& application);
+lint::ParserSpecs configured_parsers(const identity::ConfigPublishRules& rules, const std::string& application);
 
 // The following functions block. If a schema or refused warnings apply, the content must also be valid in the format in
 // which applications read it: the one implied by the config's name, or else that of the published release. So declaring
@@ -42,18 +42,18 @@ lint::Parsers configured_parsers(const identity::ContentRules& rules, const std:
 // `deadline`.
 
 // Like lint::lint_content(), but reports refused warnings and schema violations as errors.
-std::vector<lint::Problem> lint_content(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<lint::Problem> lint_content(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                         const Deadline& deadline = {});
 
-// Checks previously published content against the schemas only. Fails like enforce_content_policy(), with `name` as the
+// Checks previously published content against the schemas only. Fails like enforce_content_policy(), with `display_name` as the
 // prefix of the message.
-Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_view content, const ErrorValue& name,
+Result<> check_schemas(const ContentPolicy& policy, ConfigFormat format, std::string_view content, const MessageArg& display_name,
                        const Deadline& deadline = {});
 
 // Returns the warnings, or fails with invalid_argument listing the first errors. The details hold
 // {"line","column","reason"} of the first error and, if there are several, the list "problems". Can also fail like
 // check_deadline().
-Result<std::vector<lint::Problem>> enforce_content_policy(const ContentPolicy& policy, Format format,
+Result<std::vector<lint::Problem>> enforce_content_policy(const ContentPolicy& policy, ConfigFormat format,
                                                           std::string_view content, const Deadline& deadline = {});
 
 // Fails with timeout if the deadline has passed, since the errors of an interrupted check are unreliable.

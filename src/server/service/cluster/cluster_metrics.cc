@@ -47,7 +47,7 @@ ClusterMetrics collect_metrics(FanOut& fan_out, std::size_t max_samples) {
   for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t) { return request; })) {
     const auto parsed = consensus::parse_proto<peer::MetricsResponse>(response.payload);
     if (!parsed) {
-      fan_out.mark_missing(response.node);
+      fan_out.mark_node_missing(response.node);
       continue;
     }
     out.responding_nodes.push_back(response.node);
@@ -66,23 +66,23 @@ ClusterMetrics collect_metrics(FanOut& fan_out, std::size_t max_samples) {
 
 }  // namespace
 
-Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId node,
+Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId only_node,
                                                    std::size_t max_samples) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::metrics_read, "metrics"));
   co_return co_await run_on_worker(services, ctx, WorkKind::fan_out,
                                    [&](const Deadline& deadline) -> Result<ClusterMetrics> {
-                                     FanOut fan_out(services, deadline, node);
+                                     FanOut fan_out(services, deadline, only_node);
                                      if (!fan_out.has_remaining_nodes())
-                                       return fail(errors::MetricsOfUnknownNode{.node = node.text()});
+                                       return fail(errors::MetricsOfUnknownNode{.node = only_node.text()});
                                      return collect_metrics(fan_out, max_samples);
                                    });
 }
 
-std::string handle_metrics_request(const FanOutSources& sources, const peer::MetricsQuery& request) {
+std::string handle_metrics_request(const FanOutDependencies& dependencies, const peer::MetricsQuery& request) {
   const auto recent =
-      sources.metrics == nullptr ? RecentMetrics::Window() : sources.metrics->latest_window(request.max_samples());
+      dependencies.metrics == nullptr ? RecentMetrics::Window() : dependencies.metrics->latest_window(request.max_samples());
   const Timestamp latest = recent.start + RecentMetrics::kSampleInterval * (std::ssize(recent.samples) - 1);
-  const auto age = sources.clock.wall_time() - latest;
+  const auto age = dependencies.clock.wall_time() - latest;
   peer::MetricsResponse out;
   out.set_age_ms(
       static_cast<std::uint32_t>(std::clamp<std::int64_t>(age.count(), 0, std::numeric_limits<std::int32_t>::max())));

@@ -15,30 +15,30 @@
 
 namespace cc::service {
 
-std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
+std::vector<std::string> peer_secret_environments(const NodeId& node, const consensus::Status& status,
                                                const encryption::Keyring* keyring) {
   const auto server = std::ranges::find(status.members, node, &consensus::Status::MemberStatus::id);
   if (keyring == nullptr || (server != status.members.end() && server->type == consensus::MemberType::voter))
     return {std::string(encryption::kAllEnvironments)};
-  const auto observer = std::ranges::find(keyring->observer_grants(), node.text(), &encryption::ObserverGrant::node_id);
+  const auto observer = std::ranges::find(keyring->observer_grants(), node.text(), &encryption::ObserverKeyGrant::node_id);
   return observer == keyring->observer_grants().end() ? std::vector<std::string>() : observer->environments;
 }
 
-Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
+Result<std::string> handle_peer_request(const FanOutDependencies& dependencies, std::string_view request,
                                         const std::vector<std::string>& peer_environments) {
   const auto parsed = consensus::parse_proto<peer::Query>(request);
   if (!parsed) return consensus::unknown_message_error();
   switch (parsed->topic_case()) {
     case peer::Query::kMembers:
-      return handle_members_request(sources.cluster.status());
+      return handle_members_request(dependencies.cluster.status());
     case peer::Query::kMetrics:
-      return handle_metrics_request(sources, parsed->metrics());
+      return handle_metrics_request(dependencies, parsed->metrics());
     case peer::Query::kInstances:
-      return handle_instances_request(sources, parsed->instances(), peer_environments);
+      return handle_instances_request(dependencies, parsed->instances(), peer_environments);
     case peer::Query::kChangedConfigs:
-      return handle_changed_configs_request(sources, parsed->changed_configs());
+      return handle_changed_configs_request(dependencies, parsed->changed_configs());
     case peer::Query::kKeyUses:
-      return handle_key_usage_request(sources, parsed->key_uses());
+      return handle_key_usage_request(dependencies, parsed->key_uses());
     case peer::Query::TOPIC_NOT_SET:  // also a topic of a later release
       break;
   }
@@ -46,15 +46,15 @@ Result<std::string> handle_peer_request(const FanOutSources& sources, std::strin
 }
 
 FanOut::FanOut(const ServiceContext& services, Deadline deadline, const NodeId& only_node)
-    : FanOut(FanOutSources{.clock = services.clock,
-                           .cluster = *services.cluster,
+    : FanOut(FanOutDependencies{.clock = services.clock,
+                           .cluster = *services.raft_cluster,
                            .instances = services.instances,
                            .metrics = services.recent_metrics,
                            .key_usage = services.sessions.key_usage_tracker()},
              std::move(deadline), only_node) {}
 
-FanOut::FanOut(const FanOutSources& local_sources, Deadline deadline, const NodeId& only_node)
-    : local_sources_(local_sources), deadline_(std::move(deadline)) {
+FanOut::FanOut(const FanOutDependencies& local_dependencies, Deadline deadline, const NodeId& only_node)
+    : local_sources_(local_dependencies), deadline_(std::move(deadline)) {
   consensus::Status status = local_sources_.cluster.status();
   is_reachability_known_ = has_member_progress(status);
   self_ = status.node_id;
@@ -91,7 +91,7 @@ std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
     if (server.id == self_) {
       on_response(handle_peer_request(local_sources_, request, {std::string(encryption::kAllEnvironments)}));
     } else {
-      local_sources_.cluster.call_peer(
+      local_sources_.cluster.query_peer(
           {.target_node = server.id, .payload = std::move(request), .max_response_bytes = max_bytes}, timeout,
           std::move(on_response));
     }
@@ -104,21 +104,21 @@ std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
     if (response) {
       responses.push_back(*std::move(response));
     } else {
-      mark_missing(node);
+      mark_node_missing(node);
     }
   }
   return responses;
 }
 
-void FanOut::mark_missing(const NodeId& node) {
+void FanOut::mark_node_missing(const NodeId& node) {
   missing_nodes_.push_back(node);
   std::erase_if(remaining_nodes_, [&](const auto& member) { return member.id == node; });
 }
 
-void FanOut::skip_unreachable() {
+void FanOut::skip_unreachable_nodes() {
   if (!is_reachability_known_) return;
   for (const consensus::Status::MemberStatus& server : std::vector(remaining_nodes_)) {
-    if (!server.reachable && server.id != self_) mark_missing(server.id);
+    if (!server.reachable && server.id != self_) mark_node_missing(server.id);
   }
 }
 

@@ -26,25 +26,25 @@ class Keyring;
 namespace cc::service {
 
 class InstanceRegistry;
-class KeyUsageTracker;
+class AccessKeyUsageTracker;
 class RecentMetrics;
 struct ServiceContext;
 
 // The thread-safe components that a node uses to respond. The pointers are not owned and may be null.
-struct FanOutSources {
+struct FanOutDependencies {
   const Clock& clock;
   RaftCluster& cluster;
   const InstanceRegistry* instances = nullptr;
   const RecentMetrics* metrics = nullptr;
-  const KeyUsageTracker* key_usage = nullptr;
+  const AccessKeyUsageTracker* key_usage = nullptr;
 };
 // Returns the environments whose secrets `node` is known to hold; encryption::kAllEnvironments stands for all.
 // `keyring` is null if contents are not encrypted.
-std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
+std::vector<std::string> peer_secret_environments(const NodeId& node, const consensus::Status& status,
                                                const encryption::Keyring* keyring);
 // Handles a query from a peer, as the node's consensus::Log::QueryHandler. Checks no permissions, because the sender
-// has done so. `peer_environments` is the result of get_peer_environments() for the sender.
-Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
+// has done so. `peer_environments` is the result of peer_secret_environments() for the sender.
+Result<std::string> handle_peer_request(const FanOutDependencies& dependencies, std::string_view request,
                                         const std::vector<std::string>& peer_environments);
 
 // Runs one or more rounds of queries for one request. It blocks, so use it on a WorkKind::fan_out worker or in a
@@ -56,7 +56,7 @@ class FanOut {
 
   // Targets all members, or just `only_node` if it is set.
   FanOut(const ServiceContext& services, Deadline deadline, const NodeId& only_node = {});
-  FanOut(const FanOutSources& local_sources, Deadline deadline, const NodeId& only_node = {});
+  FanOut(const FanOutDependencies& local_dependencies, Deadline deadline, const NodeId& only_node = {});
 
   struct Response {
     NodeId node;
@@ -74,12 +74,12 @@ class FanOut {
                               const std::function<bool(const NodeId&)>& node_filter = {});
 
   bool has_remaining_nodes() const { return !remaining_nodes_.empty(); }
-  void mark_missing(const NodeId& node);  // excludes the node from later rounds
-  void skip_unreachable();  // on the leader, marks unreachable nodes as missing
+  void mark_node_missing(const NodeId& node);  // excludes the node from later rounds
+  void skip_unreachable_nodes();  // on the leader, marks unreachable nodes as missing
   std::vector<NodeId> missing_nodes() const;  // sorted
 
  private:
-  const FanOutSources local_sources_;
+  const FanOutDependencies local_sources_;
   const Deadline deadline_;
   NodeId self_;
   bool is_reachability_known_ = false;

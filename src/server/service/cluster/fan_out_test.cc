@@ -37,7 +37,7 @@ class FanOutTest : public testing::Test {
     };
     node.cluster().peer_handler = [this](const consensus::PeerQuery& request) -> Result<std::string> {
       if (request.target_node == down) return fail(Code::unavailable, "down");
-      const std::size_t id = request.target_node.number();
+      const std::size_t id = request.target_node.to_number_or_zero();
       TRY(std::string response, handle_peer_request({.clock = node_clock(id),
                                                      .cluster = node.cluster(),
                                                      .instances = &tables.at(id),
@@ -54,7 +54,7 @@ class FanOutTest : public testing::Test {
   const Clock& node_clock(std::size_t id) { return id == 2 ? ahead : node.clock(); }
   void read(std::size_t at, std::string name, ReleaseNumber release_number, std::chrono::seconds ago = {},
             std::string key = kKey) {
-    const InstanceDescriptor sender{.instance_name = std::move(name), .owner = "key:1", .has_explicit_name = true};
+    const InstanceDescriptor sender{.instance_name = std::move(name), .credential_id = "key:1", .has_explicit_name = true};
     tables.at(at).record_read(
         sender, key, {.release_number = release_number, .revision = release_number, .content_id = release_number}, true,
         {.time = node_clock(at).wall_time() - ago});
@@ -64,7 +64,7 @@ class FanOutTest : public testing::Test {
     caller.kind = identity::Caller::Kind::user;
     caller.grants = std::move(grants);
     caller.application_teams =
-        std::make_shared<const identity::ApplicationTeams>(identity::ApplicationTeams{{"bill", "finance"}});
+        std::make_shared<const identity::TeamByApplication>(identity::TeamByApplication{{"bill", "finance"}});
     RequestContext ctx;
     ctx.caller = std::make_shared<const identity::Caller>(std::move(caller));
     ctx.deadline = node.clock().now() + 1min;
@@ -131,11 +131,11 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
   EXPECT_THAT(without(), SizeIs(0)) << "the list is still filling";
   tables[2].start(node_clock(2).wall_time() - 1h, true);
 
-  const InstanceDescriptor sender{.instance_name = "a", .owner = "key:1", .traits = {.reads_directories = true}};
+  const InstanceDescriptor sender{.instance_name = "a", .credential_id = "key:1", .traits = {.reads_consul_directories = true}};
   const Timestamp outage = node_clock(3).wall_time() - 2min;
   tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
                         {.time = outage - 1s});
-  tables[3].release_handle(tables[3].record_poll(sender, nullptr, {}, {.time = outage - 1s}), true, false, outage);
+  tables[3].finish_poll(tables[3].record_poll(sender, nullptr, {}, {.time = outage - 1s}), true, false, outage);
   ASSERT_THAT(count(admin).items,
               ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.lost = 1}}));
   EXPECT_THAT(without(), SizeIs(0));
@@ -143,8 +143,8 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
 
 TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
   const InstanceDescriptor sender{
-      .instance_name = "a", .owner = "key:1", .traits = {.protocol = "consul", .reads_directories = true}};
-  const FanOutSources own{.clock = node.clock(), .cluster = node.cluster(), .instances = &tables[1]};
+      .instance_name = "a", .credential_id = "key:1", .traits = {.protocol = "consul", .reads_consul_directories = true}};
+  const FanOutDependencies own{.clock = node.clock(), .cluster = node.cluster(), .instances = &tables[1]};
   node.cluster().status_hook = [inner = node.cluster().status_hook](consensus::Status& status) {
     inner(status);
     for (consensus::Status::MemberStatus& item : status.members)
@@ -152,20 +152,20 @@ TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
   };
   tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
                         {.time = node_clock(3).wall_time() - 2min});
-  const InstanceRegistry::Handle wait =
+  const InstanceRegistry::RecordHandle wait =
       tables[2].record_poll(sender, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
-  EXPECT_THAT(query_fleet(own, kKey).instances, ElementsAre(testing::Field(&Instance::state, InstanceState::running)));
+  EXPECT_THAT(query_config_instances(own, kKey).instances, ElementsAre(testing::Field(&ClientInstance::state, InstanceState::running)));
   EXPECT_THAT(list(admin).items, SizeIs(1)) << "the wait itself is no instance";
-  tables[2].release_handle(wait, true, false, node_clock(2).wall_time() - 11s);
-  EXPECT_THAT(query_fleet(own, kKey).instances, ElementsAre(testing::Field(&Instance::state, InstanceState::lost)));
+  tables[2].finish_poll(wait, true, false, node_clock(2).wall_time() - 11s);
+  EXPECT_THAT(query_config_instances(own, kKey).instances, ElementsAre(testing::Field(&ClientInstance::state, InstanceState::lost)));
   down = 2;
-  EXPECT_TRUE(query_fleet(own, kKey).has_missing_nodes);
+  EXPECT_TRUE(query_config_instances(own, kKey).has_missing_nodes);
 }
 
 TEST_F(FanOutTest, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
-  const InstanceDescriptor poller{.instance_name = "192.0.2.1", .owner = "key:1"};
+  const InstanceDescriptor poller{.instance_name = "192.0.2.1", .credential_id = "key:1"};
   const auto read_behind_proxy = [&](const char* address) {
-    tables[1].record_read({.instance_name = address, .owner = "key:1", .traits = {.poll_ip = poller.instance_name}},
+    tables[1].record_read({.instance_name = address, .credential_id = "key:1", .traits = {.poll_ip = poller.instance_name}},
                           kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
                           {.time = node_clock(1).wall_time()});
     return count(admin).items.at(0).state_counts;
@@ -176,11 +176,11 @@ TEST_F(FanOutTest, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
   release.number = release.revision = 1;
   release.etag = "\"1\"";
   const view::PackedReleasePtr published = view::PackedRelease::pack(std::move(release));
-  const InstanceRegistry::Handle wait =
+  const InstanceRegistry::RecordHandle wait =
       tables[3].record_poll(poller, published.get(), {.known_revision = 1}, {.time = node_clock(3).wall_time()});
   EXPECT_EQ(read_behind_proxy("10.0.0.7"), InstanceStateCounts{.running = 1});
   EXPECT_EQ(read_behind_proxy("10.0.0.8"), InstanceStateCounts{.unknown = 2});
-  tables[3].release_handle(wait, false, false, node_clock(3).wall_time());
+  tables[3].finish_poll(wait, false, false, node_clock(3).wall_time());
 }
 
 TEST_F(FanOutTest, IsCutOffIfANodeStopsAnsweringBeforeItsLastRecord) {
@@ -189,17 +189,17 @@ TEST_F(FanOutTest, IsCutOffIfANodeStopsAnsweringBeforeItsLastRecord) {
     for (consensus::Status::MemberStatus& item : status.members)
       item.reachable = true;
   };
-  const FanOutSources own{.clock = node.clock(), .cluster = node.cluster(), .instances = &tables[1]};
+  const FanOutDependencies own{.clock = node.clock(), .cluster = node.cluster(), .instances = &tables[1]};
   for (int i = 0; i < 3000; ++i)
     read(2, std::to_string(i) + std::string(190, 'x'), 1);
   down = 2;
-  EXPECT_FALSE(query_fleet(own, kKey).is_truncated);
+  EXPECT_FALSE(query_config_instances(own, kKey).is_truncated);
   down = NodeId();
   rewrite = [this](const std::string& response) {
     down = 2;
     return response;
   };
-  EXPECT_TRUE(query_fleet(own, kKey).is_truncated);
+  EXPECT_TRUE(query_config_instances(own, kKey).is_truncated);
 }
 
 TEST_F(FanOutTest, IsFillingForAMinuteAfterTheRestartOfANode) {
@@ -216,8 +216,8 @@ TEST_F(FanOutTest, GetsFromOtherNodesOnlyWhatTheCallerMayRead) {
     read(2, "a", 1, {}, key);
   const RequestContext ctx = call_with({{.scope = {.environment = "prod", .application = {}, .team = {}}},
                                         {.scope = {.environment = {}, .application = {}, .team = "finance"}}});
-  EXPECT_THAT(list(ctx).items, ElementsAre(testing::Field(&Instance::config_address, "dev/bill/default/a"),
-                                           testing::Field(&Instance::config_address, "prod/mail/default/a")));
+  EXPECT_THAT(list(ctx).items, ElementsAre(testing::Field(&ClientInstance::config_address, "dev/bill/default/a"),
+                                           testing::Field(&ClientInstance::config_address, "prod/mail/default/a")));
   EXPECT_THAT(count(ctx).items, IsEmpty());
   EXPECT_FALSE(sent.contains("hidden") || sent.contains("shop"));
 }
@@ -235,7 +235,7 @@ TEST_F(FanOutTest, ListsEachInstanceOnceInFullPages) {
   do {
     const InstancePage page = list(admin, 1000, after);
     sizes.push_back(page.items.size());
-    for (const Instance& item : page.items) {
+    for (const ClientInstance& item : page.items) {
       if (item.release_number == 2) names.insert(item.name);
     }
     after = page.next_cursor;
@@ -279,7 +279,7 @@ TEST_F(FanOutTest, IgnoresFieldsOfALaterRelease) {
   EXPECT_THAT(node.run(query_cluster_metrics(node.services(), admin, {}, 10)).value().responding_nodes, SizeIs(3));
   peer::Query members;
   members.mutable_members();
-  const FanOutSources own{.clock = node.clock(), .cluster = node.cluster()};
+  const FanOutDependencies own{.clock = node.clock(), .cluster = node.cluster()};
   EXPECT_TRUE(handle_peer_request(own, members.SerializeAsString() + unknown_field, {}));
   EXPECT_FALSE(handle_peer_request(own, unknown_field, {})) << "an unknown topic";
 }

@@ -55,7 +55,7 @@ Result<> validate_membership_change(const MemberChange& change) {
 
 Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node) {
   if (!services.keyring ||
-      std::ranges::count(services.keyring->observer_grants(), node.text(), &encryption::ObserverGrant::node_id) == 0)
+      std::ranges::count(services.keyring->observer_grants(), node.text(), &encryption::ObserverKeyGrant::node_id) == 0)
     return {};
   return fail(errors::ObserverMissingVoterKey{.node = node.text()});
 }
@@ -82,7 +82,7 @@ Task<Result<>> submit_membership_change(ServiceContext& services, const RequestC
                                         const MemberChange& change) {
   auto result = co_await await_log_response(
       services, ctx.deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
-        services.cluster->change_membership(
+        services.raft_cluster->change_membership(
             change, timeout, [on_response = std::move(on_response)](Result<> outcome) mutable {
               outcome ? on_response(std::string()) : on_response(fail(std::move(outcome).error()));
             });
@@ -91,7 +91,7 @@ Task<Result<>> submit_membership_change(ServiceContext& services, const RequestC
   Error error = std::move(result).error();
   if (error.code == Code::unavailable || error.code == Code::timeout)
     co_return fail(std::move(error).with_advice(errors::MembershipChangeMayComplete{}));
-  if (is_already_applied(services.cluster->status(), change)) co_return Result<>{};
+  if (is_already_applied(services.raft_cluster->status(), change)) co_return Result<>{};
   co_return fail(std::move(error));
 }
 

@@ -15,41 +15,41 @@
 
 namespace cc::service {
 
-void RecentProbes::add(std::span<const std::string> ids) {
+void RecentProbeTracker::add(std::span<const std::string> probe_ids) {
   constexpr std::size_t kMaxProbes = 256;
-  for (const std::string& id : ids) {
+  for (const std::string& id : probe_ids) {
     if (ids_.size() == kMaxProbes) ids_.pop_front();
     ids_.push_back(id);
   }
-  wake_all();
+  wake_all_waiters();
 }
 
-bool RecentProbes::contains(std::string_view id) const {
+bool RecentProbeTracker::contains(std::string_view id) const {
   return std::ranges::find(ids_, id) != ids_.end();
 }
 
-void RecentProbes::add_waiter(std::weak_ptr<std::function<void()>> wake) {
+void RecentProbeTracker::add_waiter(std::weak_ptr<std::function<void()>> on_probe) {
   std::erase_if(waiters_, [](const auto& waiter) { return waiter.expired(); });
-  waiters_.push_back(std::move(wake));
+  waiters_.push_back(std::move(on_probe));
 }
 
-void RecentProbes::wake_all() {
+void RecentProbeTracker::wake_all_waiters() {
   for (const auto& waiter : std::exchange(waiters_, {}))
     if (const auto wake = waiter.lock()) (*wake)();
 }
 
-Result<> authorize_probe(const ServiceContext& services, std::string_view id, std::string_view signature) {
+Result<> authorize_propagation_probe(const ServiceContext& services, std::string_view id, std::string_view signature) {
   const auto has_signed = [&](const std::string& key) {
-    return verify_signature(key, identity::probe_signing_input(id), signature);
+    return verify_signature(key, identity::proxy_probe_signing_input(id), signature);
   };
   // The machine of an observer has only raft.secret.
-  if (std::ranges::any_of(services.user_directory->policy().token_public_keys, has_signed) ||
+  if (std::ranges::any_of(services.user_directory->auth_policy().token_public_keys, has_signed) ||
       std::ranges::any_of(services.node_public_keys, has_signed))
     return {};
   return fail(errors::ProbeNotSigned{});
 }
 
-Task<Result<>> write_probe(ServiceContext& services, const RequestContext& ctx, std::string id) {
+Task<Result<>> write_propagation_probe(ServiceContext& services, const RequestContext& ctx, std::string id) {
   if (services.recent_probes.contains(id)) co_return Result<>();  // a repeated request does not fill the log
   log::Command command;
   command.mutable_write_probe()->set_id(std::move(id));
@@ -57,7 +57,7 @@ Task<Result<>> write_probe(ServiceContext& services, const RequestContext& ctx, 
   co_return Result<>();
 }
 
-Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTime deadline) {
+Task<PropagationProbeResult> await_propagation_probe(ServiceContext& services, std::string id, SteadyTime deadline) {
   const bool was_present = services.recent_probes.contains(id);
   WatchTimer timer(services.io.get_executor());
   const auto wake = std::make_shared<std::function<void()>>([&timer] { timer.cancel(); });
@@ -69,7 +69,7 @@ Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTim
     in_time = cancelled.failed();
   }
   const bool found = services.recent_probes.contains(id);
-  ProbeResult result{
+  PropagationProbeResult result{
       .found = found, .arrived_while_waiting = found && in_time && !was_present, .revision = services.view.revision()};
   if (services.archive != nullptr) result.archive_status = services.archive->status(result.revision);
   if (services.edge_copy != nullptr) result.edge_copy_status = services.edge_copy->status();

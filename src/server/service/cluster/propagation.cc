@@ -24,32 +24,32 @@ std::shared_ptr<PendingLogRequest> get_propagation_waiter(ServiceContext& servic
       std::ranges::lower_bound(services.pending_propagations, revision, {}, &PendingPropagation::previous_revision);
   // `later` is never the first element, whose previous_revision is propagated_revision() and so below `revision`.
   PendingPropagation& change = *std::prev(later);
-  if (change.waiter) return change.waiter;
-  change.waiter = std::make_shared<PendingLogRequest>(services.io, kPropagationTimeout);
-  services.log.notify_when_propagated(change.index,
-                                      [&inbox = *services.log_responses, request = change.waiter]() mutable {
+  if (change.pending_request) return change.pending_request;
+  change.pending_request = std::make_shared<PendingLogRequest>(services.io, kPropagationTimeout);
+  services.log.notify_when_propagated(change.log_index,
+                                      [&inbox = *services.log_responses, request = change.pending_request]() mutable {
                                         inbox.post({.request = std::move(request), .response = std::string()});
                                       });
-  return change.waiter;
+  return change.pending_request;
 }
 
 }  // namespace
 
-void track_propagation(ServiceContext& services) {
+void record_pending_propagation(ServiceContext& services) {
   propagated_revision(services);  // drops the entries that have propagated
   const consensus::Index index = services.log.delivered_index();
-  if (index > services.log.propagated_index())
+  if (index > services.log.site_propagated_index())
     services.pending_propagations.push_back(
-        {.previous_revision = services.view.revision(), .index = index, .waiter = nullptr});
+        {.previous_revision = services.view.revision(), .log_index = index, .pending_request = nullptr});
 }
 
 Revision propagated_revision(ServiceContext& services) {
   PropagationQueue& changes = services.pending_propagations;
   if (changes.empty()) return services.view.revision();
   // A wait that has ended counts, too: the log's index goes back when a node returns that is a little behind.
-  const auto is_done = [propagated = services.log.propagated_index()](const PendingPropagation& change) {
-    const auto& wait = change.waiter;
-    return change.index <= propagated || (wait && (wait->response || wait->timer.expiry() <= SteadyTime::clock::now()));
+  const auto is_done = [propagated = services.log.site_propagated_index()](const PendingPropagation& change) {
+    const auto& wait = change.pending_request;
+    return change.log_index <= propagated || (wait && (wait->response || wait->timer.expiry() <= SteadyTime::clock::now()));
   };
   changes.erase(changes.begin(), std::find_if(changes.rbegin(), changes.rend(), is_done).base());
   return changes.empty() ? services.view.revision() : changes.front().previous_revision;
@@ -88,7 +88,7 @@ Task<> await_applications_propagated(ServiceContext& services, std::string_view 
   const auto make_prefix_key = [&](std::string_view application) {
     return view::WatchKey{.address = fmt::format("{}/{}/", environment, application), .is_prefix = true};
   };
-  std::vector<view::WatchKey> watch_keys{make_prefix_key(services.user_directory->policy().shared_application)};
+  std::vector<view::WatchKey> watch_keys{make_prefix_key(services.user_directory->auth_policy().shared_application)};
   std::ranges::transform(applications, std::back_inserter(watch_keys), make_prefix_key);
   return await_configs_propagated(services, std::move(watch_keys));
 }

@@ -23,13 +23,13 @@ namespace cc::service {
 // An update of one I/O thread's view that may not have propagated yet.
 struct PendingPropagation {
   Revision previous_revision = 0;  // the view's revision before the update
-  consensus::Index index = 0;  // the log entry that must propagate
-  std::shared_ptr<PendingLogRequest> waiter;  // shared by all waiting requests; created on demand
+  consensus::Index log_index = 0;  // the log entry that must propagate
+  std::shared_ptr<PendingLogRequest> pending_request;  // shared by all waiting requests; created on demand
 };
 using PropagationQueue = std::deque<PendingPropagation>;  // oldest first
 
 // Must be called just before the view advances to a newer revision.
-void track_propagation(ServiceContext& services);
+void record_pending_propagation(ServiceContext& services);
 
 // Returns the latest revision of the view that has propagated.
 Revision propagated_revision(ServiceContext& services);

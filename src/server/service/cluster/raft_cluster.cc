@@ -10,7 +10,7 @@ class LogRaftCluster final : public RaftCluster {
  public:
   explicit LogRaftCluster(consensus::Log& log) : log_(log) {}
 
-  bool is_stale() const noexcept override { return log_.is_stale(); }
+  bool is_local_node_stale() const noexcept override { return log_.is_local_read_stale(); }
   bool is_single_node() const noexcept override { return log_.is_single_node(); }
   consensus::Status status() const override { return log_.status(); }
   void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override {
@@ -20,7 +20,7 @@ class LogRaftCluster final : public RaftCluster {
                          consensus::Log::DoneCallback on_done) override {
     log_.change_membership(std::move(change), timeout, std::move(on_done));
   }
-  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
+  void query_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
                  consensus::Log::ResponseCallback on_response) override {
     log_.query_peer(std::move(request), timeout, std::move(on_response));
   }

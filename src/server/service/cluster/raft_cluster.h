@@ -8,17 +8,17 @@
 
 namespace cc::service {
 
-// Thread-safe. See the methods of consensus::Log with the same names; call_peer() is Log::query_peer().
+// Thread-safe. See the methods of consensus::Log with the same names; query_peer() is Log::query_peer().
 class RaftCluster {
  public:
   virtual ~RaftCluster() = default;
-  virtual bool is_stale() const noexcept = 0;
+  virtual bool is_local_node_stale() const noexcept = 0;
   virtual bool is_single_node() const noexcept = 0;
   virtual consensus::Status status() const = 0;
   virtual void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) = 0;
   virtual void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout,
                                  consensus::Log::DoneCallback on_done) = 0;
-  virtual void call_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
+  virtual void query_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
                          consensus::Log::ResponseCallback on_response) = 0;
 };
 

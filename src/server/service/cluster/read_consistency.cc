@@ -28,11 +28,11 @@ class ScopedSessionWaiter {
  public:
   ScopedSessionWaiter(SessionPtr session, std::function<void()> wake)
       : session_(std::move(session)), wake_(std::move(wake)) {
-    session_->add_waiter(wake_);
+    session_->add_change_listener(wake_);
   }
   ScopedSessionWaiter(const ScopedSessionWaiter&) = delete;
   ScopedSessionWaiter& operator=(const ScopedSessionWaiter&) = delete;
-  ~ScopedSessionWaiter() { session_->remove_waiter(wake_); }
+  ~ScopedSessionWaiter() { session_->remove_change_listener(wake_); }
   const std::function<void()>& wake() const { return wake_; }
 
  private:
@@ -58,7 +58,7 @@ Task<Result<>> await_revision(ServiceContext& services, SessionPtr session, Stea
                      boost::json::serialize(boost::json::object{{"revision", current}, {"retry_after_seconds", 1}}));
     }
     timer.expires_after(wait_deadline - now);
-    if (!waiter.is_waiting()) services.view.wait_for_revision(waiter, target, session_waiter.wake());
+    if (!waiter.is_waiting()) services.view.add_revision_waiter(waiter, target, session_waiter.wake());
     co_await timer.async_wait(asio::as_tuple(asio::deferred));
   }
   co_return Result<>{};
@@ -66,10 +66,10 @@ Task<Result<>> await_revision(ServiceContext& services, SessionPtr session, Stea
 
 }  // namespace
 
-Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline, AbortPolicy abort_policy) {
+Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline, LogWaitAbortPolicy abort_policy) {
   if (services.barrier_refcount.use_count() > kMaxBarriers) co_return fail(errors::NodeMayBeBehind{});
   const auto send_barrier = [&](consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response) {
-    services.cluster->read_barrier(timeout, [on_response = std::move(on_response),
+    services.raft_cluster->read_barrier(timeout, [on_response = std::move(on_response),
                                              barrier_ref = services.barrier_refcount](Result<> result) mutable {
       result ? on_response(std::string()) : on_response(fail(std::move(result).error()));
     });
@@ -80,7 +80,7 @@ Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline,
 
 Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, SteadyTime deadline,
                                  ReadConsistency consistency) {
-  if (consistency.strong) {
+  if (consistency.linearizable) {
     if (auto reached = co_await await_read_barrier(services, deadline); !reached) {
       co_return fail(std::move(reached).error().with_advice(errors::ReadWithoutStrongConsistency{}));
     }
@@ -90,13 +90,13 @@ Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, S
 }
 
 Task<Result<>> await_client_revision(ServiceContext& services, SessionPtr session, Revision revision) {
-  if (services.view.revision() >= revision || services.cluster->is_single_node()) co_return Result<>{};
-  if (const consensus::Status log = services.cluster->status(); !log.stale || log.catching_up) {
+  if (services.view.revision() >= revision || services.raft_cluster->is_single_node()) co_return Result<>{};
+  if (const consensus::Status log = services.raft_cluster->status(); !log.stale || log.catching_up) {
     const SteadyTime wait_deadline =
-        services.clock.now() + (services.cluster->is_stale() ? kStaleClientRevisionTimeout : kClientRevisionTimeout);
+        services.clock.now() + (services.raft_cluster->is_local_node_stale() ? kStaleClientRevisionTimeout : kClientRevisionTimeout);
     if (co_await await_revision(services, std::move(session), wait_deadline, revision)) co_return Result<>{};
   }
-  if (!services.cluster->is_stale() && !services.stopping) co_return Result<>{};
+  if (!services.raft_cluster->is_local_node_stale() && !services.stopping) co_return Result<>{};
   co_return fail(errors::NodeBehindClient{.wanted = revision, .revision = services.view.revision()});
 }
 

@@ -12,9 +12,9 @@
 namespace cc::service {
 
 struct ReadConsistency {
-  bool strong = false;        // linearizable: includes everything that any node acknowledged before the request
+  bool linearizable = false;        // linearizable: includes everything that any node acknowledged before the request
   Revision min_revision = 0;  // includes at least this revision, which the client may have from another node
-  bool is_requested() const { return strong || min_revision != 0; }
+  bool has_requirements() const { return linearizable || min_revision != 0; }
 };
 
 // A node that needs longer to catch up is too far behind to wait for.
@@ -23,7 +23,7 @@ constexpr std::chrono::seconds kCatchUpTimeout{10};
 // Waits until this node has everything that any node acknowledged before the call. Fails with unavailable if no leader
 // responds in time.
 Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline,
-                                  AbortPolicy abort_policy = AbortPolicy::if_stalled);
+                                  LogWaitAbortPolicy abort_policy = LogWaitAbortPolicy::if_stalled);
 
 // Waits until this I/O thread's view satisfies `consistency`. Fails with unavailable if no leader responds in time, and
 // with timeout, reporting the node's revision, if min_revision is not reached within kCatchUpTimeout.

@@ -16,10 +16,10 @@ class ReadConsistencyTest : public testing::Test {
  protected:
   Revision publish(const std::string& content = "x") {
     return node
-        .run(service::publish(node.services(), node.admin_context(),
+        .run(service::publish_config(node.services(), node.admin_context(),
                               {.address = ConfigAddress::parse("dev/shop/default/a").value(),
                                .content = content,
-                               .format = Format::text}))
+                               .format = ConfigFormat::text}))
         .value()
         .revision;
   }
@@ -60,17 +60,17 @@ TEST_F(ReadConsistencyTest, ReportsItsOwnRevisionAfterATimeout) {
   EXPECT_THAT(late.error().message, HasSubstr("revision " + std::to_string(revision)));
   EXPECT_THAT(late.error().message, HasSubstr("another node"));
   EXPECT_THAT(late.error().details_json, HasSubstr("\"revision\":" + std::to_string(revision)));
-  EXPECT_EQ(ctx.session->waiter_count(), 0u);
+  EXPECT_EQ(ctx.session->change_listener_count(), 0u);
 }
 
 TEST_F(ReadConsistencyTest, LimitsTheWait) {
   auto waiting = start({.min_revision = 1'000});  // the timeout of the call is 30 s
   node.clock().advance(kCatchUpTimeout - std::chrono::milliseconds(1));
-  node.services().sessions.wake_all();
+  node.services().sessions.notify_all_listeners();
   node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   node.clock().advance(std::chrono::milliseconds(1));
-  node.services().sessions.wake_all();
+  node.services().sessions.notify_all_listeners();
   const auto late = waiting->wait_for_result();
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::timeout);
@@ -78,7 +78,7 @@ TEST_F(ReadConsistencyTest, LimitsTheWait) {
 
 TEST_F(ReadConsistencyTest, EndsTheWaitAtShutdown) {
   auto waiting = start({.min_revision = 1'000});
-  cancel_all_waits(node.services());
+  cancel_waiting_requests(node.services());
   const auto ended = waiting->wait_for_result();
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code, Code::unavailable);
@@ -94,7 +94,7 @@ TEST_F(ReadConsistencyTest, EndsTheWaitWhenTheClientDisconnects) {
 
 TEST_F(ReadConsistencyTest, WaitsForTheBarrierOnAStrongRead) {
   node.cluster().hold_barriers = true;
-  auto waiting = start({.strong = true});
+  auto waiting = start({.linearizable = true});
   EXPECT_FALSE(waiting->done());
   ASSERT_THAT(node.cluster().held_barriers, SizeIs(1));
   node.cluster().held_barriers.front()({});
@@ -103,7 +103,7 @@ TEST_F(ReadConsistencyTest, WaitsForTheBarrierOnAStrongRead) {
 
 TEST_F(ReadConsistencyTest, RejectsAStrongReadWithoutALeader) {
   node.cluster().leaderless = true;
-  const auto refused = start({.strong = true})->wait_for_result();
+  const auto refused = start({.linearizable = true})->wait_for_result();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
   EXPECT_THAT(refused.error(), HasReason("read_without_strong_consistency"));
@@ -113,7 +113,7 @@ TEST_F(ReadConsistencyTest, RejectsAStrongReadWithoutALeader) {
 TEST_F(ReadConsistencyTest, EndsAnUnansweredBarrierWithItsRequest) {
   node.cluster().hold_barriers = true;
   const RequestContext ctx = node.admin_context();
-  const auto ended = node.run(await_consistency(node.services(), ctx.session, node.clock().now(), {.strong = true}));
+  const auto ended = node.run(await_consistency(node.services(), ctx.session, node.clock().now(), {.linearizable = true}));
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code, Code::timeout);
 }

@@ -51,7 +51,7 @@ Task<> fetch_member_status(ServiceContext& services, NodeId node, SteadyTime dea
   request.mutable_members();
   const auto response =
       co_await await_log_response(services, deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
-        services.cluster->call_peer(
+        services.raft_cluster->query_peer(
             {.target_node = node, .payload = request.SerializeAsString(), .max_response_bytes = kMaxBytes}, timeout,
             std::move(on_response));
       });
@@ -64,7 +64,7 @@ Task<> fetch_member_status(ServiceContext& services, NodeId node, SteadyTime dea
     if (member == cluster.members.end()) continue;
     member->slow = member->slow || reported.slow();
     member->stalled = member->stalled || reported.stalled();
-    member->persistently_stale = member->persistently_stale || reported.persistently_stale();
+    member->persistently_stale = member->persistently_stale || reported.left_behind();
     if (member->node == node && !reported.oldest_work().empty())
       member->oldest_work = {.kind = reported.oldest_work(),
                              .age = std::chrono::milliseconds(reported.oldest_work_age_ms())};
@@ -103,7 +103,7 @@ std::string handle_members_request(const consensus::Status& raft_status) {
     out.set_lag(member.lag_entries.value_or(0));
     out.set_slow(member.slow);
     out.set_stalled(member.stalled);
-    out.set_persistently_stale(member.persistently_stale);
+    out.set_left_behind(member.persistently_stale);
     if (!member.oldest_work) continue;
     out.set_oldest_work(member.oldest_work->kind);
     out.set_oldest_work_age_ms(static_cast<std::uint64_t>(member.oldest_work->age.count()));
@@ -126,7 +126,7 @@ contract::ClusterStatus to_cluster_status(const consensus::Status& raft_status) 
 Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, const RequestContext& ctx,
                                                     contract::NodeStatusRequest request) {
   CO_TRYV(require_login(services, ctx, AuditAction::cluster_status));
-  const consensus::Status raft_status = services.cluster->status();
+  const consensus::Status raft_status = services.raft_cluster->status();
   contract::NodeStatus status{.cluster = to_cluster_status(raft_status),
                               .cluster_id = services.cluster_id,
                               .first_index = raft_status.first_index,
@@ -138,7 +138,7 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
                               .version = services.node_version};
   // The status is needed most when the log thread hangs, and then the workers may all wait for that.
   if (!raft_status.stalled && !raft_status.left_behind) {
-    CO_TRY(const auto counts, co_await query_state(services, ctx, WorkKind::query,
+    CO_TRY(const auto counts, co_await query_state(services, ctx, WorkKind::sql_query,
                                                    [](const state::Queries& queries) { return queries.count_rows(); }));
     status.counts = {.environments = counts.environments,
                      .applications = counts.applications,
@@ -150,7 +150,7 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
                      .audit_records = counts.audit_records};
   }
   status.cluster.stale =
-      services.cluster->is_stale();  // as responses are marked: the status of the log ignores the lease
+      services.raft_cluster->is_local_node_stale();  // as responses are marked: the status of the log ignores the lease
   co_await fetch_peer_statuses(services, ctx, status.cluster);
   for (const contract::MemberInfo& member : status.cluster.members) {
     if (!member.reachable.has_value()) status.missing_nodes.push_back(member.node);
@@ -158,7 +158,7 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
   if (!request.include_checksum) co_return status;
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::cluster_checksum, "state"));
   // Not WorkKind::scan: at its low priority, a busy node would never finish in time. Only operators get here.
-  CO_TRY(const auto checksum, co_await query_state(services, ctx, WorkKind::query, [](const state::Queries& queries) {
+  CO_TRY(const auto checksum, co_await query_state(services, ctx, WorkKind::sql_query, [](const state::Queries& queries) {
            return queries.compute_checksum();
          }));
   status.checksum = contract::StateChecksum{
@@ -166,7 +166,7 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
   co_return status;
 }
 
-std::string describe_slowness(const consensus::Status& raft_status) {
+std::string describe_raft_slowness(const consensus::Status& raft_status) {
   if (!raft_status.stalled && !raft_status.slow) return {};
   std::string text = raft_status.stalled ? "this node is stalled" : "this node is much slower than the others";
   if (raft_status.oldest_pending_work) {
@@ -177,7 +177,7 @@ std::string describe_slowness(const consensus::Status& raft_status) {
 }
 
 NodeHealth check_health(const ServiceContext& services) {
-  const consensus::Status raft_status = services.cluster->status();
+  const consensus::Status raft_status = services.raft_cluster->status();
   const bool is_stopping = services.stopping || services.draining;
   NodeHealth out{.serves_reads = !is_stopping && !is_out_of_sync(raft_status),
                  .accepts_writes = !is_stopping && accepts_writes(raft_status),
@@ -189,7 +189,7 @@ NodeHealth check_health(const ServiceContext& services) {
                           .message = std::string(ok ? ok_message : failure_message)});
     out.degraded = out.degraded || !ok;
   };
-  const std::string slowness = describe_slowness(raft_status);
+  const std::string slowness = describe_raft_slowness(raft_status);
   const std::string cause = slowness.empty() ? "" : " (" + slowness + ")";
   add_check("reads", out.serves_reads, "published configs are served from memory",
             is_stopping ? "the node is stopping"
@@ -207,12 +207,12 @@ NodeHealth check_health(const ServiceContext& services) {
   add_check("writes", accepts_writes(raft_status), "there is a leader, and changes are accepted",
             reason + "; reads are served, changes are rejected until this is resolved");
   add_check(
-      "freshness", !services.cluster->is_stale(), "this node has the latest changes",
+      "freshness", !services.raft_cluster->is_local_node_stale(), "this node has the latest changes",
       raft_status.catching_up || !raft_status.stale
           ? "other nodes may have newer data" + cause + ": reads may be stale and are marked as such (X-Config-Stale)"
           : "no contact with a leader: reads may be stale and are marked as such (X-Config-Stale); "
             "changes wait for a leader");
-  const AuditWriter::Status audit = services.audit.status();
+  const AuditWriter::Status audit = services.audit_writer.status();
   add_check("audit", !audit.is_disk_failing && !audit.is_log_lagging, "audit records are written",
             audit.is_disk_failing
                 ? "audit records cannot be written to the disk of this node: users get no secrets from it"

@@ -29,7 +29,7 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
                                                     contract::NodeStatusRequest request = {});
 
 // Describes in English that this node is stalled or slow, and its oldest unfinished work. Returns "" if it is neither.
-std::string describe_slowness(const consensus::Status& raft_status);
+std::string describe_raft_slowness(const consensus::Status& raft_status);
 
 struct NodeHealth {
   bool serves_reads = false;  // if false, load balancers should avoid this node, though it still responds

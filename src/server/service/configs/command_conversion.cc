@@ -12,9 +12,9 @@ namespace {
 // Only callers who may see the content get its checksums. They either sent it or have revealed it in this request.
 void hide_secret_checksums(const ServiceContext& services, const identity::Caller& caller, PublishedConfig& published) {
   const view::PackedRelease* const latest = services.view.find_packed(published.address);
-  if (published.deleted || latest == nullptr || !latest->secret()) return;
+  if (published.deleted || latest == nullptr || !latest->is_secret()) return;
   const ReleasePtr release = services.view.find(published.address);
-  const bool is_visible = release->revision == published.revision && can_reveal(caller, release->address);
+  const bool is_visible = release->revision == published.revision && can_reveal_secret(caller, release->address);
   published.md5 = is_visible ? release->md5 : "";
   published.sha256 = is_visible ? release->sha256 : "";
 }
@@ -47,9 +47,9 @@ PublishResult to_publish_result(const ServiceContext& services, const RequestCon
       .revision = outcome.revision(),
       .created = outcome.created(),
       .replayed = outcome.is_duplicate(),
-      .emergency = !ctx.emergency_reason.empty(),
+      .is_emergency = !ctx.emergency_reason.empty(),
       .dry_run = ctx.dry_run,
-      .gray_group_configs = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
+      .other_gray_release_addresses = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
       .rollout = to_rollout_status(outcome),
       .abandoned_rollouts = {outcome.abandoned_rollouts().begin(), outcome.abandoned_rollouts().end()}};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));

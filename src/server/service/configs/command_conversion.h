@@ -15,13 +15,13 @@ namespace cc::service {
 
 using WarningsByAddress = std::map<std::string, std::vector<lint::Problem>>;
 
-// Checks the draft of `address` and adds it to a publish command. Errors refer to it as `name`. Adds its warnings to
+// Checks the draft of `address` and adds it to a publish command. Errors refer to it as `display_name`. Adds its warnings to
 // `warnings` if the caller may see it.
 //
 // Unchecked content cannot be published, because the commit fails with conflict if the draft changes in between. Unless
 // `force` is set, it also fails if the config has changed since the draft was created.
 Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                    std::string_view name, bool force, log::PublishConfigs::Item& out,
+                                    std::string_view display_name, bool force, log::PublishConfigs::Item& out,
                                     WarningsByAddress& warnings);
 std::optional<RolloutStatus> to_rollout_status(const log::Outcome& outcome);
 // Returns the names of a config's gray releases, whose instances do not receive the published release. Omits a rollout,

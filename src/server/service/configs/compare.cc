@@ -23,7 +23,7 @@
 namespace cc::service {
 namespace {
 
-using contract::DiffKind;
+using contract::ConfigDiffKind;
 using contract::PointInTime;
 
 // A config in one of the two scopes: its published release or its tombstone.
@@ -60,7 +60,7 @@ std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext&
     std::erase_if(found, [&](const view::PackedReleasePtr& first) { return first->address() != scope; });
   }
   if (ctx.caller->kind == identity::Caller::Kind::anonymous)
-    std::erase_if(found, [](const view::PackedReleasePtr& entry) { return entry->secret(); });
+    std::erase_if(found, [](const view::PackedReleasePtr& entry) { return entry->is_secret(); });
   return found;
 }
 
@@ -91,10 +91,10 @@ ComparedSide current_side(const RequestContext& ctx, const contract::CompareRequ
   const bool decrypt =
       !request.ignore_environment_keys && request.left.as_of.index() == 0 && request.right.as_of.index() == 0;
   const ReleasePtr release = packed.unpack();
-  const bool can_see = !request.skip_secrets && can_reveal(*ctx.caller, release->address);
+  const bool can_see = !request.skip_secrets && can_reveal_secret(*ctx.caller, release->address);
   return {.release = decrypt && can_see ? decrypt_values_if_permitted(*ctx.caller, release) : release,
-          .is_secret = release->secret || release->revealed_copy != nullptr,
-          .is_hidden = release->secret && !can_see,
+          .is_secret = release->is_secret || release->revealed_copy != nullptr,
+          .is_hidden = release->is_secret && !can_see,
           .can_see = can_see};
 }
 
@@ -111,7 +111,7 @@ Result<ReleasePtr> load_release_at(const HistorySource& source, const ReleasePtr
 Result<ComparedSide> load_side_at(const HistorySource& source, const ComparedSide& current, const PointInTime& at) {
   ComparedSide past = current;
   TRY(past.release, load_release_at(source, current.release, at));
-  if (past.release && past.release->secret) {
+  if (past.release && past.release->is_secret) {
     past.is_secret = true;
     past.is_hidden = !current.can_see;
   }
@@ -130,7 +130,7 @@ KeyDiff to_compared_key(ChangedKey row, bool is_masked) {
 }
 
 // compare_keys(), with the `mask` and `naming` of diff_keys().
-std::optional<std::vector<KeyDiff>> diff_keys_masked(Format left_format, std::string_view left, Format right_format,
+std::optional<std::vector<KeyDiff>> diff_keys_masked(ConfigFormat left_format, std::string_view left, ConfigFormat right_format,
                                                      std::string_view right, bool is_secret, const Deadline& deadline,
                                                      std::string_view mask,
                                                      const KeyMatching::NameNormalizer& naming = {}) {
@@ -153,15 +153,15 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
   if (left) compared.left_release = left->number;
   if (right) compared.right_release = right->number;
   if (!left || !right) {
-    compared.kind = left ? DiffKind::left_only : DiffKind::right_only;
+    compared.kind = left ? ConfigDiffKind::left_only : ConfigDiffKind::right_only;
   } else if (is_hidden) {
-    compared.kind = DiffKind::hidden;
+    compared.kind = ConfigDiffKind::hidden;
   } else if (left == right ||
              (reveal_content(ctx, *left) == reveal_content(ctx, *right) && left->format == right->format)) {
     return std::nullopt;
   } else if (auto keys = diff_keys_masked(left->format, reveal_content(ctx, *left), right->format,
                                           reveal_content(ctx, *right), is_secret, deadline, mask)) {
-    compared.kind = keys->empty() ? DiffKind::text_changed : DiffKind::keys_changed;
+    compared.kind = keys->empty() ? ConfigDiffKind::text_changed : ConfigDiffKind::keys_changed;
     compared.keys = *std::move(keys);
   }
   return compared;
@@ -181,17 +181,17 @@ std::vector<KeyDiff> diff_environment_keys(const Release& left, std::string_view
 // The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
 // cannot be promoted, it is compared as it is.
 ReleasePtr apply_target_values(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
-                               const std::vector<EnvironmentKeyPatterns>& keys, const Deadline& deadline,
+                               const std::vector<EnvironmentSpecificKeyPatterns>& keys, const Deadline& deadline,
                                std::vector<KeyDiff>& specific) {
   if (!left || !right || left == right || left->format != right->format) return left;
   const std::string &on_left = reveal_content(ctx, *left), &on_right = reveal_content(ctx, *right);
   if (on_left == on_right) return left;
   const PromotionRules rules{
-      .environment_specific_keys = KeyPatterns(application_key_patterns(keys, right->address.application)),
-      .is_secret = left->secret || right->secret,
+      .environment_specific_keys = KeyPatterns(environment_specific_key_patterns(keys, right->address.application)),
+      .is_secret = left->is_secret || right->is_secret,
       .source_environment = left->address.environment,
       .target_environment = right->address.environment};
-  auto promoted = promote_text(left->format, right->address.name, on_left, on_right, rules, deadline);
+  auto promoted = promote_config_text(left->format, right->address.name, on_left, on_right, rules, deadline);
   if (!promoted || promoted->content == on_left) return left;
   specific = diff_environment_keys(*left, on_left, promoted->content, rules, deadline);
   auto copy = std::make_shared<Release>(*left);
@@ -206,7 +206,7 @@ std::uint64_t size_or_zero(const ReleasePtr& release) {
 // `keys`: the patterns of environment-specific keys, if these are ignored. Returns its cost.
 Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySource& source,
                                    const contract::CompareRequest& request, const ConfigPair& pair,
-                                   const std::optional<std::vector<EnvironmentKeyPatterns>>& keys,
+                                   const std::optional<std::vector<EnvironmentSpecificKeyPatterns>>& keys,
                                    CompareResponse& out) {
   ComparedSide before, after;
   if (pair.left) {
@@ -221,7 +221,7 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   const std::uint64_t read_cost = kPairCost + size() / kParseToReadCostRatio;
   if (!is_hidden) strip_common_sections(ctx, before.release, after.release);
   ConfigDiff specific{
-      .name = std::string(pair.name), .kind = DiffKind::keys_changed, .left_release = {}, .right_release = {}};
+      .name = std::string(pair.name), .kind = ConfigDiffKind::keys_changed, .left_release = {}, .right_release = {}};
   if (keys && !is_hidden)
     before.release = apply_target_values(ctx, before.release, after.release, *keys, source.deadline(), specific.keys);
   if (!specific.keys.empty()) out.environment_specific.push_back(std::move(specific));
@@ -250,7 +250,7 @@ Result<> check_scope_exists(const state::Queries& queries, const std::string& sc
   TRYV(queries.get_application(parts.application));
   if (other_has_configs || parts.cluster.empty()) return {};
   TRY(const auto clusters, queries.list_clusters(parts.environment, parts.application));
-  if (std::ranges::find(clusters, parts.cluster, &Cluster::name) == clusters.end()) {
+  if (std::ranges::find(clusters, parts.cluster, &ConfigCluster::name) == clusters.end()) {
     return fail(errors::ComparedClusterNotFound{
         .environment = parts.environment, .application = parts.application, .cluster = parts.cluster});
   }
@@ -275,7 +275,7 @@ Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits)
   return {};
 }
 
-std::optional<std::vector<KeyDiff>> compare_keys(Format left_format, std::string_view left, Format right_format,
+std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left, ConfigFormat right_format,
                                                  std::string_view right, bool is_secret, const Deadline& deadline) {
   return diff_keys_masked(left_format, left, right_format, right, is_secret, deadline, "");
 }
@@ -315,11 +315,11 @@ Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const Req
   auto on_left = list_compared_releases(services, ctx, left.scope, after);
   auto on_right = list_compared_releases(services, ctx, right.scope, after);
   std::vector<ConfigPair> pairs;
-  std::optional<std::vector<EnvironmentKeyPatterns>> keys;
-  CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
+  std::optional<std::vector<EnvironmentSpecificKeyPatterns>> keys;
+  CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
     pairs = pair_by_name(request, on_left, on_right);
     if (request.ignore_environment_keys) {
-      TRY(keys, queries.list_environment_keys());
+      TRY(keys, queries.list_environment_key_patterns());
     }
     if (!after.empty()) return {};
     TRYV(check_scope_exists(queries, left.scope, !on_left.empty(), !on_right.empty()));

@@ -25,8 +25,8 @@ Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& c
   TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, address));
   ReleasePtr release = services.view.find(address.to_string(), ctx.instance);
   if (release && !release->deleted) services.read_counts->add(release->address.environment);
-  if (value_mode == ValueEncryptionMode::encrypted && release && !release->secret) return release;
-  return reveal_or_mask(services, ctx, std::move(release));
+  if (value_mode == ValueEncryptionMode::encrypted && release && !release->is_secret) return release;
+  return reveal_or_mask_secrets(services, ctx, std::move(release));
 }
 
 Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx,
@@ -37,19 +37,19 @@ Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, con
   if (published && !published->deleted && published->number == release_number) {
     found.value = std::move(published);
   } else {
-    CO_TRY(found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+    CO_TRY(found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
              return source.load_release(address, release_number);
            }));
   }
   // Older releases are for comparison, not for applications: encrypted values are not decrypted.
-  CO_TRY(found.value, reveal_or_mask(services, ctx, with_encrypted_values(std::move(found.value))));
+  CO_TRY(found.value, reveal_or_mask_secrets(services, ctx, without_decrypted_values(std::move(found.value))));
   co_return found;
 }
 
 namespace {
 
 log::Command make_publish_command(const ServiceContext& services, const RequestContext& ctx,
-                                  const PublishRequest& request, Format format,
+                                  const PublishRequest& request, ConfigFormat format,
                                   const ContentCheckResult& check_result) {
   const ConfigAddress& address = request.address;
   log::Command command;
@@ -73,7 +73,7 @@ log::Command make_publish_command(const ServiceContext& services, const RequestC
 
 }  // namespace
 
-Task<Result<PublishResult>> publish(ServiceContext& services, const RequestContext& ctx, PublishRequest request) {
+Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx, PublishRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
   CO_TRYV(authorize_secret_flag_change(services, ctx, address, request.secret));
@@ -84,7 +84,7 @@ Task<Result<PublishResult>> publish(ServiceContext& services, const RequestConte
   CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
   if (!request.allow_empty) CO_TRYV(check_content_not_cleared(services, address, request.content));
   if (request.secret.value_or(is_secret(services, address))) CO_TRYV(check_not_masked(request.content, address.name));
-  const Format format = request.format ? *request.format : default_config_format(services, address, request.content);
+  const ConfigFormat format = request.format ? *request.format : default_config_format(services, address, request.content);
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   WarningsByAddress warnings;
@@ -102,17 +102,17 @@ Task<Result<PublishResult>> publish(ServiceContext& services, const RequestConte
 }
 
 Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                    std::string_view name, bool force, log::PublishConfigs::Item& out,
+                                    std::string_view display_name, bool force, log::PublishConfigs::Item& out,
                                     WarningsByAddress& warnings) {
   // When a request is repeated, the draft is already gone. The log then returns the first outcome, so nothing unchecked
   // is published.
-  auto draft = co_await query_state(services, ctx, WorkKind::query,
+  auto draft = co_await query_state(services, ctx, WorkKind::sql_query,
                                     [&](const state::Queries& queries) { return queries.get_draft(address); });
   const bool makes_secret = draft && draft->secret;
   if (makes_secret && out.has_secret() && !out.secret())
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));
   const bool secret = out.has_secret() ? out.secret() : makes_secret || is_secret(services, address);
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   std::string draft_md5 = "no draft";
   ContentCheckResult check_result;
   if (draft) {
@@ -121,12 +121,12 @@ Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestConte
     const bool hidden = is_draft_hidden(services, ctx, address, *draft);
     CO_TRY(draft,
            decrypt_draft_for_validation(services.keyring.get(), ctx, *std::move(draft), is_secret(services, address)));
-    if (secret) CO_TRYV(check_not_masked(draft->content, name));
+    if (secret) CO_TRYV(check_not_masked(draft->content, display_name));
     auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret),
-                                                      name, format, draft->content, to_plaintext_policy(force));
+                                                      display_name, format, draft->content, to_plaintext_policy(force));
     end_secret_validation(ctx);
     if (!checked && hidden) {
-      co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = draft->author});
+      co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = display_name, .author = draft->author});
     }
     CO_TRY(check_result, std::move(checked));
     set_command_warnings(secret, check_result.warnings, out);
@@ -177,22 +177,22 @@ Task<Result<PublishResult>> publish_draft(ServiceContext& services, const Reques
 
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
                                           const ConfigAddress& address, std::string comment,
-                                          std::optional<ExpectedRevision> expected) {
+                                          std::optional<ExpectedRevision> expected_revision) {
   CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::config_delete, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));
   log::Command command;
   log::DeleteConfig& payload = *command.mutable_delete_config();
   to_proto(address, *payload.mutable_address());
   payload.set_comment(std::move(comment));
-  if (expected) to_proto(*expected, *payload.mutable_expected());
+  if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
   CO_TRY(log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
   co_return to_publish_result(services, ctx, std::move(outcome));
 }
 
 Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,
                                                            state::ConfigFilter filter, PageRequest page) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::config_list, filter.environment,
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_list, filter.environment,
                              filter.application));
   filter.decrypt_content = [&, keyring = services.keyring](std::string_view address, ReleaseNumber release_number,
                                                            std::string_view content) -> std::optional<std::string> {
@@ -202,15 +202,15 @@ Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& servi
   };
   filter.exclude_secrets = ctx.caller->kind == identity::Caller::Kind::anonymous;
   filter.visible_scopes = readable_scopes(*ctx.caller);
-  filter.secret_scopes = readable_scopes(*ctx.caller, Permission::reveal);
+  filter.decryptable_scopes = readable_scopes(*ctx.caller, Permission::reveal);
   const WorkKind work =
-      filter.search_target == state::ConfigFilter::SearchTarget::names ? WorkKind::query : WorkKind::scan;
+      filter.search_target == state::ConfigFilter::SearchTarget::names ? WorkKind::sql_query : WorkKind::scan;
   CO_TRY(auto found, co_await query_state(services, ctx, work, [&](const state::Queries& queries) {
            return queries.list_configs(filter, page, make_visibility_filter(ctx, Permission::read));
          }));
   if (filter.exclude_secrets) found.unscanned_count = 0;  // it counts them too
   for (state::ConfigSearchResult& config : found.items)
-    hide_checksums(services, ctx, config);
+    redact_secret_checksums(services, ctx, config);
   co_return found;
 }
 

@@ -39,9 +39,9 @@ struct PublishResult {
   Revision revision = 0;
   bool created = false;    // it is the first release of a config
   bool replayed = false;   // the result of an earlier request with the same idempotency key
-  bool emergency = false;  // published despite missing approvals or a freeze time
+  bool is_emergency = false;  // published despite missing approvals or a freeze time
   bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
-  std::vector<std::string> gray_group_configs{};  // other configs affected by the same gray release operation
+  std::vector<std::string> other_gray_release_addresses{};  // other configs affected by the same gray release operation
   // In a dry run, the configs that have gray releases. Only `address` and `gray_releases` are set.
   std::vector<PublishedConfig>
       shadowed_by_gray{};
@@ -52,7 +52,7 @@ struct PublishResult {
 struct PublishRequest {
   ConfigAddress address;
   std::string content;
-  std::optional<Format> format;  // defaults to default_config_format()
+  std::optional<ConfigFormat> format;  // defaults to default_config_format()
   std::optional<bool> secret;  // defaults to the current flag, even that of a deleted config
   std::string comment;
   std::optional<ExpectedRevision> expected_revision;
@@ -78,7 +78,7 @@ enum class ValueEncryptionMode {
   encrypted,  // encrypted, for clients that edit the config and publish it again
 };
 // Returns the release that the caller's instance receives, from this thread's view. Returns a tombstone for a deleted
-// config, and null if it never existed. Secret configs pass through reveal_or_mask().
+// config, and null if it never existed. Secret configs pass through reveal_or_mask_secrets().
 Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                ValueEncryptionMode value_mode = ValueEncryptionMode::decrypted);
 // Returns a release from the history, leaving encrypted values encrypted. Fails with not_found if there is none.
@@ -87,7 +87,7 @@ Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, con
 
 // Checks the permission and the content, encrypts secrets, and commits a new release. Fails with conflict if
 // `expected_revision` does not match.
-Task<Result<PublishResult>> publish(ServiceContext& services, const RequestContext& ctx, PublishRequest request);
+Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx, PublishRequest request);
 // Checks the draft, publishes it and removes it. Fails with conflict if the draft is not the expected one or is saved
 // concurrently, or if the config has changed since the draft was created (unless `expected_revision` is its new
 // revision).
@@ -95,7 +95,7 @@ Task<Result<PublishResult>> publish_draft(ServiceContext& services, const Reques
                                           PublishDraftRequest request);
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
                                           const ConfigAddress& address, std::string comment,
-                                          std::optional<ExpectedRevision> expected);
+                                          std::optional<ExpectedRevision> expected_revision);
 
 // Lists only configs that the caller may read.
 Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,

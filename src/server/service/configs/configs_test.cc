@@ -19,7 +19,7 @@ const ConfigAddress kAddress = ConfigAddress::parse("dev/shop/default/applicatio
 
 Result<PublishResult> publish(TestNode& node, const RequestContext& ctx, const std::string& content,
                               std::optional<Revision> expected = {}, const ConfigAddress& address = kAddress) {
-  return node.run(service::publish(node.services(), ctx,
+  return node.run(service::publish_config(node.services(), ctx,
                                    {.address = address,
                                     .content = content,
                                     .format = std::nullopt,
@@ -75,10 +75,10 @@ TEST(Publish, AcceptsOneOfTwoChangesBasedOnTheSameRevision) {
   TestNode node;
   const auto seen = publish(node, node.admin_context(), "a: 1\n")->revision;
   const RequestContext first_ctx = node.admin_context(), other = node.admin_context();
-  auto first = node.start(service::publish(
+  auto first = node.start(service::publish_config(
       node.services(), first_ctx,
       {.address = kAddress, .content = "a: 2\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
-  auto second = node.start(service::publish(
+  auto second = node.start(service::publish_config(
       node.services(), other,
       {.address = kAddress, .content = "a: 3\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
   const auto a = first->wait_for_result(), b = second->wait_for_result();
@@ -115,15 +115,15 @@ TEST(Publish, ChecksLargeContent) {
 TEST(Publish, KeepsTheFormatUntilAnotherIsGiven) {
   TestNode node;
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/settings").value();
-  const auto with = [&](std::string content, std::optional<Format> format) {
-    return node.run(service::publish(
+  const auto with = [&](std::string content, std::optional<ConfigFormat> format) {
+    return node.run(service::publish_config(
         node.services(), node.admin_context(),
         {.address = address, .content = std::move(content), .format = format, .comment = {}, .expected_revision = {}}));
   };
-  ASSERT_TRUE(with("{}", Format::json));
+  ASSERT_TRUE(with("{}", ConfigFormat::json));
   EXPECT_EQ(result_code(with("no json", std::nullopt)), Code::invalid_argument);
-  ASSERT_TRUE(with("no json", Format::text));
-  EXPECT_EQ(node.view().find(address.to_string())->format, Format::text);
+  ASSERT_TRUE(with("no json", ConfigFormat::text));
+  EXPECT_EQ(node.view().find(address.to_string())->format, ConfigFormat::text);
 }
 
 TEST(Publish, LimitsSizeAndComment) {
@@ -133,7 +133,7 @@ TEST(Publish, LimitsSizeAndComment) {
   const auto large = publish(node, node.admin_context(), std::string(101, '#'));
   ASSERT_EQ(result_code(large), Code::exhausted);
   EXPECT_THAT(large.error().details_json, HasSubstr("\"limit_bytes\":100"));  // HTTP then responds with 413
-  const auto long_comment = node.run(service::publish(node.services(), node.admin_context(),
+  const auto long_comment = node.run(service::publish_config(node.services(), node.admin_context(),
                                                       {.address = kAddress,
                                                        .content = "",
                                                        .format = std::nullopt,
@@ -166,13 +166,13 @@ TEST(PublishDraft, UsesItsContentAndFormatAndDeletesIt) {
   const RequestContext admin = node.admin_context();
   ASSERT_TRUE(
       node.run(save_draft(node.services(), admin,
-                          {.address = kAddress, .content = "{}", .format = Format::json, .expected_revision = {}})));
+                          {.address = kAddress, .content = "{}", .format = ConfigFormat::json, .expected_revision = {}})));
   const auto change =
       node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = "from draft"}));
   ASSERT_TRUE(change) << change.error().message;
   const auto release = node.view().find(kAddress.to_string());
   EXPECT_EQ(release->content.unchecked_bytes(), "{}");
-  EXPECT_EQ(release->format, Format::json);
+  EXPECT_EQ(release->format, ConfigFormat::json);
   EXPECT_EQ(release->sha256, sha256_hex("{}"));
   EXPECT_EQ(result_code(node.run(read_draft(node.services(), admin, kAddress))), Code::not_found);
   EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))),
@@ -344,9 +344,9 @@ TEST(Drafts, MustBeTextWithinTheSizeLimit) {
 TEST(Drafts, KeepTheirFormatWhenSavedAgain) {
   TestNode node;
   ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
-                                  {.address = kAddress, .content = "x", .format = Format::text})));
+                                  {.address = kAddress, .content = "x", .format = ConfigFormat::text})));
   ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "y"})));
-  EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->format, Format::text);
+  EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->format, ConfigFormat::text);
 }
 
 TEST(Drafts, AreHiddenFromViewers) {
@@ -425,7 +425,7 @@ TEST(Publish, ReplacesContentWithBlankContentOnlyWithForce) {
     EXPECT_THAT(refused.error(), HasReason("empty_content_replaces_version",
                                            {{"version", 1}, {"key", "dev/shop/default/application.yaml"}}));
   }
-  EXPECT_TRUE(node.run(service::publish(node.services(), node.admin_context(),
+  EXPECT_TRUE(node.run(service::publish_config(node.services(), node.admin_context(),
                                         {.address = kAddress, .content = "", .allow_empty = true})));
   EXPECT_TRUE(publish(node, node.admin_context(), "\n")) << "it is blank already";
 }

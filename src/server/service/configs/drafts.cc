@@ -18,7 +18,7 @@
 namespace cc::service {
 namespace {
 
-Result<Format> load_draft_format(const state::Queries& queries, const ConfigAddress& address, Format fallback) {
+Result<ConfigFormat> load_draft_format(const state::Queries& queries, const ConfigAddress& address, ConfigFormat fallback) {
   auto draft = queries.get_draft(address);
   if (draft) return draft->format;
   if (draft.error().code != Code::not_found) return fail(std::move(draft).error());
@@ -29,12 +29,12 @@ Result<Format> load_draft_format(const state::Queries& queries, const ConfigAddr
 
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::draft_read, address));
-  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::query,
+  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::sql_query,
                                            [&](const state::Queries& queries) { return queries.get_draft(address); }));
   co_return reveal_draft(services.keyring.get(), ctx, std::move(draft), is_secret(services, address));
 }
 
-Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request) {
+Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_save, address));
   CO_TRYV(validate_content_size(services.limits, request.content, address.name));
@@ -42,7 +42,7 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
   if (is_secret(services, address)) CO_TRYV(check_not_masked(request.content, address.name));
   if (!request.allow_empty && is_blank_text(request.content)) {
     CO_TRYV(check_content_not_cleared(services, address, request.content));
-    auto before = co_await query_state(services, ctx, WorkKind::query,
+    auto before = co_await query_state(services, ctx, WorkKind::sql_query,
                                        [&](const state::Queries& queries) { return queries.get_draft(address); });
     if (before) before = reveal_draft(services.keyring.get(), ctx, *std::move(before), is_secret(services, address));
     if (before && !is_blank_text(before->content))
@@ -55,8 +55,8 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
   const ReleasePtr published = services.view.find(address.to_string());
   const ReleaseNumber latest = published && !published->deleted ? published->number : 0;
   if (!has_format) {
-    const Format fallback = latest != 0 ? published->format : detect_format(address.name, request.content);
-    CO_TRY(request.format, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    const ConfigFormat fallback = latest != 0 ? published->format : detect_format(address.name, request.content);
+    CO_TRY(request.format, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
              return load_draft_format(queries, address, fallback);
            }));
   }
@@ -65,16 +65,16 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
                                    *request.format, request.content, address.name);
   if (!check_result && check_result.error().code != Code::invalid_argument) co_return fail(check_result.error());
   // Other users can read the draft: values that were decrypted for its author are encrypted again.
-  if (published && published->revealed_copy && try_reveal_secret(ctx, published->address_text, published->number)) {
+  if (published && published->revealed_copy && authorize_secret_reveal(ctx, published->address_text, published->number)) {
     CO_TRY(request.content,
            co_await run_on_worker(
                services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
                  const encryption::Document before{.format = published->format,
                                                    .content = reveal_content(ctx, *published)};
                  // Invalid content is treated as text.
-                 const encryption::Document after{.format = check_result ? *request.format : Format::text,
+                 const encryption::Document after{.format = check_result ? *request.format : ConfigFormat::text,
                                                   .content = request.content};
-                 return encryption::restore_encrypted_values(*keyring, address, before, after,
+                 return encryption::reencrypt_revealed_values(*keyring, address, before, after,
                                                              encryption::PlaintextPolicy::allow, deadline);
                }));
   }
@@ -93,7 +93,7 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return DraftResult{.address = address.to_string(),
+  co_return DraftWriteResult{.address = address.to_string(),
                         .md5 = md5,
                         .revision = outcome->revision(),
                         .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
@@ -102,29 +102,29 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
                         .warnings = check_result ? std::move(check_result->warnings) : std::vector<lint::Problem>()};
 }
 
-Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
-                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected,
+Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
+                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected_revision,
                                         bool force) {
   CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_discard, address));
   log::Command command;
   log::DiscardDraft& payload = *command.mutable_discard_draft();
   to_proto(address, *payload.mutable_address());
   payload.set_require_own_draft(!force);
-  if (expected) to_proto(*expected, *payload.mutable_expected());
+  if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
   CO_TRY(const log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
-  co_return DraftResult{
+  co_return DraftWriteResult{
       .address = address.to_string(), .md5 = {}, .revision = outcome.revision(), .replayed = outcome.is_duplicate()};
 }
 
 Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
                                       PageRequest page) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::draft_list, filter.environment,
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read_draft, AuditAction::draft_list, filter.environment,
                              filter.application));
   filter.decrypt_content = [keyring = services.keyring](std::string_view address, ReleaseNumber,
                                                         std::string_view content) {
     return decrypt_without_access_check(keyring.get(), address, content);  // for sizes and checksums
   };
-  CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_drafts(filter, page, make_visibility_filter(ctx, Permission::read_draft));
          }));
   for (Draft& draft : found.items) {
@@ -132,7 +132,7 @@ Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestCon
     const bool secret = is_secret(services, address, draft), is_author = ctx.caller->matches_actor(draft.author);
     if (secret && is_author) mark_response_private(ctx);
     if (!can_decrypt(services.keyring.get(), draft.address) ||
-        (secret && !is_author && !try_reveal_metadata(ctx, address)))
+        (secret && !is_author && !authorize_metadata_reveal(ctx, address)))
       mask_draft(draft);
   }
   co_return found;

@@ -19,7 +19,7 @@ namespace cc::service {
 struct SaveDraftRequest {
   ConfigAddress address;
   std::string content;
-  std::optional<Format> format;  // defaults to that of the draft, then of the config, then of the name
+  std::optional<ConfigFormat> format;  // defaults to that of the draft, then of the config, then of the name
   // The draft's revision. If unset, there must be no draft or only the caller's own.
   std::optional<ExpectedRevision>
       expected_revision;
@@ -28,7 +28,7 @@ struct SaveDraftRequest {
   bool allow_empty = false;                   // accepts blank content for a config that has content
 };
 
-struct DraftResult {
+struct DraftWriteResult {
   std::string address, md5;
   Revision revision = 0;
   ReleaseNumber base_release = 0;  // see Draft::base_release
@@ -39,9 +39,9 @@ struct DraftResult {
 
 // Masks a secret draft unless the caller wrote it or may reveal it.
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
-Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request);
-Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
-                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected,
+Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request);
+Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
+                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected_revision,
                                         bool force);
 // Lists the drafts that the caller may see, without content. Sizes and checksums of secret drafts may be masked.
 Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,

@@ -18,7 +18,7 @@
 #include "documents/diff/key_diff.h"
 #include "documents/keys/verbatim_keys.h"
 #include "model/audit_action.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 #include "model/rollout.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
@@ -38,7 +38,7 @@ constexpr std::size_t kMaxListedConflicts = 100, kMaxQuotedReasonBytes = 80;
 struct PipelineFile {
   ReleasePtr current;
   bool remove = false;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   std::string_view stored;  // the content in the command, possibly encrypted
   bool from_draft = false;
   std::string_view draft_md5{};  // if the command only names the draft
@@ -87,7 +87,7 @@ std::optional<std::vector<std::string>> tokenize_simple_value(std::string_view v
                   : to_ascii_lower(c);
   std::vector<std::string> words;
   for (const std::string_view written : split(spaced, ' ')) {
-    if (std::string word = normalize_literal(written); !word.empty()) words.push_back(std::move(word));
+    if (std::string word = normalize_scalar_literal(written); !word.empty()) words.push_back(std::move(word));
   }
   return words;
 }
@@ -126,27 +126,27 @@ void add_fingerprint_effects(const std::vector<ChangedKey>& rows, ValueEffects& 
       if (!trim(part.value).empty()) add(part.key, part.value);
     }
     if (row.kind == ChangedKey::Kind::moved ||
-        (row.kind == ChangedKey::Kind::whole_item && removed.contains(*row.after)))
+        (row.kind == ChangedKey::Kind::item_added_or_removed && removed.contains(*row.after)))
       effects.insert({EffectKind::added, "(order)", "", std::nullopt, row.key});
   }
 }
 
 // `content`: nullopt for a deletion. `is_exact`: values that only resemble each other have different effects.
-Result<ValueEffects> compute_effects(const RequestContext& ctx, const Release& current, Format format,
+Result<ValueEffects> compute_effects(const RequestContext& ctx, const Release& current, ConfigFormat format,
                                      std::optional<std::string_view> content, bool is_exact, const Deadline& deadline) {
   ValueEffects effects;
   if (current.deleted == content.has_value())
     effects.insert({content ? EffectKind::added : EffectKind::removed, "/", "", "", ""});
   if (current.deleted) return effects;
-  const auto rows = diff_keys(current.format, read_for_validation(ctx, current), content ? format : current.format,
+  const auto rows = diff_keys(current.format, read_content_for_validation(ctx, current), content ? format : current.format,
                               content.value_or(""), deadline);
   if (!rows) return fail(errors::PipelineCheckTimeout{});
-  const bool has_notations = format == Format::yaml || format == Format::json;
+  const bool has_notations = format == ConfigFormat::yaml || format == ConfigFormat::json;
   for (const ChangedKey& row : *rows) {
     const auto add = [&](EffectKind kind, std::string_view key, std::string_view value) {
       if (key.starts_with("line ") && trim(value).empty()) return;
       // A formatter that writes true for yes has not corrected the value.
-      const std::string text = has_notations ? normalize_literal(trim(value)) : std::string(trim(value));
+      const std::string text = has_notations ? normalize_scalar_literal(trim(value)) : std::string(trim(value));
       effects.insert({kind, strip_positions(key), row.item_name, text, std::string(key)});
     };
     const EffectKind old_value_effect = row.after ? EffectKind::replaced : EffectKind::removed;
@@ -204,7 +204,7 @@ class PipelineCheck {
         history_(history),
         queries_(queries),
         keyring_(keyring),
-        is_pipeline_(ctx.pipeline && !get_release_source(ctx).empty()),
+        is_pipeline_(ctx.ci_pipeline_run && !release_source_json(ctx).empty()),
         is_reviewed_(is_reviewed) {}
 
   // What the file would undo; nullopt: nothing.
@@ -215,7 +215,7 @@ class PipelineCheck {
       TRY(content, load_content(file));
       if (!content) return std::nullopt;
     }
-    const bool is_equal = current.deleted ? !content : content == read_for_validation(ctx_, current);
+    const bool is_equal = current.deleted ? !content : content == read_content_for_validation(ctx_, current);
     if (is_equal && !is_hidden(current)) return std::nullopt;
     TRY(const Interventions since, find_interventions(current));
     if (since.replaced.empty()) return std::nullopt;
@@ -233,13 +233,13 @@ class PipelineCheck {
     for (const auto& [old, description, is_manual] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
       const bool is_unknown = hidden && old && !is_own(*old);
-      if (is_unknown && (old->source_json.empty() || old->rolled_back_from)) continue;
+      if (is_unknown && (old->provenance_json.empty() || old->rolled_back_from)) continue;
       if (is_unknown || (old && !known && (!is_manual || since.latest.rolled_back_from)))
         return std::optional<Error>(Error(description).with_advice(errors::PipelineCannotCompare{}));
       keeps_newer = keeps_newer && is_manual && !hidden;
       TRY(const ValueEffects reverting,
           compute_effects(ctx_, baseline, old ? old->format : baseline.format,
-                          old ? std::optional<std::string_view>(read_for_validation(ctx_, *old)) : std::nullopt,
+                          old ? std::optional<std::string_view>(read_content_for_validation(ctx_, *old)) : std::nullopt,
                           is_exact, history_.deadline()));
       const auto key = find_undone_key(proposed, reverting, keeps_newer);
       if (!key) continue;
@@ -274,7 +274,7 @@ class PipelineCheck {
     if (!draft) return fail(draft.error());
     if (!caller_.matches_actor(draft->author)) {
       if (!is_access_key(draft->author)) return std::nullopt;
-      if ((draft->secret || current.secret) && !try_reveal_secret(ctx_, current.address_text, 0)) return std::nullopt;
+      if ((draft->secret || current.is_secret) && !authorize_secret_reveal(ctx_, current.address_text, 0)) return std::nullopt;
     }
     if (file.draft_md5.empty()) return open(file.stored);
     return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
@@ -300,12 +300,12 @@ class PipelineCheck {
   }
 
   Result<Interventions> find_interventions(const Release& current) const {
-    TRY(const Revision mark, queries_.get_pipeline_synced_revision(current.address_text));
+    TRY(const Revision mark, queries_.get_last_ci_sync_revision(current.address_text));
     // A user who applies files without Git cannot tell own changes from those of others. Only rollbacks count then.
     const auto is_base = [&](const ReleaseInfo& release) {
       const bool is_user_draft = is_access_key(release.author) && release.change_request_id == 0 &&
                                  !release.draft_author.empty() && !is_access_key(release.draft_author);
-      const bool is_from_files = !release.source_json.empty() && !is_user_draft;
+      const bool is_from_files = !release.provenance_json.empty() && !is_user_draft;
       return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || is_from_files));
     };
     // A restore publishes each config again, which is neither a run of the pipeline nor a change by hand.
@@ -347,7 +347,7 @@ class PipelineCheck {
       if (is_manual && caller_.matches_actor(period->ended_by)) continue;
       ++count;
       TRY(ReleasePtr content, history_.load_gray_content(current.address, period->content_revision));
-      if (is_manual && content->source_json.empty()) continue;
+      if (is_manual && content->provenance_json.empty()) continue;
       if (content->change_request_id != 0 && caller_.matches_actor(period->ended_by))
         continue;  // it has updated its own request
       replaced.push_back(
@@ -375,7 +375,7 @@ std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const l
   const auto add = [&](const log::ConfigAddress& key, const auto& item, bool from_draft, std::string_view draft_md5) {
     ReleasePtr current = services.view.find(format_log_address(key));
     if (!current || item.rolled_back_from() != 0) return;
-    files.push_back({std::move(current), item.remove(), parse_format(item.format()).value_or(Format::text),
+    files.push_back({std::move(current), item.remove(), parse_format(item.format()).value_or(ConfigFormat::text),
                      item.content(), from_draft, draft_md5});
   };
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs())
@@ -390,16 +390,16 @@ std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const l
 
 }  // namespace
 
-std::string get_release_source(const RequestContext& ctx) {
-  if (!ctx.caller->workload_source.empty() || !ctx.pipeline) return ctx.caller->workload_source;
-  const ReleaseSource& stated = ctx.pipeline->source;
+std::string release_source_json(const RequestContext& ctx) {
+  if (!ctx.caller->workload_source.empty() || !ctx.ci_pipeline_run) return ctx.caller->workload_source;
+  const ReleaseProvenance& stated = ctx.ci_pipeline_run->provenance;
   const bool is_manual = stated.commit.empty() && ctx.caller->kind != identity::Caller::Kind::access_key;
-  return is_manual ? "" : serialize_release_source(stated);
+  return is_manual ? "" : serialize_provenance(stated);
 }
 
-bool needs_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
-  if (ctx.pipeline) {
-    return !ctx.pipeline->force && (command.has_publish_configs() || command.has_put_change_request() ||
+bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
+  if (ctx.ci_pipeline_run) {
+    return !ctx.ci_pipeline_run->force && (command.has_publish_configs() || command.has_put_change_request() ||
                                     command.put_gray_release().has_content());
   }
   // force=true does not skip unchanged contents. Rollbacks and imports have an action.
@@ -417,9 +417,9 @@ bool needs_pipeline_check(const ServiceContext& services, const RequestContext& 
   });
 }
 
-Task<Result<>> check_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
+Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
   // Publishes without a source look like manual changes, so the state would reject concurrent ones.
-  if (ctx.pipeline) command.set_pipeline_checked_revision(services.view.revision());
+  if (ctx.ci_pipeline_run) command.set_pipeline_checked_revision(services.view.revision());
   const std::vector<PipelineFile> files = pipeline_files(services, command);
   if (files.empty()) co_return Result<>{};
   co_return co_await query_history(

@@ -41,7 +41,7 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
     CO_TRYV(validate_content_size(services.limits, write.content, write.address.name));
     if (!write.allow_empty) CO_TRYV(check_content_not_cleared(services, write.address, write.content));
     if (is_secret(services, write.address)) CO_TRYV(check_not_masked(write.content, write.address.name));
-    const Format format = write.format.value_or(default_config_format(services, write.address, write.content));
+    const ConfigFormat format = write.format.value_or(default_config_format(services, write.address, write.content));
     const ContentPolicy policy = make_content_policy(services, write.address, is_secret(services, write.address));
     std::string content = write.content;
     CO_TRY(ContentCheckResult check_result,
@@ -54,7 +54,7 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
     set_command_warnings(policy.is_secret, check_result.warnings, item);
     set_command_content(services.keyring.get(), write.address, policy.is_secret, content, std::move(check_result),
                         item);
-    if (write.flags) item.set_flags(*write.flags);
+    if (write.consul_flags) item.set_flags(*write.consul_flags);
   }
   enable_skip_unchanged(services, ctx, publishing);
   for (const view::WatchKey& read : transaction.read_set) {

@@ -20,8 +20,8 @@ struct WriteOperation {
   ConfigAddress address;
   bool is_deletion = false;  // has no effect if the config does not exist
   std::string content;
-  std::optional<Format> format;  // defaults to default_config_format()
-  std::optional<std::uint64_t> flags;  // Consul flags; unchanged if unset
+  std::optional<ConfigFormat> format;  // defaults to default_config_format()
+  std::optional<std::uint64_t> consul_flags;  // Consul flags; unchanged if unset
   std::optional<ExpectedRevision> expected_revision;
   std::optional<Revision> draft_revision{};  // revision of a draft, which is published instead of `content`
   bool allow_empty = true;                   // accepts blank content for a config that has content

@@ -87,16 +87,16 @@ namespace {
 // refuses others in clear. The values of the published release are encrypted first, so that the second step detects
 // secrets that were added in clear to the gray release.
 Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
-                                     Format format, std::string& content) {
+                                     ConfigFormat format, std::string& content) {
   const ReleasePtr gray = find_gray(services, change.address, change.name);
   if (!services.keyring || !gray || !gray->revealed_copy) co_return Result<>{};
   const auto encrypt = [&, keyring = services.keyring, published = services.view.find(change.address.to_string())](
                            const Deadline& deadline) -> Result<> {
     if (!validate_syntax(format, content)) return {};  // invalid content is refused later
-    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, content, encryption::PlaintextPolicy::allow,
+    TRY(content, reencrypt_previously_encrypted_values(*keyring, ctx, *published, format, content, encryption::PlaintextPolicy::allow,
                                         deadline));
     TRY(content,
-        reencrypt_known_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
+        reencrypt_previously_encrypted_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
     return {};
   };
   co_return co_await run_on_worker(services, ctx, WorkKind::parse, encrypt);
@@ -109,7 +109,7 @@ Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& 
   std::string content = *change.content;
   if (!change.allow_empty) CO_TRYV(check_content_not_cleared(services, address, content));
   if (secret) CO_TRYV(check_not_masked(content, address.name));
-  const Format format = change.format.value_or(default_config_format(services, address, content));
+  const ConfigFormat format = change.format.value_or(default_config_format(services, address, content));
   CO_TRYV(co_await reencrypt_gray_values(services, ctx, change, format, content));
   CO_TRY(ContentCheckResult check_result,
          co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), address.name,
@@ -138,7 +138,7 @@ Task<Result<>> check_resumed_steps(ServiceContext& services, const RequestContex
                                    const GrayRelease& gray) {
   if (ctx.emergency_reason.empty() || change.paused.value_or(true) || change.steps) co_return Result<>{};
   if (!gray.steps.has_next_step()) co_return Result<>{};
-  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
+  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
     log::Command next;
     next.set_time_ms(services.clock.wall_time().time_since_epoch().count());
     log::StepGrayRelease& step = *next.mutable_step_gray_release();
@@ -165,7 +165,7 @@ log::EndGrayRelease make_end_gray_command(const ConfigAddress& address, std::str
 // The gray release in the state; without a name if there is none.
 Task<Result<GrayRelease>> stored_gray_release(ServiceContext& services, const RequestContext& ctx,
                                               const ConfigAddress& address, std::string_view name) {
-  CO_TRY(const auto releases, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(const auto releases, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address.to_string(), false, {});
          }));
   const auto gray = std::ranges::find(releases, name, &GrayRelease::name);
@@ -208,13 +208,13 @@ Task<Result<Revision>> check_gray_contents(ServiceContext& services, const Reque
   for (const ConfigAddress& address : addresses) {
     const ReleasePtr gray = find_gray(services, address, name);
     if (!gray) continue;
-    ContentPolicy policy = make_content_policy(services, address, gray->secret);
+    ContentPolicy policy = make_content_policy(services, address, gray->is_secret);
     // For every caller: all readers of the gray release see why a step has failed.
-    policy.redact_errors = gray->secret || is_secret(services, address);
-    const std::string& content = read_for_validation(ctx, *gray, policy);
+    policy.redact_errors = gray->is_secret || is_secret(services, address);
+    const std::string& content = read_content_for_validation(ctx, *gray, policy);
     CO_TRY(ContentCheckResult check_result,
            co_await check_content_async(services, ctx, policy, gray->format, content, address.name));
-    if (!gray->secret) warnings[address.to_string()] = std::move(check_result.warnings);
+    if (!gray->is_secret) warnings[address.to_string()] = std::move(check_result.warnings);
   }
   co_return schemas;
 }
@@ -245,11 +245,11 @@ Task<Result<log::Outcome>> propose_end(ServiceContext& services, const RequestCo
 }
 
 // For secret configs the stored size and checksums are those of the encrypted bytes. Replaces them by those of the
-// content, if try_reveal_metadata() the caller.
+// content, if authorize_metadata_reveal() the caller.
 void redact_gray_release(const ServiceContext& services, const RequestContext& ctx, GrayRelease& release) {
   if (release.secret) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(release.address));
-    const ReleasePtr gray = try_reveal_metadata(ctx, address) ? find_gray(services, address, release.name) : nullptr;
+    const ReleasePtr gray = authorize_metadata_reveal(ctx, address) ? find_gray(services, address, release.name) : nullptr;
     const bool is_visible = gray && gray->revision == release.content_revision;
     release.size = is_visible ? gray->content.size() : 0;
     release.md5 = is_visible ? gray->md5 : "";
@@ -312,18 +312,18 @@ Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const 
 Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses,
                                std::string name) {
   constexpr int kMaxPages = 100;
-  const RequestContext short_ctx = with_short_deadline(services, ctx);
+  const RequestContext short_ctx = with_short_fan_out_deadline(services, ctx);
   int pages = 0;
   bool knows_any = false;
   for (const std::string& address : addresses) {
     const ConfigAddress config = ConfigAddress::from_parts(split_config_address(address));
     const Result<GrayRelease> gray = co_await stored_gray_release(services, short_ctx, config, name);
     if (!gray || (gray->rule.slots.empty() && gray->steps.instances > 0)) co_return false;
-    InstanceRange range{.address = address};
+    InstanceQueryRange range{.address = address};
     do {
       const auto page = co_await list_instances(services, short_ctx, range, PageRequest::kMaxLimit);
       if (!page || page->is_incomplete() || ++pages > kMaxPages) co_return false;
-      for (const Instance& entry : page->items) {
+      for (const ClientInstance& entry : page->items) {
         const ReleasePtr resolved = services.view.find(address, entry.identity);
         if (resolved && resolved->gray_name == name) co_return false;
         knows_any = true;
@@ -357,7 +357,7 @@ Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const
   const log::EndGrayRelease end = make_end_gray_command(address, std::move(name), std::move(comment), expected, false);
   CO_TRY(log::Outcome outcome, co_await propose_end(services, ctx, address, end, none));
   PublishResult change = to_publish_result(services, ctx, std::move(outcome));
-  keep_readable_configs(ctx, change.gray_group_configs);
+  keep_readable_configs(ctx, change.other_gray_release_addresses);
   co_return change;
 }
 
@@ -381,9 +381,9 @@ Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string add
 Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx,
                                                           std::string address, bool is_prefix) {
   const ConfigAddressParts scope = split_config_address(address);
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list, scope.environment,
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::gray_list, scope.environment,
                              scope.application));
-  CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address, is_prefix, make_visibility_filter(ctx, Permission::read));
          }));
   if (ctx.caller->kind == identity::Caller::Kind::anonymous) {
@@ -402,8 +402,8 @@ Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestCont
                  address));
   ReleasePtr release = name == "main" ? services.view.find(address.to_string()) : find_gray(services, address, name);
   if (!release && name != "main") return gray_not_found_error(address, name);
-  if (value_mode == ValueEncryptionMode::encrypted && release && !release->secret) return release;
-  return reveal_or_mask(services, ctx, std::move(release));
+  if (value_mode == ValueEncryptionMode::encrypted && release && !release->is_secret) return release;
+  return reveal_or_mask_secrets(services, ctx, std::move(release));
 }
 
 }  // namespace cc::service

@@ -62,7 +62,7 @@ std::vector<GrayMatcher> matchers_before(const GrayRelease& previewed, const std
 Task<Result<contract::GrayPreview>> preview_gray_release(ServiceContext& services, const RequestContext& ctx,
                                                          contract::GrayPreviewRequest request) {
   constexpr std::size_t kMaxInstances = 10'000;  // of one config
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::gray_list));
   GrayReleasesByAddress running;
   for (const ConfigAddress& address : request.configs) {
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::gray_list, address));
@@ -73,7 +73,7 @@ Task<Result<contract::GrayPreview>> preview_gray_release(ServiceContext& service
   contract::GrayPreview preview;
   std::map<std::pair<std::string, std::string>, contract::GrayPreviewInstance> found;  // by name and address
   for (const auto& [address, releases] : running) {
-    const InstanceRange range{.address = address};
+    const InstanceQueryRange range{.address = address};
     CO_TRY(const InstancePage listing, co_await list_instances(services, ctx, range, kMaxInstances));
     if (listing.is_incomplete() || !listing.next_cursor.empty()) preview.incomplete = true;
     const GrayMatcher matcher(previewed.rule, address);

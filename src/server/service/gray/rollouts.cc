@@ -33,10 +33,10 @@ ReleasePtr published_with_steps(const ServiceContext& services, const log::Confi
 bool keeps_text(const ServiceContext& services, const RequestContext& ctx, const Release& published,
                 const log::PublishConfigs::Item& item) {
   if (item.remove() || item.format() != to_string(published.format)) return false;
-  if (!can_skip_unchanged(services, ctx, published.address)) return false;
+  if (!can_skip_unchanged_publish(services, ctx, published.address)) return false;
   if (item.from_draft() && !item.has_draft_content()) return false;  // the command lacks the content
   return decrypt_without_access_check(services.keyring.get(), published.address_text, item.content()) ==
-         read_for_validation(ctx, published);
+         read_content_for_validation(ctx, published);
 }
 
 }  // namespace
@@ -82,12 +82,12 @@ Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx,
   if (!needs_steps || !ctx.emergency_reason.empty() || (!rule.has_audience() && rule.members.empty()))
     co_return Result<>{};
   CO_TRYV(allocate_slots(rule, share, {}));
-  const InstanceRange range{.address = address.to_string()};
+  const InstanceQueryRange range{.address = address.to_string()};
   const GrayMatcher matcher(rule, range.address);
   ctx.caller = system_caller();
   CO_TRY(const InstancePage listing, co_await list_instances(services, ctx, range, kSample));
   std::size_t total = 0, reached = 0;
-  for (const Instance& instance : listing.items) {
+  for (const ClientInstance& instance : listing.items) {
     if (instance.state == InstanceState::lost) continue;
     const ReleasePtr current = services.view.find(range.address, instance.identity);
     const bool has_gray = current && !current->gray_name.empty() && !parse_rollout_revision(current->gray_name);
@@ -102,8 +102,8 @@ Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx,
 }
 
 Task<Result<RolloutStatus>> read_rollout(ServiceContext& services, const RequestContext& ctx, std::string name) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list));
-  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::gray_list));
+  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
     return queries.get_rollout(name, make_visibility_filter(ctx, Permission::read));
   });
 }

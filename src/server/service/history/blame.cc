@@ -32,7 +32,7 @@ ChangeAttribution to_last_change(const ReleaseInfo& release) {
           .change_request = release.change_request_id,
           .emergency_reason = release.emergency_reason,
           .rolled_back_from = release.rolled_back_from,
-          .source = release.source_json};
+          .source = release.provenance_json};
 }
 
 ChangeAttribution make_unknown_change(const ChangeAttribution& oldest, const char* reason) {
@@ -44,7 +44,7 @@ ChangeAttribution make_unknown_change(const ChangeAttribution& oldest, const cha
 }
 
 Result<FlatConfig> flatten_release_verbatim(const RequestContext& ctx, const ReleasePtr& release) {
-  TRY(VerbatimKeys keys, flatten_verbatim(release->format, reveal_content(ctx, *release)));
+  TRY(VerbatimFlatConfig keys, flatten_verbatim(release->format, reveal_content(ctx, *release)));
   return FlatConfig{.release = release, .documents = std::move(keys.documents)};
 }
 
@@ -82,26 +82,26 @@ class HistoryWalker {
     for (;;) {
       TRY(auto found, source_.list_releases(address, page));
       for (const ReleaseInfo& info : found.value.items) {
-        if (!spend(kEntryCost)) return finish(contract::kHistoryTooLong);
+        if (!spend(kEntryCost)) return finish(contract::kUnknownReasonHistoryTooLong);
         // The view has another revision for instances that have left a gray release.
         if (change.gray_name.empty() && info.number == change.release_number && !info.deleted)
           change = to_last_change(info);
         if (info.number > expected || (info.deleted && !change.gray_name.empty())) continue;
         if (info.deleted)
-          return finish(info.number == expected || is_first(change) ? nullptr : contract::kHistoryDeleted);
+          return finish(info.number == expected || is_first(change) ? nullptr : contract::kUnknownReasonHistoryDeleted);
         auto older = source_.load_release(address, info.number);
-        if (!older && older.error().code == Code::not_found) return finish(contract::kHistoryDeleted);
+        if (!older && older.error().code == Code::not_found) return finish(contract::kUnknownReasonHistoryDeleted);
         TRYV(older);
-        if (is_hidden_from_caller(ctx_, *older->value)) return finish(contract::kHistorySecret);
+        if (is_hidden_from_caller(ctx_, *older->value)) return finish(contract::kUnknownReasonHistorySecret);
         // A restore skips release numbers. Nodes delete the oldest releases first, so only the archive can have lost
         // some.
         if (info.number != expected && older->source != archive::ResultSource::local_node)
-          return finish(contract::kHistoryDeleted);
-        if (!spend(kReleaseCost + older->value->content.size())) return finish(contract::kHistoryTooLong);
+          return finish(contract::kUnknownReasonHistoryDeleted);
+        if (!spend(kReleaseCost + older->value->content.size())) return finish(contract::kUnknownReasonHistoryTooLong);
         if (reveal_content(ctx_, *older->value) != reveal_content(ctx_, *from) ||
             older->value->format != from->format) {
           const std::optional<FlatConfig> parsed = parse(older->value);
-          if (!parsed) return finish(contract::kHistoryTooLong);
+          if (!parsed) return finish(contract::kUnknownReasonHistoryTooLong);
           if (!visit(change, &*parsed)) return {};
         }
         from = older->value;
@@ -112,7 +112,7 @@ class HistoryWalker {
       if (!page.cursor.empty()) continue;
       if (is_first(change)) return finish(nullptr);
       const bool archive_unavailable = options_.has_archive && found.source == archive::ResultSource::local_node;
-      return finish(archive_unavailable ? contract::kHistoryUnavailable : contract::kHistoryDeleted);
+      return finish(archive_unavailable ? contract::kUnknownReasonHistoryUnavailable : contract::kUnknownReasonHistoryDeleted);
     }
   }
 
@@ -197,7 +197,7 @@ Result<KeyBlame> trace_value(HistoryWalker& walker, ReleasePtr from, ChangeAttri
         bool is_unchanged = true;
         value.step_back(*older, [&](const ValueTracker::Value&, const FlatKeyValue* before) {
           is_unchanged = false;
-          if (before != nullptr && !older->release->secret) found.previous_value = before->value;
+          if (before != nullptr && !older->release->is_secret) found.previous_value = before->value;
         });
         return is_unchanged;
       }));
@@ -210,7 +210,7 @@ Result<ChangeAttribution> trace_origin(HistoryWalker& walker, const HistorySourc
   while (change.rolled_back_from) {
     const auto restored = source.load_release(address, *change.rolled_back_from);
     if (!restored && restored.error().code == Code::not_found)
-      return ChangeAttribution{.unknown_reason = contract::kHistoryDeleted, .release_number = *change.rolled_back_from};
+      return ChangeAttribution{.unknown_reason = contract::kUnknownReasonHistoryDeleted, .release_number = *change.rolled_back_from};
     TRYV(restored);
     TRY(KeyBlame found, trace_value(walker, restored->value, to_last_change(*restored->value), value));
     change = std::move(found.last_change);
@@ -324,13 +324,13 @@ Task<Result<contract::BlameResponse>> blame_config(ServiceContext& services, con
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_history, address));
   ReleasePtr release = services.view.find(address.to_string());
   if (request.release_number) {
-    CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+    CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
              return source.load_release(address, *request.release_number);
            }));
     release = std::move(found.value);
   }
   if (!release || release->deleted) co_return fail(errors::BlamedConfigNotPublished{.key = address.to_string()});
-  if (release->secret) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_history, address));
+  if (release->is_secret) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_history, address));
   const WalkOptions options = make_walk_options(services, address);
   co_return co_await query_history(
       services, ctx, WorkKind::parse, [&](const HistorySource& source) -> Result<contract::BlameResponse> {

@@ -41,11 +41,11 @@ Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, con
   if (!query.labels.empty() || !query.ip.empty()) co_return assumed;
   if (query.instance.empty()) co_return IdentifiedInstance{};
 
-  InstanceRange range{.address = query.environment + "/" + query.application + "/", .is_prefix = true};
+  InstanceQueryRange range{.address = query.environment + "/" + query.application + "/", .is_prefix = true};
   CO_TRY(const InstancePage listing, co_await list_instances(services, ctx, range, kMaxRecords));
   const auto address = parse_ip(query.instance);
-  const Instance* latest = nullptr;
-  for (const Instance& item : listing.items) {
+  const ClientInstance* latest = nullptr;
+  for (const ClientInstance& item : listing.items) {
     const bool matches = address ? item.identity.ip == *address : item.name == query.instance;
     if (matches && item.identity.visibility == InstanceIdentity::GrayVisibility::matching &&
         (latest == nullptr || item.last_seen_at > latest->last_seen_at))
@@ -61,7 +61,7 @@ Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, con
   range.address = query.environment + "/";
   CO_TRY(const InstancePage others, co_await list_instances(services, ctx, range, kMaxRecords));
   for (const InstancePage* const part : {&listing, &others}) {
-    for (const Instance& item : part->items) {
+    for (const ClientInstance& item : part->items) {
       if (item.principal_name == latest->principal_name && item.name_or_ip() == latest->name_or_ip() &&
           item.identity.application == latest->identity.application && item.release_number != 0)
         found.configs.insert(item.config_address);
@@ -81,7 +81,7 @@ bool reads_other_configs(const IdentifiedInstance& instance, const contract::Exp
 
 // The server does not know in which order the instance merges them: those of the application come first, by name.
 // Configs without keys are left out.
-Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, const RequestContext& ctx,
+Task<Result<ClientPropertySources>> select_instance_configs(ServiceContext& services, const RequestContext& ctx,
                                                     const contract::ExplainKeyRequest& query,
                                                     const std::set<std::string>& configs) {
   constexpr std::size_t kMaxConfigs = 100;
@@ -90,7 +90,7 @@ Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, co
     return std::pair(split_config_address(key).application != query.application, std::string_view(key));
   });
   keys.resize(std::min(keys.size(), kMaxConfigs));
-  ClientSources found;
+  ClientPropertySources found;
   for (const std::string& key : keys) {
     ReleasePtr release = services.view.find(key, ctx.instance);
     if (!release || release->deleted) continue;
@@ -102,7 +102,7 @@ Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, co
         found.sources.push_back({.config = *config, .document = &document, .name = key});
     }
   }
-  found.merge_keys = [all_sources = found.sources] { return merge_sources(all_sources); };
+  found.merge_properties = [all_sources = found.sources] { return merge_property_sources(all_sources); };
   co_return found;
 }
 
@@ -146,7 +146,7 @@ class KeyLocator {
                                .release_number = release.number,
                                .gray_name = release.gray_name,
                                .value = value,
-                               .secret = release.secret || encryption::has_encrypted_values(value)};
+                               .secret = release.is_secret || encryption::has_encrypted_values(value)};
   }
 
  private:
@@ -206,19 +206,19 @@ void list_merged_configs(const PropertySources& sources, contract::ExplainKeyRes
     if (!listed.insert(source.config.get()).second) continue;
     const Release& release = *source.config->release;
     out.configs.push_back(release.address_text);
-    if (is_masked(release)) {
-      out.unreadable.push_back({.name = release.address_text, .reason = contract::kUnreadableSecret});
+    if (is_content_masked(release)) {
+      out.unreadable_sources.push_back({.name = release.address_text, .reason = contract::kUnreadableReasonSecret});
     } else if (std::ranges::any_of(source.config->documents, has_encrypted_directive)) {
-      out.unreadable.push_back({.name = release.address_text, .reason = contract::kUnreadableDirective});
+      out.unreadable_sources.push_back({.name = release.address_text, .reason = contract::kUnreadableReasonEncryptedDirective});
     }
   }
 }
 
 // Fills in all that needs no history. Returns the source of the value; null if the key has none. Blocks.
-Result<const PropertySource*> locate_key(const RequestContext& ctx, const ClientSources& client_sources,
+Result<const PropertySource*> locate_key(const RequestContext& ctx, const ClientPropertySources& client_sources,
                                          const std::vector<ReplacedSources>& replaced, const Deadline& deadline,
                                          contract::ExplainKeyResponse& out) {
-  const FlatKeyValues merged = client_sources.merge_keys();
+  const FlatKeyValues merged = client_sources.merge_properties();
   const auto value = std::ranges::find(merged, out.key, &FlatKeyValue::key);
   const bool has_value = value != merged.end();
   out.similar_keys = find_similar_keys(out.key, merged, !has_value);
@@ -240,7 +240,7 @@ Result<const PropertySource*> locate_key(const RequestContext& ctx, const Client
     return {};
   };
   for (const PropertySource& source : client_sources.sources)
-    TRYV(add(source, has_value ? contract::kOverriddenByPriority : contract::kOverriddenByList));
+    TRYV(add(source, has_value ? contract::kOverriddenByPriority : contract::kOverriddenByListReplacement));
   for (const auto& [cause, sources] : replaced) {
     for (const PropertySource& source : sources)
       TRYV(add(source, cause));
@@ -249,10 +249,10 @@ Result<const PropertySource*> locate_key(const RequestContext& ctx, const Client
 }
 
 // Fills in all keys, in place of one. The source that it returns is always null. Blocks.
-Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientSources& client_sources,
+Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientPropertySources& client_sources,
                                             std::string_view application, const Deadline& deadline,
                                             contract::ExplainKeyResponse& out) {
-  const FlatKeyValues merged = client_sources.merge_keys();
+  const FlatKeyValues merged = client_sources.merge_properties();
   std::set<std::string_view> with_value;
   for (const FlatKeyValue& item : merged)
     with_value.insert(item.key);
@@ -276,7 +276,7 @@ Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const Cli
       if (side) continue;
       row.key = name;
       TRY(side, locator.locate(source, index));
-      side->overridden_by = !with_value.contains(name) ? contract::kOverriddenByList
+      side->overridden_by = !with_value.contains(name) ? contract::kOverriddenByListReplacement
                             : is_first                 ? ""
                                                        : contract::kOverriddenByPriority;
     }
@@ -292,14 +292,14 @@ void hide_or_reveal(const ServiceContext& services, const RequestContext& ctx, b
   const ConfigAddress address = ConfigAddress::from_parts(split_config_address(source.config));
   source.secret = source.secret || is_secret(services, address);
   if (!source.secret) return;
-  if (!reveal || !try_reveal_secret(ctx, source.config, source.release_number)) return source.value.reset();
+  if (!reveal || !authorize_secret_reveal(ctx, source.config, source.release_number)) return source.value.reset();
   if (services.keyring)
-    source.value = encryption::decrypt_values(*services.keyring, address, Format::text, *source.value);
+    source.value = encryption::decrypt_values(*services.keyring, address, ConfigFormat::text, *source.value);
 }
 
 // What cannot be selected is left out: the instance does not depend on it.
 Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, RequestContext ctx,
-                                                   contract::ExplainKeyRequest query, ClientSourceSelector selector) {
+                                                   contract::ExplainKeyRequest query, PropertySourceSelector selector) {
   std::vector<ReplacedSources> replaced;
   if (std::exchange(ctx.instance, {}) != InstanceIdentity{}) {
     if (auto published = co_await selector(services, ctx, query))
@@ -317,26 +317,26 @@ Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, Req
 
 }  // namespace
 
-Task<Result<ClientSources>> select_merged_sources(ServiceContext& services, const RequestContext& ctx,
+Task<Result<ClientPropertySources>> select_spring_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                   const contract::ExplainKeyRequest& query) {
   PropertySourcesRequest request{
       .environment = query.environment, .applications = {query.application}, .cluster = query.cluster};
   if (query.profiles) request.profiles = parse_name_list(*query.profiles);
   std::vector<std::string> omitted = apply_config_selection(services, ctx, query.configs, request);
-  CO_TRYV(authorize_sources(services, ctx, request));
-  CO_TRY(PropertySources sources, co_await load_sources_for_display(services, ctx, request));
-  const std::string& shared = services.user_directory->policy().shared_application;
-  ClientSources found{.sources = sources,
+  CO_TRYV(authorize_property_sources(services, ctx, request));
+  CO_TRY(PropertySources sources, co_await load_property_sources_for_display(services, ctx, request));
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
+  ClientPropertySources found{.sources = sources,
                       .has_hidden_shared_configs =
                           !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
-                      .omitted_config_names = remove_selected_names(std::move(omitted), sources)};
-  found.merge_keys = [all_sources = std::move(sources)] { return merge_sources(all_sources); };
+                      .omitted_config_names = exclude_resolved_config_names(std::move(omitted), sources)};
+  found.merge_properties = [all_sources = std::move(sources)] { return merge_property_sources(all_sources); };
   co_return found;
 }
 
 Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx,
                                                        const contract::ExplainKeyRequest& query,
-                                                       ClientSourceSelector selector) {
+                                                       PropertySourceSelector selector) {
   CO_TRYV(validate_name(query.environment, "environment", services.limits.max_name_bytes));
   CO_TRYV(validate_name(query.application, "application", services.limits.max_name_bytes));
   CO_TRYV(validate_name(query.cluster, "cluster", services.limits.max_name_bytes));
@@ -344,7 +344,7 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
                     query.environment + "/" + query.application, query.environment, query.application));
   CO_TRY(IdentifiedInstance instance, co_await identify_instance(services, ctx, query));
   ctx.instance = std::move(instance.identity);
-  CO_TRY(ClientSources client_sources, co_await selector(services, ctx, query));
+  CO_TRY(ClientPropertySources client_sources, co_await selector(services, ctx, query));
   std::vector<ReplacedSources> replaced;
   if (reads_other_configs(instance, query, client_sources.sources)) {
     CO_TRY(client_sources, co_await select_instance_configs(services, ctx, query, instance.configs));
@@ -365,9 +365,9 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
          }));
   explanation.omitted_configs = std::move(client_sources.omitted_config_names);
   if (client_sources.has_hidden_shared_configs) {
-    explanation.unreadable.push_back(
-        {.name = query.environment + "/" + services.user_directory->policy().shared_application,
-         .reason = contract::kUnreadableSharedApplication});
+    explanation.unreadable_sources.push_back(
+        {.name = query.environment + "/" + services.user_directory->auth_policy().shared_application,
+         .reason = contract::kUnreadableReasonSharedApplication});
   }
   if (winner != nullptr) {
     CO_TRY(KeyBlame key_history,

@@ -28,7 +28,7 @@ struct VisibleContent {
 Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySource& source,
                                       const ConfigAddress& address, const ReleasePtr& published, DiffSide side) {
   if (side.kind == DiffSide::Kind::draft) {
-    TRY(Draft draft, source.load_draft(ctx, address, published && published->secret));
+    TRY(Draft draft, source.load_draft(ctx, address, published && published->is_secret));
     return VisibleContent{.content = std::move(draft.content), .masked = draft.md5.empty()};
   }
   ReleasePtr release = published;
@@ -94,13 +94,13 @@ std::string DiffSide::to_string() const {
 Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx,
                                                            const ConfigAddress& address, PageRequest page) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
-  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.list_releases(address, page);
          }));
   for (ReleaseInfo& info : found.value.items)
-    hide_checksums(services, ctx, info);
+    redact_secret_checksums(services, ctx, info);
   if (ctx.caller->kind == identity::Caller::Kind::anonymous)
-    std::erase_if(found.value.items, [](const ReleaseInfo& info) { return info.secret; });
+    std::erase_if(found.value.items, [](const ReleaseInfo& info) { return info.is_secret; });
   co_return found;
 }
 
@@ -109,7 +109,7 @@ Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& se
                                                               const std::vector<ReleaseInfo>& releases) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
   if (releases.empty()) co_return std::vector<GrayContentInfo>();
-  co_return co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+  co_return co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
     return source.list_gray_contents(address, releases.back().number, releases.front().number);
   });
 }
@@ -117,10 +117,10 @@ Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& se
 Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
                                            const ConfigAddress& address, Revision revision) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
-  CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+  CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.load_gray_content(address, revision);
          }));
-  co_return reveal_or_mask(services, ctx, with_encrypted_values(std::move(found)));
+  co_return reveal_or_mask_secrets(services, ctx, without_decrypted_values(std::move(found)));
 }
 
 Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx,
@@ -133,10 +133,10 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
     CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_diff, address));
   }
   const ReleasePtr published = services.view.find(address.to_string());
-  if (published && published->secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
+  if (published && published->is_secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_diff, address));
   co_return co_await query_history(
-      services, ctx, WorkKind::query, [&](const HistorySource& source) -> Result<DiffContents> {
+      services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<DiffContents> {
         TRY(VisibleContent first, load_diff_side(ctx, source, address, published, before));
         TRY(VisibleContent second, load_diff_side(ctx, source, address, published, after));
         DiffContents found{.before = std::move(first.content), .after = std::move(second.content)};
@@ -147,7 +147,7 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
 
 Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy, const Release& release,
                                 const Deadline& deadline) {
-  const std::string& content = read_for_validation(ctx, release, policy);
+  const std::string& content = read_content_for_validation(ctx, release, policy);
   auto checked =
       check_schemas(policy, release.format, content,
                     errors::VersionOfConfig{.version = release.number, .name = release.address.name}, deadline);
@@ -155,16 +155,16 @@ Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy,
   std::vector<std::string> patterns;
   patterns.reserve(policy.schemas.size());
   for (const state::Schema* schema : policy.schemas)
-    patterns.push_back(schema->pattern);
+    patterns.push_back(schema->address_pattern);
   return fail(std::move(checked).error().with_advice(errors::RollbackAgainstSchema{.patterns = patterns}));
 }
 
 Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
                                              const ConfigAddress& address, ReleaseNumber target_release,
-                                             std::string comment, std::optional<ExpectedRevision> expected) {
+                                             std::string comment, std::optional<ExpectedRevision> expected_revision) {
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
@@ -173,12 +173,12 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
     to_proto(address, *payload.mutable_address());
     payload.set_target_release(target_release);
     payload.set_comment(comment);
-    payload.set_skip_unchanged(can_skip_unchanged(services, ctx, address));
-    if (expected) to_proto(*expected, *payload.mutable_expected());
+    payload.set_skip_unchanged(can_skip_unchanged_publish(services, ctx, address));
+    if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
     const bool encrypts = services.keyring && is_secret(services, address);
     const ContentPolicy policy = make_content_policy(services, address, is_secret(services, address));
     if (services.archive != nullptr || encrypts || !policy.schemas.empty()) {
-      auto old = co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+      auto old = co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
         return source.load_release(address, target_release);
       });
       // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
@@ -188,12 +188,12 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
         CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
         log::PublishConfigs::Item& archived = *payload.mutable_archived();
         copy_format_metadata(release, archived);
-        set_command_content(services.keyring.get(), address, release.secret || is_secret(services, address),
-                            read_for_validation(ctx, release),
+        set_command_content(services.keyring.get(), address, release.is_secret || is_secret(services, address),
+                            read_content_for_validation(ctx, release),
                             {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
                             archived);
         end_secret_validation(ctx);
-        archived.set_secret(release.secret);
+        archived.set_secret(release.is_secret);
       }
     }
     outcome = co_await propose(services, ctx, std::move(command));

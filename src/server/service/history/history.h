@@ -54,7 +54,7 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
 // Makes a new release with the content of an earlier one.
 Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
                                              const ConfigAddress& address, ReleaseNumber target_release,
-                                             std::string comment, std::optional<ExpectedRevision> expected);
+                                             std::string comment, std::optional<ExpectedRevision> expected_revision);
 
 // Checks an old release against the current schemas before it is republished. The error names the schemas and how to
 // proceed. Blocks.

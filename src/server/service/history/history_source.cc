@@ -11,9 +11,9 @@
 
 namespace cc::service {
 
-bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& as_of) {
+bool is_committed_as_of(Revision revision, Timestamp committed_at, const contract::PointInTime& as_of) {
   if (const auto* const limit = std::get_if<Revision>(&as_of)) return revision <= *limit;
-  if (const auto* const limit = std::get_if<Timestamp>(&as_of)) return time <= *limit;
+  if (const auto* const limit = std::get_if<Timestamp>(&as_of)) return committed_at <= *limit;
   return true;
 }
 
@@ -30,11 +30,11 @@ Result<> check_tombstones_retained(const state::Queries& queries, const std::str
 }
 
 Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
-                                                       GapPolicy gap_policy) const {
+                                                       HistoryGapPolicy gap_policy) const {
   std::optional<ReleaseInfo> later;  // the oldest release after `as_of` so far
   // What happened between a backup and its restore is unknown.
   const auto check_restore = [&](const ReleaseInfo* candidate) -> Result<> {
-    if (gap_policy == GapPolicy::ignore || !later || later->author != "restore") return {};
+    if (gap_policy == HistoryGapPolicy::ignore || !later || later->author != "restore") return {};
     if (candidate != nullptr && as_of == contract::PointInTime(candidate->revision)) return {};
     TRY(const auto backup, local_queries_.get_restored_backup(later->revision));
     if (!is_committed_as_of(backup.revision + 1, backup.created_at + std::chrono::seconds(1), as_of) &&
@@ -56,7 +56,7 @@ Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& addr
   }
   TRYV(check_restore(nullptr));
   // The other product may have had the config for longer: Nacos deletes history after 30 days.
-  if (gap_policy == GapPolicy::reject && later && is_imported_author(later->author) &&
+  if (gap_policy == HistoryGapPolicy::reject && later && is_imported_author(later->author) &&
       std::holds_alternative<Timestamp>(as_of))
     return fail(
         errors::ImportedHistoryBeginsLater{.key = address.to_string(), .time = format_timestamp(later->published_at)});
@@ -104,12 +104,12 @@ Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const Con
 
 Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {
   TRY(ReleasePtr release, encryption::decrypt_release(keyring_, std::move(stored)));
-  if (!release || release->secret) return release;
+  if (!release || release->is_secret) return release;
   const auto latest = local_queries_.list_releases(release->address, {.limit = 1, .cursor = {}});
   if (!latest && latest.error().code != Code::not_found) return fail(latest.error());
-  if (!latest || latest->items.empty() || !latest->items.front().secret) return release;
+  if (!latest || latest->items.empty() || !latest->items.front().is_secret) return release;
   auto secret = std::make_shared<Release>(*release);
-  secret->secret = true;
+  secret->is_secret = true;
   return secret;
 }
 

@@ -17,7 +17,7 @@ namespace cc::service {
 using archive::QueryResult;
 
 // Returns true if the commit with this revision and time happened at or before `as_of`.
-bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& as_of);
+bool is_committed_as_of(Revision revision, Timestamp committed_at, const contract::PointInTime& as_of);
 // Like is_committed_as_of(), for a release or tombstone.
 bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& as_of);
 
@@ -40,12 +40,12 @@ class HistorySource {
   Result<QueryResult<ReleasePtr>> load_release(const ConfigAddress& address, ReleaseNumber release_number) const;
   Result<QueryResult<Page<AuditRecord>>> list_audit_records(const AuditFilter& filter, const PageRequest& page) const;
 
-  enum class GapPolicy : unsigned char { ignore, reject };
+  enum class HistoryGapPolicy : unsigned char { ignore, reject };
   // Returns the release that was published at `as_of`, or 0 if the config did not exist. Fails with not_found if the
-  // history does not reach back that far. With GapPolicy::reject, also fails if a later restore may have dropped that
+  // history does not reach back that far. With HistoryGapPolicy::reject, also fails if a later restore may have dropped that
   // release, or if an imported history starts after `as_of`.
   Result<ReleaseNumber> release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
-                                          GapPolicy gap_policy = GapPolicy::ignore) const;
+                                          HistoryGapPolicy gap_policy = HistoryGapPolicy::ignore) const;
 
   // Returns the content that a gray release received in `revision`. Fails with not_found if there is none or it was
   // purged.

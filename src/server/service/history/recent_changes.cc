@@ -46,8 +46,8 @@ contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, c
                                                     std::uint64_t& remaining_bytes,
                                                     const state::ChangedConfig& config) {
   const bool is_hidden =
-      config.secret && !try_reveal_metadata(ctx, ConfigAddress::from_parts(split_config_address(config.address)));
-  auto summary = make_config_summary(config.address, config.old_release_number, config.new_release_number, is_hidden);
+      config.is_secret && !authorize_metadata_reveal(ctx, ConfigAddress::from_parts(split_config_address(config.address)));
+  auto summary = make_config_diff_summary(config.address, config.old_release_number, config.new_release_number, is_hidden);
   summary.superseded = config.superseded;
   if (is_hidden || !config.before || !config.after) return summary;
   auto before = encryption::decrypt_release(keyring, config.before);
@@ -58,7 +58,7 @@ contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, c
                              estimate_parse_cost((*after)->format, reveal_content(ctx, **after), remaining_bytes);
   if (cost > remaining_bytes) return summary;
   remaining_bytes -= cost;
-  summarize_key_changes(ctx, **before, **after, config.secret, kMaxKeysPerChange, summary);
+  summarize_key_changes(ctx, **before, **after, config.is_secret, kMaxKeysPerChange, summary);
   return summary;
 }
 
@@ -75,11 +75,11 @@ contract::RecentChange describe_change(const RequestContext& ctx, const encrypti
                                   .scope_count = change.scopes.size(),
                                   .config_count = change.config_count};
   if (!change.has_releases && change.action != AuditAction::gray_abandon)
-    response.gray_percent = format_slot_percent(change.gray_share);
+    response.gray_percent = format_slot_percent(change.gray_basis_points);
   if (const auto& failure = change.failure) {
     response.failure = contract::ChangeFailure{.address = failure->address,
                                                .reason = failure->reason,
-                                               .inconclusive = failure->inconclusive,
+                                               .inconclusive = failure->is_inconclusive,
                                                .superseded = failure->superseded};
   }
   for (const std::string& scope : change.scopes | std::views::take(kMaxListedScopes))
@@ -102,24 +102,24 @@ void add_instance_counts(const CountInstancesResult& counts, contract::RecentCha
                   : count.gray_name.empty() && count.release_number == config.right_release)
         found.states += count.state_counts;
     }
-    found.updated = found.states.total() - found.states.refused;
+    found.updated_instances = found.states.total() - found.states.refused;
     if (found.total > (change.instances ? change.instances->total : 0)) change.instances = found;
   }
 }
 
 }  // namespace
 
-contract::ConfigDiffSummary make_config_summary(std::string address, ReleaseNumber before, ReleaseNumber after,
+contract::ConfigDiffSummary make_config_diff_summary(std::string address, ReleaseNumber before_release, ReleaseNumber after_release,
                                                 bool is_hidden) {
-  using contract::DiffKind;
+  using contract::ConfigDiffKind;
   contract::ConfigDiffSummary summary{};
   summary.name = std::move(address);
-  if (before != 0) summary.left_release = before;
-  if (after != 0) summary.right_release = after;
+  if (before_release != 0) summary.left_release = before_release;
+  if (after_release != 0) summary.right_release = after_release;
   if (summary.left_release.has_value() != summary.right_release.has_value()) {
-    summary.kind = summary.left_release ? DiffKind::left_only : DiffKind::right_only;
+    summary.kind = summary.left_release ? ConfigDiffKind::left_only : ConfigDiffKind::right_only;
   } else if (is_hidden) {
-    summary.kind = DiffKind::hidden;
+    summary.kind = ConfigDiffKind::hidden;
   }
   return summary;
 }
@@ -129,7 +129,7 @@ void summarize_key_changes(const RequestContext& ctx, const Release& before, con
   auto keys =
       compare_keys(before.format, reveal_content(ctx, before), after.format, reveal_content(ctx, after), is_secret);
   if (!keys) return;
-  out.kind = keys->empty() ? contract::DiffKind::text_changed : contract::DiffKind::keys_changed;
+  out.kind = keys->empty() ? contract::ConfigDiffKind::text_changed : contract::ConfigDiffKind::keys_changed;
   out.omitted_key_count = keys->size() - std::min(keys->size(), max_keys);
   for (KeyDiff& key : *keys | std::views::take(max_keys)) {
     const bool is_encrypted = encryption::has_encrypted_values(key.left.value_or("")) ||
@@ -148,7 +148,7 @@ void summarize_key_changes(const RequestContext& ctx, const Release& before, con
 Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& services, const RequestContext& ctx,
                                                                contract::RecentChangesQuery query) {
   using Response = Page<contract::RecentChange>;
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_list, query.environment,
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::revision_list, query.environment,
                              query.application));
   if (query.page.limit <= PageRequest::kMaxLimit) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   std::set<Revision> ended_gray_revisions;  // no instance can have these
@@ -162,14 +162,14 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& s
     }
     return response;
   };
-  CO_TRY(Response page, co_await query_state(services, ctx, WorkKind::query, read));
+  CO_TRY(Response page, co_await query_state(services, ctx, WorkKind::sql_query, read));
   std::vector<std::string> addresses;
   for (const contract::RecentChange& change : page.items) {
     for (const contract::ConfigDiffSummary& config : change.configs)
       addresses.push_back(config.name);
   }
   // The list is needed most when nodes are in trouble, so it neither waits long for them nor fails.
-  const RequestContext short_ctx = with_short_deadline(services, ctx);
+  const RequestContext short_ctx = with_short_fan_out_deadline(services, ctx);
   if (const auto counts = co_await count_instances(services, short_ctx, std::move(addresses))) {
     for (contract::RecentChange& change : page.items) {
       if (!ended_gray_revisions.contains(change.revision)) add_instance_counts(*counts, change);

@@ -16,8 +16,8 @@ namespace {
 
 Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceContext& services,
                                                                      const RequestContext& ctx, Revision revision) {
-  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-           return queries.list_revision_changes(revision);
+  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.list_changes_in_revision(revision);
          }));
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   co_return changes;
@@ -27,17 +27,17 @@ Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceCont
 
 Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services,
                                                                      const RequestContext& ctx, Revision revision) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_read));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::revision_read));
   CO_TRY(auto changes, co_await load_revision_changes(services, ctx, revision));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
   const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
   std::erase_if(changes, [&](const auto& change) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(change.release.address_text));
-    return !visible(address) || (anonymous && (change.release.secret || is_secret(services, address)));
+    return !visible(address) || (anonymous && (change.release.is_secret || is_secret(services, address)));
   });
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   for (state::ConfigChange& change : changes)
-    hide_checksums(services, ctx, change.release);
+    redact_secret_checksums(services, ctx, change.release);
   co_return changes;
 }
 
@@ -47,8 +47,8 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
   if (!changes && changes.error().code != Code::not_found) co_return fail(changes.error());
   contract::RevisionChanges response{.revision = request.revision, .changes = {}};
   CO_TRY(response.gray_contents,
-         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-           return queries.list_revision_gray_contents(request.revision);
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.list_gray_contents_in_revision(request.revision);
          }));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
   const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
@@ -59,13 +59,13 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
   if (!changes && response.gray_contents.empty()) co_return fail(changes.error());
   if (changes) {
     for (const state::ConfigChange& change : *changes)
-      response.changes.push_back({change.release, change.previous_release});
+      response.changes.push_back({change.release, change.previous_release_number});
   }
   co_return response;
 }
 
 Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx,
-                                               contract::RollBackRevisionRequest request) {
+                                               contract::RollbackRevisionRequest request) {
   if (request.revision == 0) co_return fail(errors::RevisionWithoutVisibleChange{.revision = request.revision});
   co_return co_await roll_back_configs(
       services, ctx,

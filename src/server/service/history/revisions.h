@@ -26,6 +26,6 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
 // Atomically restores each config that the commit changed, by publishing its previous release or deleting it. Fails
 // with conflict if one has changed since, unless the request is forced.
 Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx,
-                                               contract::RollBackRevisionRequest request);
+                                               contract::RollbackRevisionRequest request);
 
 }  // namespace cc::service

@@ -14,7 +14,7 @@ class Revisions : public testing::Test {
 
   Revision publish(const std::string& name, const std::string& content) {
     const auto change =
-        node.run(service::publish(node.services(), node.admin_context(), {.address = key(name), .content = content}));
+        node.run(service::publish_config(node.services(), node.admin_context(), {.address = key(name), .content = content}));
     EXPECT_TRUE(change);
     return change->revision;
   }

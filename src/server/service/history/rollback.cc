@@ -48,9 +48,9 @@ struct RollbackItem {
   std::vector<GrayRelease> abandoned_grays{};  // also if `restored` is the published release
 
   bool keeps_release() const { return restored && !current->deleted && restored->number == current->number; }
-  bool is_secret() const { return current->secret || (restored && restored->secret); }
+  bool is_secret() const { return current->is_secret || (restored && restored->is_secret); }
   bool is_hidden_from(const identity::Caller& caller) const {
-    return is_secret() && !can_reveal(caller, current->address);
+    return is_secret() && !can_reveal_secret(caller, current->address);
   }
   bool has_changes(const RequestContext& ctx) const { return !abandoned_grays.empty() || changes_release(ctx); }
   // Hidden contents are not compared: the result would confirm a guess.
@@ -145,7 +145,7 @@ Result<> plan_gray_releases(const identity::Caller& caller, const state::Queries
 Result<> add_rollback_item(const SizeLimits& limits, RollbackItem item, std::uint64_t& bytes, RollbackPlan& plan) {
   bytes += item.restored ? item.restored->content.size() : 0;
   if (bytes > limits.max_transfer_bytes) {
-    return fail(errors::RollbackTooLarge{.limit = format_size(limits.max_transfer_bytes)},
+    return fail(errors::RollbackTooLarge{.limit = format_byte_size(limits.max_transfer_bytes)},
                 boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_transfer_bytes}}));
   }
   plan.configs.push_back(std::move(item));
@@ -202,9 +202,9 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
   std::vector<state::ConfigChange> changes;
   std::vector<GrayRelease> running;
   bool is_complete = false;
-  CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
-    TRY(changes, queries.list_revision_changes(target.revision));
-    TRY(const std::uint64_t release_count, queries.count_revision_releases(target.revision, prefix));
+  CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
+    TRY(changes, queries.list_changes_in_revision(target.revision));
+    TRY(const std::uint64_t release_count, queries.count_releases_in_revision(target.revision, prefix));
     const ConfigAddressParts scope = split_config_address(prefix);
     std::erase_if(changes, [&](const state::ConfigChange& change) {
       const ConfigAddressParts parts = split_config_address(change.release.address_text);
@@ -237,13 +237,13 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
       plan.configs.push_back(
           {.current = current, .restored = current, .expected = current->revision, .abandoned_grays = {gray}});
   }
-  CO_TRYV(co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) -> Result<> {
+  CO_TRYV(co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<> {
     std::uint64_t bytes = 0;
     for (std::size_t i = 0; i < changes.size(); ++i) {
       const ReleaseInfo& after = changes[i].release;
       RollbackItem item{.current = latest[i]->unpack(), .restored = nullptr};
       // A restore has replaced the release with the previous number, which only the archive can have.
-      ReleaseNumber release_number = changes[i].previous_release;
+      ReleaseNumber release_number = changes[i].previous_release_number;
       if (after.author != "restore") {
         TRY(release_number, source.release_number_at(item.current->address, Revision{target.revision - 1}));
       }
@@ -284,7 +284,7 @@ Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const
       TRYV(plan_gray_releases(*ctx.caller, source.local_queries(), moment, item, plan));
       if (!is_published_as_of(*current, moment)) {
         TRY(const ReleaseNumber restored_number,
-            source.release_number_at(current->address, moment, HistorySource::GapPolicy::reject));
+            source.release_number_at(current->address, moment, HistorySource::HistoryGapPolicy::reject));
         TRY(item.restored, load_optional_release(source, current->address, restored_number));
       } else if (current->deleted) {
         continue;
@@ -305,7 +305,7 @@ void add_same_name_configs(const ServiceContext& services, const identity::Calle
   for (const view::PackedReleasePtr& entry : found) {
     const std::string_view other = split_config_address(entry->address()).name;
     const bool is_visible = has_config_permission(caller, Permission::read, entry->address()) &&
-                            !(entry->secret() && caller.kind == identity::Caller::Kind::anonymous);
+                            !(entry->is_secret() && caller.kind == identity::Caller::Kind::anonymous);
     if (is_visible && (other == name || (stem && config_name_stem(other) == stem)))
       addresses.emplace_back(entry->address());
   }
@@ -319,7 +319,7 @@ std::vector<std::string> inherited_scopes(const ServiceContext& services, const 
   const ConfigAddressParts scope = split_config_address(prefix);
   if (scope.application.empty()) return {};
   const std::string environment = std::string(scope.environment) + '/';
-  const std::string& shared = services.user_directory->policy().shared_application;
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
   std::vector<std::string> scopes;
   const bool has_own_cluster = !scope.cluster.empty() && scope.cluster != "default";
   const bool reads_shared = !shared.empty() && scope.application != shared;
@@ -337,19 +337,19 @@ std::vector<std::string> inherited_scopes(const ServiceContext& services, const 
 }
 
 // Whether a mapping with this target leads clients to one of the configs.
-bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<view::PackedReleasePtr>& configs) {
+bool maps_to_any(NameMappingKind kind, std::string_view target, const std::vector<view::PackedReleasePtr>& configs) {
   return std::ranges::any_of(configs, [&](const view::PackedReleasePtr& config) {
     const ConfigAddressParts parts = split_config_address(config->address());
     switch (kind) {
-      case MappingKind::nacos_namespace:
+      case NameMappingKind::nacos_namespace:
         return target == parts.environment;
-      case MappingKind::nacos_group:
+      case NameMappingKind::nacos_group:
         return target == parts.application;
-      case MappingKind::nacos_data_id:
+      case NameMappingKind::nacos_data_id:
         return target == parts.name;
-      case MappingKind::spring_label:
+      case NameMappingKind::spring_label:
         return target == parts.cluster || (is_default_git_branch(target) && parts.cluster == "default");
-      case MappingKind::consul_datacenter:
+      case NameMappingKind::consul_datacenter:
         break;
     }
     return true;
@@ -357,13 +357,13 @@ bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<vi
 }
 
 // Whether a mapping for a part of a group, if it is one, is about one of the configs.
-bool partial_mapping_matches(const NameMappings& current, const Mapping& mapping,
+bool partial_mapping_matches(const NameMappings& current, const NameMappingEntry& mapping,
                              const std::vector<view::PackedReleasePtr>& configs) {
   const auto part = parse_nacos_group_pattern(mapping.kind, mapping.name);
   return part && std::ranges::any_of(configs, [&](const view::PackedReleasePtr& config) {
            const ConfigAddressParts parts = split_config_address(config->address());
-           return matches_wildcards(part->pattern, parts.name) &&
-                  current.can_group_resolve_to(part->group, parts.application);
+           return matches_wildcards(part->data_id_pattern, parts.name) &&
+                  current.can_nacos_group_resolve_to(part->group, parts.application);
          });
 }
 
@@ -371,10 +371,10 @@ bool partial_mapping_matches(const NameMappings& current, const Mapping& mapping
 Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySource& source, const NameMappings& current,
                                const std::vector<view::PackedReleasePtr>& configs, const contract::PointInTime& moment,
                                RollbackPlan& plan) {
-  TRY(const auto changes, source.local_queries().list_mapping_changes());
+  TRY(const auto changes, source.local_queries().list_name_mapping_changes());
   const ConfigAddressParts scope = split_config_address(configs.front()->address());
-  std::set<std::pair<MappingKind, std::string>> seen;
-  for (const state::MappingChange& change : changes) {
+  std::set<std::pair<NameMappingKind, std::string>> seen;
+  for (const state::NameMappingChange& change : changes) {
     if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
     const auto& [kind, name, target] = change.previous_mapping;
     if (is_committed_as_of(change.revision, change.changed_at, moment) || !seen.emplace(kind, name).second) continue;
@@ -387,8 +387,8 @@ Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySour
       continue;
     }
     const bool is_visible =
-        caller.has_permission(Permission::read, kind == MappingKind::nacos_namespace ? target : scope.environment,
-                              kind == MappingKind::nacos_group ? target : scope.application);
+        caller.has_permission(Permission::read, kind == NameMappingKind::nacos_namespace ? target : scope.environment,
+                              kind == NameMappingKind::nacos_group ? target : scope.application);
     plan.warnings.push_back(errors::RollbackLeavesChangedMapping{
         .kind = to_string(kind), .name = name, .target = is_visible ? std::string_view(target) : kSecretMask});
   }
@@ -414,7 +414,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
       inherited[scope] = list_latest_releases(services, {.scope = scope});
   }
   const auto mappings = services.mappings;
-  const WorkKind work = target.scope.contains('/') ? WorkKind::query : WorkKind::scan;
+  const WorkKind work = target.scope.contains('/') ? WorkKind::sql_query : WorkKind::scan;
   CO_TRYV(co_await query_history(services, ctx, work, [&](const HistorySource& source) -> Result<> {
     if (!targets_single_config(target)) TRYV(check_tombstones_retained(source.local_queries(), target.scope, moment));
     const identity::Caller& caller = *ctx.caller;
@@ -461,7 +461,7 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
       (target.release_number != 0 && !targets_single_config(target)))
     co_return fail(errors::RollbackTargetInvalid{});
   if (target.scope.empty()) {
-    CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::config_rollback));
+    CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_rollback));
   } else {
     CO_TRYV(validate_scope_path(target.scope, services.limits));
     const std::string prefix = rollback_prefix(target);
@@ -496,12 +496,12 @@ Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx
   } else {
     TRYV(check_rollback_schemas(ctx, policy, release, deadline));
   }
-  const std::string& content = read_for_validation(ctx, release, policy);
+  const std::string& content = read_content_for_validation(ctx, release, policy);
   set_command_content(keyring, address, policy.is_secret, content,
                       {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
                       entry);
   // A config that has become secret stays secret.
-  if (release.secret) entry.set_secret(true);
+  if (release.is_secret) entry.set_secret(true);
   entry.set_rolled_back_from(release.number);
   return entry;
 }
@@ -567,9 +567,9 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
     if (!item.has_changes(ctx)) continue;
     const Release& current = *item.current;
     const ReleasePtr undone = find_undone_release(ctx, item);
-    const bool is_hidden = (item.is_secret() || undone->secret) && !can_reveal(*ctx.caller, current.address);
+    const bool is_hidden = (item.is_secret() || undone->is_secret) && !can_reveal_secret(*ctx.caller, current.address);
     contract::ConfigDiffSummary summary =
-        make_config_summary(current.address_text, current.deleted ? 0 : current.number,
+        make_config_diff_summary(current.address_text, current.deleted ? 0 : current.number,
                             item.restored ? item.restored->number : 0, is_hidden);
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
@@ -581,13 +581,13 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
       if (bytes <= limit) {
         remaining_bytes -= bytes;
         if (is_listed)
-          summarize_key_changes(ctx, *undone, *item.restored, item.is_secret() || undone->secret, kMaxPreviewKeys,
+          summarize_key_changes(ctx, *undone, *item.restored, item.is_secret() || undone->is_secret, kMaxPreviewKeys,
                                 summary);
         if (!item.keeps_release())
-          std::ranges::move(find_old_password_warnings(ctx, current, *item.restored),
-                            std::back_inserter(preview.reverted_passwords));
+          std::ranges::move(collect_restored_password_warnings(ctx, current, *item.restored),
+                            std::back_inserter(preview.reverted_password_warnings));
       } else if (!item.keeps_release()) {
-        preview.unreverted_changes.push_back(errors::RollbackPasswordsNotCompared{.key = current.address_text});
+        preview.unreverted_change_warnings.push_back(errors::RollbackPasswordsNotCompared{.key = current.address_text});
       }
     }
     if (is_listed) preview.configs.push_back(std::move(summary));
@@ -667,14 +667,14 @@ void warn_scheduled_requests(const ServiceContext& services, const RequestContex
   const auto keeps_base = [&](const ProposedConfig& config) {
     const std::string address = config.address.to_string();
     const auto latest = find_latest_release(services, address);
-    const Revision base = latest.empty() || latest.front()->deleted() ? 0 : latest.front()->revision();
+    const Revision base = latest.empty() || latest.front()->is_deleted() ? 0 : latest.front()->revision();
     return base == config.base_revision && !released.contains(address);
   };
   for (const ChangeRequest& request : scheduled) {
     if (stopped.contains({request.number, request.revision})) {
-      preview.unreverted_changes.push_back(errors::RollbackLeavesRequest{.number = request.number});
+      preview.unreverted_change_warnings.push_back(errors::RollbackLeavesRequest{.number = request.number});
     } else if (std::ranges::any_of(request.configs, is_affected) && std::ranges::all_of(request.configs, keeps_base)) {
-      preview.unreverted_changes.push_back(errors::RollbackLeavesSchedule{
+      preview.unreverted_change_warnings.push_back(errors::RollbackLeavesSchedule{
           .number = request.number, .time = format_timestamp(request.publish_at.value_or(Timestamp{}))});
     }
   }
@@ -693,16 +693,16 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
                                                          RollbackTarget target) {
   RequestContext dry = ctx;
   dry.dry_run = true;
-  CO_TRYV(authorize_anywhere(services, dry, Permission::read, AuditAction::config_rollback));
+  CO_TRYV(authorize_in_any_scope(services, dry, Permission::read, AuditAction::config_rollback));
   // A node that is behind would find nothing to roll back.
-  CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.strong = true}));
+  CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   CO_TRY(RollbackPlan plan, co_await plan_rollback(services, dry, target, std::nullopt));
   std::vector<ChangeRequest> scheduled;
-  CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
+  CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
     TRY(scheduled, scheduled_requests(queries, make_visibility_filter(ctx, Permission::read_draft)));
     return warn_deleted_applications(queries, plan);
   }));
-  contract::RollbackPreview preview{.revision = plan.revision, .unreverted_changes = std::move(plan.warnings)};
+  contract::RollbackPreview preview{.revision = plan.revision, .unreverted_change_warnings = std::move(plan.warnings)};
   CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
     TRYV(summarize_plan(ctx, plan, deadline, preview));
     preview.gray_releases_to_abandon = list_ended_grays(*ctx.caller, plan);
@@ -710,8 +710,8 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
   }));
   // Without a config, a note would mean that instances do not read what they read then.
   if (preview.config_count != 0) warn_scheduled_requests(services, ctx, target, plan, scheduled, preview);
-  limit_notes(preview.unreverted_changes);
-  limit_notes(preview.reverted_passwords);
+  limit_notes(preview.unreverted_change_warnings);
+  limit_notes(preview.reverted_password_warnings);
   for (contract::ConfigDiffSummary& config : preview.configs) {
     if (config.right_release) config.gray_releases = gray_release_names(services, config.name);
     for (const auto& ended : std::ranges::equal_range(preview.gray_releases_to_abandon, config.name, {},
@@ -728,7 +728,7 @@ Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const Re
                                               contract::RollbackRequest request) {
   const std::string prefix = rollback_prefix(request.target);
   const ConfigAddressParts scope = split_config_address(prefix);
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
                              scope.application));
   CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
   Result<log::Outcome> outcome;
@@ -742,9 +742,9 @@ Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const Re
 }
 
 Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
-                                                        contract::RollbackProposal request) {
+                                                        contract::ProposeRollbackRequest request) {
   constexpr auto kAction = AuditAction::change_request_open;
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::edit_draft, kAction));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::edit_draft, kAction));
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, request.preview_revision));
   ChangeRequestUpdate change{.title = std::move(request.title), .description = std::move(request.description)};
   if (!request.reviewers.empty()) change.reviewers = std::move(request.reviewers);
@@ -771,7 +771,7 @@ Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services
     if (item.is_secret()) CO_TRYV(authorize(services, ctx, Permission::reveal, kAction, config.address));
     config.content = reveal_content(ctx, *restored);
     config.format = restored->format;
-    if (restored->secret) config.secret = true;
+    if (restored->is_secret) config.secret = true;
   }
   co_return co_await put_change_request(services, ctx, std::move(change));
 }

@@ -19,6 +19,6 @@ Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const Re
                                               contract::RollbackRequest request);
 // Opens a change request with the rollback instead of publishing it.
 Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
-                                                        contract::RollbackProposal request);
+                                                        contract::ProposeRollbackRequest request);
 
 }  // namespace cc::service

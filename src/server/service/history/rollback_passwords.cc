@@ -31,16 +31,16 @@ namespace {
 constexpr std::size_t kMaxListedPasswords = 20, kMaxKeptPasswords = 200, kMaxPasswordKey = 200;
 
 struct PasswordSide {
-  Format format;
+  ConfigFormat format;
   std::string_view content;
 };
 
 // A value of one of the two contents.
 struct LocatedValue {
-  std::string name, value;  // `name`: for is_exposed_secret()
+  std::string name, value;  // `name`: for should_report_as_secret()
   std::size_t document = 0;
   std::string key{};                // if the format has flat keys
-  std::optional<TextValue> text{};  // otherwise
+  std::optional<TextAssignment> text{};  // otherwise
 };
 
 // A value of the earlier content whose password is not the current one.
@@ -53,13 +53,13 @@ struct OldPassword {
   };
   Kind kind;
   LocatedValue old;
-  // For the first two kinds, the value with the current password. In plain text, it replaces TextValue::raw_value.
+  // For the first two kinds, the value with the current password. In plain text, it replaces TextAssignment::raw_value.
   std::string replacement{};
 };
 using OldPasswords = std::vector<OldPassword>;
 
 bool has_password(std::string_view name, std::string_view value) {
-  return is_encrypted_value(value) || is_exposed_secret(name, value);
+  return is_encrypted_value(value) || should_report_as_secret(name, value);
 }
 
 // The passwords in an address or a connection string: "postgres://shop:x@db", "Server=db;Password=x".
@@ -72,7 +72,7 @@ std::vector<std::string_view> find_embedded_passwords(std::string_view value) {
     if (slashes != std::string_view::npos && at != std::string_view::npos) {
       if (const std::size_t colon = part.find(':', slashes + 1); colon < at)
         found.push_back(part.substr(colon + 1, at - colon - 1));
-    } else if (equals != std::string_view::npos && is_exposed_secret(part.substr(0, equals), "secret")) {
+    } else if (equals != std::string_view::npos && should_report_as_secret(part.substr(0, equals), "secret")) {
       found.push_back(part.substr(equals + 1));
     }
   }
@@ -107,7 +107,7 @@ std::vector<LocatedValue> locate_values(const FlatDocuments& documents) {
   for (std::size_t i = 0; i < documents.size(); ++i) {
     const ValuesByKey by_key = index_by_key(documents[i].keys);
     for (const FlatKeyValue& entry : documents[i].keys)
-      values.push_back({.name = resolve_classification_key(by_key, entry.key),
+      values.push_back({.name = effective_key_name(by_key, entry.key),
                         .value = entry.value,
                         .document = i,
                         .key = entry.key});
@@ -119,9 +119,9 @@ std::vector<LocatedValue> locate_values(PasswordSide side) {
   if (can_flatten(side.format))
     return locate_values(flatten_config(side.format, side.content).value_or(FlatDocuments()));
   std::vector<LocatedValue> values;
-  for (const TextValue& entry : extract_text_values(side.format, side.content)) {
-    if (entry.name != kUnnamedLineKey || has_password("", entry.value))
-      values.push_back({.name = entry.scope + entry.name, .value = std::string(entry.value), .text = entry});
+  for (const TextAssignment& entry : extract_text_assignments(side.format, side.content)) {
+    if (entry.name != kValueOnlyLineKey || has_password("", entry.value))
+      values.push_back({.name = entry.parent_path + entry.name, .value = std::string(entry.value), .text = entry});
   }
   return values;
 }
@@ -206,20 +206,20 @@ class PasswordSearch {
     if (!current_.contains(old.value) && has_password(old.name, old.value)) found.push_back({.kind = kind, .old = old});
   }
 
-  void add_pair(std::string_view current, const LocatedValue& old, const std::optional<TextValue>& text = {}) {
+  void add_pair(std::string_view current, const LocatedValue& old, const std::optional<TextAssignment>& text = {}) {
     if (current == old.value) return;
     std::string replacement(current);
     const bool is_file =
         trim(current).contains('\n') && trim(old.value).contains('\n') && !current.contains("-----BEGIN ");
     if (is_file && !is_embedded_) {
-      const OldPasswords inside = PasswordSearch({Format::text, current}, {Format::text, old.value}, true).found;
+      const OldPasswords inside = PasswordSearch({ConfigFormat::text, current}, {ConfigFormat::text, old.value}, true).found;
       if (has_kind(inside, Kind::ambiguous)) return add_single(Kind::ambiguous, old);
       if (!inside.empty()) replacement = substitute_passwords(old.value, inside);
       if (!inside.empty() && replacement == old.value) return add_single(Kind::added, old);
-      if (inside.empty() && !is_exposed_secret(old.name, "secret")) return;
+      if (inside.empty() && !should_report_as_secret(old.name, "secret")) return;
     } else if (!has_password(old.name, current) && !has_password(old.name, old.value)) {
       return;
-    } else if (!is_exposed_secret(old.name, "secret")) {
+    } else if (!should_report_as_secret(old.name, "secret")) {
       // The host of an address goes back, and only its password stays.
       const auto current_passwords = find_embedded_passwords(current),
                  old_passwords = find_embedded_passwords(old.value);
@@ -247,9 +247,9 @@ class PasswordSearch {
 
 std::string password_label(const LocatedValue& value, std::string_view content) {
   // What looks like a name can be a part of the password.
-  if (value.text && (value.text->name == kUnnamedLineKey || is_plaintext_secret("", value.text->name)))
+  if (value.text && (value.text->name == kValueOnlyLineKey || is_plaintext_secret("", value.text->name)))
     return fmt::format("line {}", std::count(content.begin(), value.text->raw_value.begin(), '\n') + 1);
-  return escape_unprintable(value.name, kMaxPasswordKey) + format_document_suffix(value.document);
+  return escape_unprintable(value.name, kMaxPasswordKey) + format_document_number_suffix(value.document);
 }
 
 bool is_changed_credential_file(const std::string& name, std::string_view latest, std::string_view target) {
@@ -258,7 +258,7 @@ bool is_changed_credential_file(const std::string& name, std::string_view latest
 
 }  // namespace
 
-std::vector<Error> find_old_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target) {
+std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target) {
   const std::string &current = reveal_content(ctx, latest), &earlier = reveal_content(ctx, target);
   std::map<OldPassword::Kind, std::vector<std::string>> names;
   if (is_changed_credential_file(latest.address.name, current, earlier)) {

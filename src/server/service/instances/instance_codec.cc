@@ -26,11 +26,11 @@ class InstanceRecordDecoder {
                                                                     .is_secret = item.is_secret()}));
     }
     for (const peer::InstancesResponse::Traits& item : in.traits()) {
-      const RequestedNames names{.tenant = item.tenant(),
-                                 .group = item.group(),
-                                 .data_id = item.data_id(),
-                                 .label = item.label(),
-                                 .applications = item.applications(),
+      const RequestedScopeNames names{.nacos_tenant = item.tenant(),
+                                 .nacos_group = item.group(),
+                                 .nacos_data_id = item.data_id(),
+                                 .spring_label = item.label(),
+                                 .spring_applications = item.applications(),
                                  .datacenter = item.datacenter()};
       traits_.push_back(
           std::make_shared<const ClientTraits>(ClientTraits{.protocol = item.protocol(),
@@ -38,7 +38,7 @@ class InstanceRecordDecoder {
                                                             .application = item.application(),
                                                             .access_key_application = item.access_key_application(),
                                                             .is_anonymous = item.is_anonymous(),
-                                                            .reads_directories = item.reads_directories(),
+                                                            .reads_consul_directories = item.reads_directories(),
                                                             .poll_ip = item.poll_ip(),
                                                             .requested_names = names}));
     }
@@ -71,12 +71,12 @@ class InstanceRecordDecoder {
     out.last_seen_at = time(in.last_seen_at());
     out.last_alive_at = time(in.last_alive_at());
     out.watching_since = time(in.watching_since());
-    for (int i = 0; i + 2 < in.active_periods_size() && out.active_periods.size() < InstanceRecord::kMaxPeriods; i += 3)
+    for (int i = 0; i + 2 < in.active_periods_size() && out.active_periods.size() < InstanceRecord::kMaxActivePeriods; i += 3)
       out.active_periods.push_back({.start = time(in.active_periods(i)),
                                     .end = time(in.active_periods(i + 1)),
                                     .aborted = in.active_periods(i + 2) != 0});
-    for (int i = 0; i < in.cold_reads_size() && out.cold_read_times.size() < InstanceRecord::kMaxColdReads; ++i)
-      out.cold_read_times.push_back(time(in.cold_reads(i)));
+    for (int i = 0; i < in.cold_reads_size() && out.initial_read_times.size() < InstanceRecord::kMaxInitialReads; ++i)
+      out.initial_read_times.push_back(time(in.cold_reads(i)));
     out.open_wait_count = in.open_waits();
     out.detail_level = static_cast<InstanceRecord::DetailLevel>(in.detail());
     out.has_explicit_name = in.has_name();
@@ -91,7 +91,7 @@ class InstanceRecordDecoder {
     const auto last = static_cast<ReportedApplyState>(in.last_state());
     if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::refused)
       return false;
-    out.reports = std::make_shared<const InstanceReports>(InstanceReports{.last_state = last,
+    out.reports = std::make_shared<const ApplyReportSummary>(ApplyReportSummary{.last_state = last,
                                                                           .reported_at = time(in.reported_at()),
                                                                           .has_revision = in.has_revision(),
                                                                           .reported_content = content(in.content()),
@@ -104,7 +104,7 @@ class InstanceRecordDecoder {
   DeliveredContentPtr content(std::uint32_t number) const {
     return number == 0 || number > contents_.size() ? nullptr : contents_[number - 1];
   }
-  Timestamp time(std::uint64_t age) const { return decode_age(age, now_); }
+  Timestamp time(std::uint64_t age) const { return decode_relative_timestamp(age, now_); }
 
   const Timestamp now_;
   std::string owner_;  // of the previous record
@@ -114,14 +114,14 @@ class InstanceRecordDecoder {
 
 }  // namespace
 
-std::uint64_t encode_age(Timestamp time, Timestamp now) {
+std::uint64_t encode_relative_timestamp(Timestamp time, Timestamp now) {
   return time == Timestamp{} ? 0
                              : static_cast<std::uint64_t>(std::max<std::int64_t>((now + kAgeOffset - time).count(), 1));
 }
 
-Timestamp decode_age(std::uint64_t age, Timestamp now) {
+Timestamp decode_relative_timestamp(std::uint64_t encoded_age_ms, Timestamp now) {
   constexpr std::uint64_t kMaxAge = std::uint64_t{1} << 48;  // avoids an overflow
-  return age == 0 ? Timestamp{} : now + kAgeOffset - std::chrono::milliseconds(std::min(age, kMaxAge));
+  return encoded_age_ms == 0 ? Timestamp{} : now + kAgeOffset - std::chrono::milliseconds(std::min(encoded_age_ms, kMaxAge));
 }
 
 std::uint32_t InstanceRecordEncoder::intern(const DeliveredContentPtr& content) {
@@ -147,22 +147,22 @@ std::uint32_t InstanceRecordEncoder::intern(const std::shared_ptr<const ClientTr
   out.set_application(traits->application);
   out.set_access_key_application(traits->access_key_application);
   out.set_is_anonymous(traits->is_anonymous);
-  out.set_reads_directories(traits->reads_directories);
+  out.set_reads_directories(traits->reads_consul_directories);
   out.set_poll_ip(traits->poll_ip);
-  out.set_tenant(traits->requested_names.tenant);
-  out.set_group(traits->requested_names.group);
-  out.set_data_id(traits->requested_names.data_id);
-  out.set_label(traits->requested_names.label);
-  out.set_applications(traits->requested_names.applications);
+  out.set_tenant(traits->requested_names.nacos_tenant);
+  out.set_group(traits->requested_names.nacos_group);
+  out.set_data_id(traits->requested_names.nacos_data_id);
+  out.set_label(traits->requested_names.spring_label);
+  out.set_applications(traits->requested_names.spring_applications);
   out.set_datacenter(traits->requested_names.datacenter);
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.traits_size());
 }
 
 void InstanceRecordEncoder::add(const InstanceRecord& record) {
-  const auto age = [&](Timestamp time) { return encode_age(time, now_); };
+  const auto age = [&](Timestamp time) { return encode_relative_timestamp(time, now_); };
   WireRecord& out = *out_.add_records();
-  const std::string_view owner = record.owner();
+  const std::string_view owner = record.credential_id();
   const std::string_view start =
       std::string_view(record.record_key).substr(0, record.record_key.size() - owner.size() - 1);
   const auto shared_prefix =
@@ -190,12 +190,12 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
   out.set_last_seen_at(age(record.last_seen_at));
   out.set_last_alive_at(age(record.last_alive_at));
   out.set_watching_since(age(record.watching_since));
-  for (const InstanceRecord::Period& period : record.active_periods) {
+  for (const InstanceRecord::ActivePeriod& period : record.active_periods) {
     out.add_active_periods(age(period.start));
     out.add_active_periods(age(period.end));
     out.add_active_periods(period.aborted ? 1 : 0);
   }
-  for (const Timestamp read : record.cold_read_times)
+  for (const Timestamp read : record.initial_read_times)
     out.add_cold_reads(age(read));
   out.set_open_waits(record.open_wait_count);
   out.set_detail(static_cast<std::uint32_t>(record.detail_level));

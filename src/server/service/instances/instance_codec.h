@@ -19,8 +19,8 @@ class InstancesResponse;
 namespace cc::service {
 
 // Timestamps are sent as ages in milliseconds, plus a fixed offset, because clocks differ. 0 means unset.
-std::uint64_t encode_age(Timestamp time, Timestamp now);
-Timestamp decode_age(std::uint64_t age, Timestamp now);
+std::uint64_t encode_relative_timestamp(Timestamp time, Timestamp now);
+Timestamp decode_relative_timestamp(std::uint64_t encoded_age_ms, Timestamp now);
 
 class InstanceRecordEncoder {
  public:

@@ -41,7 +41,7 @@ class InstanceScanner {
     fetch(query, [&](const std::vector<Group>& groups) {
       const std::map<std::string, Group> linked = fetch_linked(groups);
       const InstanceMergeContext scope{
-          .now = clock_.wall_time(), .is_incomplete = coverage().is_incomplete(), .last_node_started_at = last_start_};
+          .now = clock_.wall_time(), .is_coverage_incomplete = coverage().is_incomplete(), .last_node_started_at = last_start_};
       for (const Group& group : groups) {
         const auto link = linked.empty() ? linked.end() : linked.find(linked_record_key(group));
         auto instance = merge_instance_records(
@@ -53,7 +53,7 @@ class InstanceScanner {
       return true;
     });
   }
-  InstanceCoverage coverage() const {
+  InstanceQueryCoverage coverage() const {
     return {.missing_nodes = fan_out_.missing_nodes(), .is_warming_up = is_warming_up_};
   }
   // Whether a node has sent a part of its records, and not the rest.
@@ -114,7 +114,7 @@ class InstanceScanner {
     cursor.after = parsed->next_cursor();
     cursor.is_done = cursor.after.empty();
     is_warming_up_ = is_warming_up_ || parsed->is_warming_up();
-    last_start_ = std::max(last_start_, decode_age(parsed->started_at(), created_at));
+    last_start_ = std::max(last_start_, decode_relative_timestamp(parsed->started_at(), created_at));
     return true;
   }
 
@@ -151,7 +151,7 @@ class InstanceScanner {
                            return !cursor.is_done && cursor.records.size() < kMaxBufferedRecords;
                          });
       for (const FanOut::Response& response : responses) {
-        if (!receive(response, cursors.at(response.node))) fan_out_.mark_missing(response.node);
+        if (!receive(response, cursors.at(response.node))) fan_out_.mark_node_missing(response.node);
       }
       for (const NodeId& node : fan_out_.missing_nodes()) {
         if (const auto it = cursors.find(node); it != cursors.end()) it->second.is_done = true;
@@ -168,7 +168,7 @@ class InstanceScanner {
       ++positions[linked_record_key(group)];
     // The waits from the address of a proxy with several instances behind it can be those of any of them.
     std::erase_if(positions, [](const auto& entry) {
-      return entry.first.empty() || (entry.second > 1 && !entry.first.starts_with(kAnyDirectory));
+      return entry.first.empty() || (entry.second > 1 && !entry.first.starts_with(kConsulDirectoryWildcard));
     });
     std::map<std::string, Group> linked;
     for (auto next = positions.begin(); next != positions.end();) {
@@ -213,8 +213,8 @@ bool can_see_reason(const ServiceContext& services, const RequestContext& ctx, c
   const ConfigAddress config = ConfigAddress::from_parts(split_config_address(address));
   if ((refused.content_id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config))
     return false;
-  if (refused.is_secret || is_secret(services, config)) return try_reveal_secret(ctx, address, refused.release_number);
-  return refused.content_id != 0 || can_reveal(caller, config);
+  if (refused.is_secret || is_secret(services, config)) return authorize_secret_reveal(ctx, address, refused.release_number);
+  return refused.content_id != 0 || can_reveal_secret(caller, config);
 }
 
 void prepare_for_caller(const ServiceContext& services, const RequestContext& ctx, MergedInstance& instance) {
@@ -228,11 +228,11 @@ void prepare_for_caller(const ServiceContext& services, const RequestContext& ct
 }
 
 struct RawInstanceCounts {
-  // Keyed by address, release number, gray release and Instance::content_id.
+  // Keyed by address, release number, gray release and ClientInstance::content_id.
   std::map<std::tuple<std::string, ReleaseNumber, std::string, Revision>, InstanceStateCounts, std::less<>>
       by_content{};
   std::map<std::string, InstanceStateCounts> by_application{};
-  InstanceCoverage coverage{};
+  InstanceQueryCoverage coverage{};
 };
 
 CountInstancesResult aggregate_counts(const ServiceContext& services, RawInstanceCounts raw) {
@@ -250,20 +250,20 @@ CountInstancesResult aggregate_counts(const ServiceContext& services, RawInstanc
   return out;
 }
 
-FanOut make_job_fan_out(const FanOutSources& sources) {
-  FanOut fan_out(sources, Deadline(sources.clock, sources.clock.now() + kJobFanOutTimeout));
-  fan_out.skip_unreachable();
+FanOut make_job_fan_out(const FanOutDependencies& dependencies) {
+  FanOut fan_out(dependencies, Deadline(dependencies.clock, dependencies.clock.now() + kJobFanOutTimeout));
+  fan_out.skip_unreachable_nodes();
   return fan_out;
 }
 
 }  // namespace
 
-Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceRange range,
+Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceQueryRange range,
                                           std::size_t limit) {
   constexpr std::size_t kMinBatchSize = 100;  // some records are not listed
   const auto query_nodes = [&](const Deadline& deadline) -> Result<InstancePage> {
     InstancePage found;
-    if (range.address.starts_with(kAnyDirectory) || range.address.contains('\n')) return found;
+    if (range.address.starts_with(kConsulDirectoryWildcard) || range.address.contains('\n')) return found;
     FanOut fan_out(services, deadline);
     InstanceScanner instances(fan_out, services.clock);
     instances.run({.prefixes = {range.is_prefix ? range.address : range.address + '\n'},
@@ -279,7 +279,7 @@ Task<Result<InstancePage>> list_instances(ServiceContext& services, const Reques
                     found.items.push_back(std::move(instance));
                     return true;
                   });
-    static_cast<InstanceCoverage&>(found) = instances.coverage();
+    static_cast<InstanceQueryCoverage&>(found) = instances.coverage();
     return found;
   };
   CO_TRY(InstancePage listing, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
@@ -293,7 +293,7 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
   std::set<std::string> prefixes;
   for (const std::string& address : addresses) {
     const ConfigAddressParts parts = split_config_address(address);
-    if (!address.starts_with(kAnyDirectory) && !address.contains('\n') &&
+    if (!address.starts_with(kConsulDirectoryWildcard) && !address.contains('\n') &&
         ctx.caller->has_permission(Permission::read, parts.environment, parts.application))
       prefixes.insert(address + '\n');
   }
@@ -338,7 +338,7 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
                     });
       return !instances.coverage().is_incomplete();
     };
-    const RequestContext short_ctx = with_short_deadline(services, ctx);
+    const RequestContext short_ctx = with_short_fan_out_deadline(services, ctx);
     const Result<bool> is_complete = co_await run_on_worker(services, short_ctx, WorkKind::fan_out, query_nodes);
     if (!is_complete.value_or(false)) break;
     found.merge(part);
@@ -346,18 +346,18 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
   co_return found;
 }
 
-RequestContext with_short_deadline(const ServiceContext& services, RequestContext ctx) {
-  if (!services.cluster->is_single_node())
+RequestContext with_short_fan_out_deadline(const ServiceContext& services, RequestContext ctx) {
+  if (!services.raft_cluster->is_single_node())
     ctx.deadline = std::min(ctx.deadline, services.clock.now() + milliseconds(500));
   return ctx;
 }
 
-FleetSnapshot query_fleet(const FanOutSources& sources, const std::string& address) {
-  FleetSnapshot fleet;
-  FanOut fan_out = make_job_fan_out(sources);
-  InstanceScanner instances(fan_out, sources.clock);
+ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& dependencies, const std::string& address) {
+  ConfigInstancesSnapshot fleet;
+  FanOut fan_out = make_job_fan_out(dependencies);
+  InstanceScanner instances(fan_out, dependencies.clock);
   instances.run({.prefixes = {address + '\n'}}, [&](MergedInstance& instance) {
-    fleet.instances.push_back(std::move(static_cast<Instance&>(instance)));
+    fleet.instances.push_back(std::move(static_cast<ClientInstance&>(instance)));
     return true;
   });
   fleet.has_missing_nodes = !fan_out.missing_nodes().empty();
@@ -366,10 +366,10 @@ FleetSnapshot query_fleet(const FanOutSources& sources, const std::string& addre
   return fleet;
 }
 
-std::vector<std::string> query_changed_configs(const FanOutSources& sources) {
+std::vector<std::string> query_recently_changed_configs(const FanOutDependencies& dependencies) {
   peer::Query request;
   std::set<std::string> addresses;
-  FanOut fan_out = make_job_fan_out(sources);
+  FanOut fan_out = make_job_fan_out(dependencies);
   for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t max_bytes) {
          request.mutable_changed_configs()->set_max_bytes(static_cast<std::uint32_t>(max_bytes));
          return request;
@@ -380,19 +380,19 @@ std::vector<std::string> query_changed_configs(const FanOutSources& sources) {
   return {addresses.begin(), addresses.end()};
 }
 
-std::string handle_instances_request(const FanOutSources& sources, const peer::InstancesQuery& request,
+std::string handle_instances_request(const FanOutDependencies& dependencies, const peer::InstancesQuery& request,
                                      const std::vector<std::string>& peer_environments) {
-  if (sources.instances == nullptr) return {};
+  if (dependencies.instances == nullptr) return {};
   const std::size_t max_bytes = std::min<std::size_t>(request.max_bytes(), consensus::PeerQuery::kMaxBytes);
   ScopeSet scopes;
   for (const peer::InstancesQuery::Scope& scope : request.scopes())
     scopes.emplace(scope.environment(), scope.application());
 
-  const Timestamp now = sources.clock.wall_time();
+  const Timestamp now = dependencies.clock.wall_time();
   peer::InstancesResponse out;
   out.set_now_ms(now.time_since_epoch().count());
-  out.set_started_at(encode_age(sources.instances->started_at(), now));
-  out.set_is_warming_up(sources.instances->is_warming_up(now));
+  out.set_started_at(encode_relative_timestamp(dependencies.instances->started_at(), now));
+  out.set_is_warming_up(dependencies.instances->is_warming_up(now));
   InstanceRecordEncoder encoder(out, now, request.is_brief());
   // The querying node checks can_see_reason() for its caller, but an observer is not trusted with that.
   const auto withholds_reason = [&](const InstanceRecord& record) {
@@ -401,7 +401,7 @@ std::string handle_instances_request(const FanOutSources& sources, const peer::I
     if (refused && refused->content_id != 0 && !refused->is_secret) return false;
     return std::ranges::none_of(peer_environments, [&](std::string_view environment) {
       return environment == encryption::kAllEnvironments ||
-             environment == split_config_address(record.address()).environment;
+             environment == split_config_address(record.config_address()).environment;
     });
   };
   const auto add = [&](const InstanceRecord& record) {
@@ -411,18 +411,18 @@ std::string handle_instances_request(const FanOutSources& sources, const peer::I
            encoder.encoded_bytes() + 2 * kCursorReserveBytes < max_bytes;  // also room for a further record
   };
   for (const std::string& start : request.prefixes()) {
-    out.set_next_cursor(sources.instances->visit_records(start, request.after(), scopes, now, add));
+    out.set_next_cursor(dependencies.instances->visit_records(start, request.after(), scopes, now, add));
     if (!out.next_cursor().empty()) break;
   }
   return out.SerializeAsString();
 }
 
-std::string handle_changed_configs_request(const FanOutSources& sources, const peer::ChangedConfigsQuery& request) {
+std::string handle_changed_configs_request(const FanOutDependencies& dependencies, const peer::ChangedConfigsQuery& request) {
   constexpr std::size_t kFieldHeaderBytes = 4;  // the tag and the length of a field, at most
-  if (sources.instances == nullptr) return {};
+  if (dependencies.instances == nullptr) return {};
   peer::ChangedConfigsResponse out;
   std::size_t bytes = 0;
-  for (std::string& address : sources.instances->recently_changed_configs(sources.clock.wall_time())) {
+  for (std::string& address : dependencies.instances->recently_changed_configs(dependencies.clock.wall_time())) {
     bytes += kFieldHeaderBytes + address.size();
     if (bytes > request.max_bytes()) break;
     out.add_addresses(std::move(address));

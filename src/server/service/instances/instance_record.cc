@@ -41,7 +41,7 @@ const InstanceRecord& most_detailed_record(RecordSpan records) {
 }
 
 bool is_directory_reader(RecordSpan records) {
-  return std::ranges::any_of(records, [](const InstanceRecord& record) { return record.traits->reads_directories; });
+  return std::ranges::any_of(records, [](const InstanceRecord& record) { return record.traits->reads_consul_directories; });
 }
 
 // --- the content ---
@@ -68,8 +68,8 @@ LastContent last_content(RecordSpan records, const InstanceMergeContext& context
   if (notified != nullptr &&
       (read == nullptr || (notified->notified_content->revision > read->current_content->revision &&
                            read->confirmed_at < notified->notified_at &&
-                           (context.is_incomplete || read->confirmed_at < context.last_node_started_at ||
-                            notified->notified_at < context.now - kRenotifyWindow)))) {
+                           (context.is_coverage_incomplete || read->confirmed_at < context.last_node_started_at ||
+                            notified->notified_at < context.now - kApolloRenotifyWindow)))) {
     LastContent assumed{.content = notified->notified_content, .received_at = notified->notified_at};
     for (const InstanceRecord& record : records) {
       if (record.notified_content && is_same_delivery(*record.notified_content, *assumed.content))
@@ -88,7 +88,7 @@ LastContent last_content(RecordSpan records, const InstanceMergeContext& context
 
 // --- reports ---
 
-bool reports_on_delivery(const InstanceReports& reports, const LastContent& delivery) {
+bool reports_on_delivery(const ApplyReportSummary& reports, const LastContent& delivery) {
   if (!delivery.content) return false;
   if (!reports.has_revision) return reports.reported_at >= delivery.received_at;
   return reports.reported_content->revision == delivery.content->revision ||
@@ -119,7 +119,7 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
         return std::pair(reports_on_delivery(*record.reports, delivery), record.reports->reported_at);
       });
   if (reporter == nullptr) return;
-  const InstanceReports& last = *reporter->reports;
+  const ApplyReportSummary& last = *reporter->reports;
   // Some instances can only tell that a content is invalid. No step may wait for their report.
   const bool only_refuses = std::ranges::all_of(records, [](const InstanceRecord& record) {
     return !record.reports ||
@@ -141,7 +141,7 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
       records, [](const InstanceRecord& record) { return record.reports && record.reports->refused_content; },
       [](const InstanceRecord& record) { return record.reports->refused_at; });
   if (refuser == nullptr) return;
-  const InstanceReports& past = *refuser->reports;
+  const ApplyReportSummary& past = *refuser->reports;
   const bool was_withdrawn = out.reported_state == ReportedApplyState::applied &&
                              past.refused_content->content_id == delivery.content->content_id;
   if (!was_withdrawn)
@@ -151,7 +151,7 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
 // --- waits ---
 
 struct WaitHistory {
-  std::vector<InstanceRecord::Period> active_periods{};
+  std::vector<InstanceRecord::ActivePeriod> active_periods{};
   Timestamp watching_since{}, last_alive_at{};
   std::uint32_t open_waits = 0;
   bool backs_off_after_abort = false;
@@ -170,9 +170,9 @@ struct WaitHistory {
     }
   }
   // Among the periods that began before `time`, the one that ends last; null if there is none.
-  const InstanceRecord::Period* last_before(Timestamp time) const {
-    const InstanceRecord::Period* last = nullptr;
-    for (const InstanceRecord::Period& period : active_periods) {
+  const InstanceRecord::ActivePeriod* last_before(Timestamp time) const {
+    const InstanceRecord::ActivePeriod* last = nullptr;
+    for (const InstanceRecord::ActivePeriod& period : active_periods) {
       if (period.start < time &&
           (last == nullptr || std::pair(period.end, period.aborted) > std::pair(last->end, last->aborted)))
         last = &period;
@@ -187,12 +187,12 @@ std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& wa
   constexpr std::size_t kCrashLoopReads = 3, kMaxRestarts = 4;
   std::vector<Timestamp> reads, restarts, since_last_wait;
   for (const InstanceRecord& record : records)
-    reads.insert(reads.end(), record.cold_read_times.begin(), record.cold_read_times.end());
+    reads.insert(reads.end(), record.initial_read_times.begin(), record.initial_read_times.end());
   std::ranges::sort(reads);
-  const InstanceRecord::Period* const last_wait = waits.last_before(Timestamp::max());
-  const InstanceRecord::Period* counted = nullptr;
+  const InstanceRecord::ActivePeriod* const last_wait = waits.last_before(Timestamp::max());
+  const InstanceRecord::ActivePeriod* counted = nullptr;
   for (const Timestamp read : reads) {
-    const InstanceRecord::Period* const before = waits.last_before(read);
+    const InstanceRecord::ActivePeriod* const before = waits.last_before(read);
     if (before == nullptr || !before->aborted || before->end > read) continue;
     if (std::exchange(counted, before) != before) restarts.push_back(read);
     if (before == last_wait && (since_last_wait.empty() || read - since_last_wait.back() >= kReadResolution))
@@ -204,14 +204,14 @@ std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& wa
   return restarts;
 }
 
-bool is_crash_looping(const Instance& instance, Timestamp now) {
+bool is_crash_looping(const ClientInstance& instance, Timestamp now) {
   constexpr std::chrono::minutes kRecent{1};
   const auto restart_count =
       std::ranges::count_if(instance.restart_times, [&](Timestamp restart) { return restart > instance.received_at; });
   return restart_count >= 2 && instance.restart_times.back() >= now - kRecent;
 }
 
-InstanceState compute_instance_state(const Instance& instance, bool is_lost, bool is_silent) {
+InstanceState compute_instance_state(const ClientInstance& instance, bool is_lost, bool is_silent) {
   if (is_lost) return InstanceState::lost;
   if (instance.reported_state == ReportedApplyState::refused) return InstanceState::refused;
   if (instance.reported_state == ReportedApplyState::applied) return InstanceState::applied;
@@ -224,7 +224,7 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   const InstanceRecord& detailed = most_detailed_record(records);
   const bool has_name = std::ranges::any_of(records, &InstanceRecord::has_explicit_name);
   out.record_key = detailed.record_key;
-  out.config_address = detailed.address();
+  out.config_address = detailed.config_address();
   if (has_name) out.name = detailed.instance_name();
   out.ip = detailed.identity.ip != IpAddress{} ? cc::to_string(detailed.identity.ip)
            : has_name                          ? std::string()
@@ -233,7 +233,7 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   out.protocol = detailed.traits->protocol;
   out.requested_names = detailed.traits->requested_names;
   out.identity = detailed.identity;
-  out.principal_name = detailed.owner().substr(0, detailed.owner().find(kApplicationSeparator));
+  out.principal_name = detailed.credential_id().substr(0, detailed.credential_id().find(kRecordKeyApplicationSeparator));
   out.is_anonymous = detailed.traits->is_anonymous;
   out.access_key_application = detailed.traits->access_key_application;
   out.node_index = std::ranges::max_element(records, {}, [](const InstanceRecord& record) {
@@ -242,8 +242,8 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   out.first_seen_revision = detailed.first_seen_revision;
   out.first_seen_at = detailed.first_seen_at;
   for (const InstanceRecord& record : records) {
-    if (!record.cold_read_times.empty())
-      out.last_unconditional_read_at = std::max(out.last_unconditional_read_at, record.cold_read_times.back());
+    if (!record.initial_read_times.empty())
+      out.last_unconditional_read_at = std::max(out.last_unconditional_read_at, record.initial_read_times.back());
   }
 }
 
@@ -257,38 +257,38 @@ void merge_seen_times(RecordSpan records, MergedInstance& out) {
 
 }  // namespace
 
-std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view owner) {
+std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view credential_id) {
   std::string record_key;
-  record_key.reserve(address.size() + instance_name.size() + owner.size() + 3);
-  for (const std::string_view part : {address, instance_name, owner})
+  record_key.reserve(address.size() + instance_name.size() + credential_id.size() + 3);
+  for (const std::string_view part : {address, instance_name, credential_id})
     record_key.append(part).push_back('\n');
   return record_key;
 }
 
-std::string_view InstanceRecord::address() const {
+std::string_view InstanceRecord::config_address() const {
   return std::string_view(record_key).substr(0, record_key.find('\n'));
 }
 
 std::string_view InstanceRecord::instance_name() const {
-  const std::string_view rest = std::string_view(record_key).substr(address().size() + 1);
+  const std::string_view rest = std::string_view(record_key).substr(config_address().size() + 1);
   return rest.substr(0, rest.find('\n'));
 }
 
-std::string_view InstanceRecord::owner() const {
-  const std::string_view rest = std::string_view(record_key).substr(address().size() + instance_name().size() + 2);
+std::string_view InstanceRecord::credential_id() const {
+  const std::string_view rest = std::string_view(record_key).substr(config_address().size() + instance_name().size() + 2);
   return rest.substr(0, rest.find('\n'));
 }
 
 std::string linked_record_key(std::span<const InstanceRecord> records) {
   const InstanceRecord& record = most_detailed_record(records);
   if (is_directory_reader(records))
-    return make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner());
+    return make_instance_record_key(kConsulDirectoryWildcard, record.instance_name(), record.credential_id());
   const std::string& proxy = record.traits->poll_ip;
-  return proxy.empty() ? std::string() : make_instance_record_key(record.address(), proxy, record.owner());
+  return proxy.empty() ? std::string() : make_instance_record_key(record.config_address(), proxy, record.credential_id());
 }
 
 std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRecord> records,
-                                                     std::span<const InstanceRecord> linked,
+                                                     std::span<const InstanceRecord> linked_records,
                                                      const InstanceMergeContext& context) {
   if (std::ranges::any_of(records, &InstanceRecord::is_proxy) &&
       std::ranges::none_of(records, &InstanceRecord::has_read))
@@ -310,23 +310,23 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
 
   WaitHistory waits, linked_waits;
   waits.add(records);
-  linked_waits.add(linked);
+  linked_waits.add(linked_records);
   instance.has_concurrent_watches = waits.open_waits > 1;
   if (is_directory_reader(records)) {
-    waits.add(linked);
-    merge_seen_times(linked, instance);
+    waits.add(linked_records);
+    merge_seen_times(linked_records, instance);
   } else if (waits.watching_since == Timestamp{} &&
              linked_waits.open_waits <= 1) {  // several waits cannot be told apart
-    waits.add(linked);
+    waits.add(linked_records);
     // Leave the first-seen times alone: earlier waits from that IP address may have been another instance's.
-    for (const InstanceRecord& record : linked)
+    for (const InstanceRecord& record : linked_records)
       instance.last_seen_at = std::max(instance.last_seen_at, record.last_seen_at);
   }
-  const InstanceRecord::Period* const last_wait = waits.last_before(Timestamp::max());
+  const InstanceRecord::ActivePeriod* const last_wait = waits.last_before(Timestamp::max());
   instance.is_watcher = waits.watching_since != Timestamp{};
   instance.is_waiting = waits.open_waits != 0;
   instance.last_alive_at = waits.last_alive_at;
-  for (const InstanceRecord::Period& period : waits.active_periods) {
+  for (const InstanceRecord::ActivePeriod& period : waits.active_periods) {
     if (period.aborted) instance.last_disconnect_at = std::max(instance.last_disconnect_at, period.end);
   }
   instance.max_poll_gap =
@@ -335,15 +335,15 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   bool is_silent = instance.is_watcher && !instance.is_waiting && context.now - silent_since > instance.max_poll_gap;
   instance.restart_times = detect_restarts(records, waits, is_silent);
 
-  if (is_silent && !context.is_incomplete && context.now - silent_since > kLostInstanceTtl) {
+  if (is_silent && !context.is_coverage_incomplete && context.now - silent_since > kLostInstanceTtl) {
     if (context.now - instance.last_seen_at > kLostInstanceTtl) return std::nullopt;
     if (instance.restart_times.empty()) instance.is_watcher = is_silent = false;  // now it only reads
   }
-  const bool is_lost = !context.is_incomplete && (is_silent || is_crash_looping(instance, context.now));
+  const bool is_lost = !context.is_coverage_incomplete && (is_silent || is_crash_looping(instance, context.now));
   instance.state = compute_instance_state(instance, is_lost, is_silent || is_crash_looping(instance, context.now));
   instance.was_replaced = is_lost && instance.restart_times.empty() &&
                           instance.reported_state != ReportedApplyState::refused && delivery.content &&
-                          silent_since - instance.received_at > kInstanceReplacedAfter;
+                          silent_since - instance.received_at > kInstanceReplacementThreshold;
   return instance;
 }
 

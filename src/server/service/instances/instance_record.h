@@ -1,5 +1,5 @@
 // What one node knows about one instance of one config, and how the records of all nodes are merged into a
-// cc::Instance. Behind a load balancer, an instance reads, waits and reports on different nodes. So a record holds only
+// cc::ClientInstance. Behind a load balancer, an instance reads, waits and reports on different nodes. So a record holds only
 // observations, and all conclusions are drawn when merging.
 #pragma once
 
@@ -23,9 +23,9 @@ namespace cc::service {
 
 inline constexpr std::chrono::minutes kLostInstanceTtl{5};  // how long a stopped instance remains listed
 // An instance that stops at least this long after receiving its content counts as replaced, not as a failure.
-inline constexpr std::chrono::minutes kInstanceReplacedAfter{10};
+inline constexpr std::chrono::minutes kInstanceReplacementThreshold{10};
 // How long an Apollo client is renotified of a change that it has not read. By then it has refreshed by itself.
-inline constexpr std::chrono::minutes kRenotifyWindow{5};
+inline constexpr std::chrono::minutes kApolloRenotifyWindow{5};
 
 // Identifies the content that an instance has received. Shared among records.
 struct DeliveredContent {
@@ -44,12 +44,12 @@ inline bool is_same_delivery(const DeliveredContent& a, const DeliveredContent& 
 }
 
 // The names in a request that a mapping can change.
-struct RequestedNames {
+struct RequestedScopeNames {
   // Nacos names. A record stores only those that are mapped, since the others are part of its address.
-  std::string tenant{}, group{}, data_id{};
-  std::string label{}, applications{};  // Spring names; empty without a label
+  std::string nacos_tenant{}, nacos_group{}, nacos_data_id{};
+  std::string spring_label{}, spring_applications{};  // Spring names; empty without a label
   std::string datacenter{};  // a Consul name
-  bool operator==(const RequestedNames&) const = default;
+  bool operator==(const RequestedScopeNames&) const = default;
 };
 
 // Properties that many instances have in common. Shared among records.
@@ -58,18 +58,18 @@ struct ClientTraits {
   std::string application{}, access_key_application{};  // as in InstanceIdentity and Instance
   bool is_anonymous = false;
   // Spring Cloud Consul waits for one directory after the other. So each wait for a directory also counts for
-  // kAnyDirectory.
-  bool reads_directories = false;
+  // kConsulDirectoryWildcard.
+  bool reads_consul_directories = false;
   // agollo reports its own IP address only when it reads. Its polls are recorded under this one, that of its
   // connection.
   std::string poll_ip{};
-  RequestedNames requested_names{};
+  RequestedScopeNames requested_names{};
   bool operator==(const ClientTraits&) const = default;
 };
-inline constexpr std::string_view kAnyDirectory = "\xff";  // a pseudo-address that sorts after all real ones
+inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseudo-address that sorts after all real ones
 
 // What an instance has reported about applying a config.
-struct InstanceReports {
+struct ApplyReportSummary {
   ReportedApplyState last_state = ReportedApplyState::none;
   Timestamp reported_at{};
   bool has_revision = false;  // if false, the report refers to whatever the instance had at the time
@@ -82,18 +82,18 @@ struct InstanceReports {
 
 // Returns a key such as "prod/shop/default/a.yaml\nshop-1\nkey:7\n". It includes the credential, so that no caller can
 // modify another's record. It omits the protocol, so that a sidecar can report for an Apollo client.
-std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view owner);
+std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view credential_id);
 // In the record key of a shared config, this separator and the instance's application may follow the owner, because
 // several applications on one machine can have the same credential or none.
-inline constexpr char kApplicationSeparator = '\t';
+inline constexpr char kRecordKeyApplicationSeparator = '\t';
 
 struct InstanceRecord {
-  static constexpr std::size_t kMaxPeriods = 4, kMaxColdReads = 3;
+  static constexpr std::size_t kMaxActivePeriods = 4, kMaxInitialReads = 3;
 
   // How much of `identity` and `traits` the requests have shown.
   enum class DetailLevel : unsigned char { report_only, without_labels, full };
   // An interval in which the instance was waiting on this node, or otherwise showed that it had its content.
-  struct Period {
+  struct ActivePeriod {
     Timestamp start{}, end{};
     bool aborted = false;  // the client, or a proxy, ended it
   };
@@ -108,14 +108,14 @@ struct InstanceRecord {
   // Other content that the instance was notified of, and may have read from another node. May be null.
   DeliveredContentPtr notified_content{};
   Timestamp notified_at{};
-  std::shared_ptr<const InstanceReports> reports{};  // may be null
+  std::shared_ptr<const ApplyReportSummary> reports{};  // may be null
 
   Revision first_seen_revision = 0;
   Timestamp first_seen_at{}, last_seen_at{}, last_alive_at{};
   Timestamp watching_since{};
   // Oldest first. The first period absorbs those that are dropped, so a gap between two periods is always real.
-  boost::container::static_vector<Period, kMaxPeriods> active_periods{};
-  boost::container::static_vector<Timestamp, kMaxColdReads> cold_read_times{};  // reads between waits, oldest first
+  boost::container::static_vector<ActivePeriod, kMaxActivePeriods> active_periods{};
+  boost::container::static_vector<Timestamp, kMaxInitialReads> initial_read_times{};  // reads between waits, oldest first
   std::uint32_t open_wait_count = 0;  // if there are any, the last period lasts until now
 
   std::uint16_t node_index = 0;  // identifies the source node during a merge
@@ -126,14 +126,14 @@ struct InstanceRecord {
   bool backs_off_after_abort = false;  // an Apollo client that polls without reporting its IP address
 
   // These return views into record_key.
-  std::string_view address() const;
+  std::string_view config_address() const;
   std::string_view instance_name() const;
-  std::string_view owner() const;
+  std::string_view credential_id() const;
 };
 // Returns the key of the other records whose waits count for this instance, or "" if there are none.
 std::string linked_record_key(std::span<const InstanceRecord> records);
 
-struct MergedInstance : cc::Instance {
+struct MergedInstance : cc::ClientInstance {
   struct Refusal {
     DeliveredContent content;
     std::string reason;
@@ -144,23 +144,23 @@ struct MergedInstance : cc::Instance {
   std::uint16_t node_index = 0;  // a node on which it is waiting, or else that of its latest request
   NodeId node{};                 // the node of `node_index`
   std::string site{};
-  RequestedNames requested_names{};
+  RequestedScopeNames requested_names{};
   DeliveredContent running_content{};  // earlier content if it refused the latest; empty if unknown
   std::optional<Refusal> refusal{};    // the last one
-  bool was_replaced = false;  // it stopped more than kInstanceReplacedAfter after its last delivery
+  bool was_replaced = false;  // it stopped more than kInstanceReplacementThreshold after its last delivery
 };
 
 // Describes how complete the nodes' records are.
 struct InstanceMergeContext {
   Timestamp now{};
-  bool is_incomplete = false;  // a node is missing or still warming up
+  bool is_coverage_incomplete = false;  // a node is missing or still warming up
   Timestamp last_node_started_at{};  // the latest start of any node; earlier requests may be unknown
 };
-// Merges `records`, which must be non-empty and have the same key. `linked` holds the records for their
+// Merges `records`, which must be non-empty and have the same key. `linked_records` holds the records for their
 // linked_record_key(). Returns nullopt if the instance stopped more than kLostInstanceTtl ago, or if the records only
 // hold the waits of other instances.
 std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRecord> records,
-                                                     std::span<const InstanceRecord> linked,
+                                                     std::span<const InstanceRecord> linked_records,
                                                      const InstanceMergeContext& context);
 
 }  // namespace cc::service

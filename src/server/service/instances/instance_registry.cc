@@ -26,9 +26,9 @@ std::string_view application_prefix(std::string_view address) {
 std::string descriptor_record_key(std::string_view address, const InstanceDescriptor& descriptor) {
   if (descriptor.shared_application.empty() ||
       split_config_address(address).application != descriptor.shared_application)
-    return make_instance_record_key(address, descriptor.instance_name, descriptor.owner);
+    return make_instance_record_key(address, descriptor.instance_name, descriptor.credential_id);
   return make_instance_record_key(address, descriptor.instance_name,
-                                  descriptor.owner + kApplicationSeparator + descriptor.traits.application);
+                                  descriptor.credential_id + kRecordKeyApplicationSeparator + descriptor.traits.application);
 }
 
 bool is_partial(const InstanceIdentity& instance) {
@@ -46,7 +46,7 @@ void record_activity(InstanceRecord& record, Timestamp now) {
     periods.back().end = now;
     return;
   }
-  if (periods.size() == InstanceRecord::kMaxPeriods) {
+  if (periods.size() == InstanceRecord::kMaxActivePeriods) {
     periods[1].start = periods[0].start;
     periods.erase(periods.begin());
   }
@@ -54,15 +54,15 @@ void record_activity(InstanceRecord& record, Timestamp now) {
 }
 
 bool has_read_since_last_wait(const InstanceRecord& record) {
-  return !record.cold_read_times.empty() &&
-         (record.active_periods.empty() || record.cold_read_times.back() >= record.active_periods.back().end);
+  return !record.initial_read_times.empty() &&
+         (record.active_periods.empty() || record.initial_read_times.back() >= record.active_periods.back().end);
 }
 
 void record_cold_read(InstanceRecord& record, Timestamp now) {
-  auto& reads = record.cold_read_times;
+  auto& reads = record.initial_read_times;
   if (record.open_wait_count != 0 || (has_read_since_last_wait(record) && now - reads.back() < std::chrono::seconds(1)))
     return;
-  if (reads.size() == InstanceRecord::kMaxColdReads) reads.erase(reads.begin());
+  if (reads.size() == InstanceRecord::kMaxInitialReads) reads.erase(reads.begin());
   reads.push_back(now);
 }
 
@@ -79,7 +79,7 @@ struct InstanceRegistry::Entry {
   intrusive::set_member_hook<intrusive::optimize_size<true>> by_key{};
   intrusive::list_member_hook<> by_age{}, by_owner{};
   Owner* owner = nullptr;  // null if it was evicted, and only handles keep it alive
-  // Only set for kAnyDirectory. See canary_config_address().
+  // Only set for kConsulDirectoryWildcard. See canary_config_address().
   std::unique_ptr<Canary> canary{};
   Timestamp marked_proxy_at{};  // when InstanceRecord::is_proxy was last set
   std::uint32_t handle_count = 0;
@@ -102,9 +102,9 @@ struct InstanceRegistry::Table {
 
   explicit Table(std::size_t limit) : max_records(limit) {}
 
-  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, RequestStamp now)
+  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, TimeAndRevision now)
       REQUIRES(mutex);
-  Entry& add(std::string record_key, const std::string& owner_name, RequestStamp now) REQUIRES(mutex);
+  Entry& add(std::string record_key, const std::string& owner_name, TimeAndRevision now) REQUIRES(mutex);
   bool has_capacity(std::string_view owner_name) const REQUIRES(mutex);
   void mark_seen(Entry& entry, Timestamp now) REQUIRES(mutex);
   void evict(Entry& entry) REQUIRES(mutex);
@@ -136,7 +136,7 @@ struct InstanceRegistry::Table {
 };
 
 InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, const std::string& owner_name,
-                                                      RequestStamp now) {
+                                                      TimeAndRevision now) {
   if (entries.size() >= max_records) evict(owners.find(shares.rbegin()->second)->second.entries.front());
   const auto owner = owners.try_emplace(owner_name).first;
   owner->second.name = owner->first;
@@ -190,10 +190,10 @@ void InstanceRegistry::Table::mark_seen(Entry& entry, Timestamp now) {
 }
 
 InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, const InstanceDescriptor& descriptor,
-                                                        RecordDetail detail, RequestStamp now) {
+                                                        RecordDetail detail, TimeAndRevision now) {
   constexpr int kEvictionBatch = 8;  // more than one, so that the table shrinks
   const auto is_expired = [&](const Entry& item) {
-    return item.handle_count == 0 && item.record.last_seen_at < now.time - kIdleTtl;
+    return item.handle_count == 0 && item.record.last_seen_at < now.time - kIdleInstanceTtl;
   };
   for (int i = 0; i < kEvictionBatch && !idle.empty() && is_expired(idle.front()); ++i)
     evict(idle.front());
@@ -212,8 +212,8 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
     if (is_partial(record.identity)) record.identity.visibility = InstanceIdentity::GrayVisibility::matching;
     // With `format: files`, Spring Cloud Consul waits for directories, but reads single keys.
     std::optional<ClientTraits> directory_traits;
-    if (record.traits && record.traits->reads_directories && !descriptor.traits.reads_directories)
-      directory_traits.emplace(descriptor.traits).reads_directories = true;
+    if (record.traits && record.traits->reads_consul_directories && !descriptor.traits.reads_consul_directories)
+      directory_traits.emplace(descriptor.traits).reads_consul_directories = true;
     const ClientTraits& traits = directory_traits ? *directory_traits : descriptor.traits;
     if (!record.traits || *record.traits != traits) {
       std::shared_ptr<const ClientTraits>& cached = entry.owner->traits;
@@ -222,9 +222,9 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
       is_runtime_due = true;
     }
   }
-  if (is_runtime_due && record.detail_level != RecordDetail::report_only && record.address() != kAnyDirectory) {
+  if (is_runtime_due && record.detail_level != RecordDetail::report_only && record.config_address() != kConsulDirectoryWildcard) {
     const ClientLanguage runtime = detect_client_language(record.traits->protocol, record.traits->user_agent);
-    runtimes[std::string(application_prefix(record.address()))][runtime] = now.time;
+    runtimes[std::string(application_prefix(record.config_address()))][runtime] = now.time;
   }
   mark_seen(entry, now.time);
   return entry;
@@ -245,7 +245,7 @@ void InstanceRegistry::Table::set_current_content(InstanceRecord& record, const 
   if (!record.current_content || !is_same_delivery(*record.current_content, content)) record.received_at = now;
   if (record.current_content && record.current_content->content_id != content.content_id) {
     record.previous_content = record.current_content;
-    if (record.watching_since != Timestamp{} || record.reports) mark_changed(record.address(), now);
+    if (record.watching_since != Timestamp{} || record.reports) mark_changed(record.config_address(), now);
   }
   record.current_content = intern(content);
 }
@@ -263,11 +263,11 @@ void InstanceRegistry::Table::record_claimed_content(InstanceRecord& record, con
                                                      const PollRequest& poll, bool is_certain, Timestamp now) {
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
   if (content.revision > poll.known_revision) {
-    if (poll.kind != PollRequest::Kind::immediate) mark_changed(record.address(), now);
+    if (poll.kind != PollRequest::Kind::immediate) mark_changed(record.config_address(), now);
     return;
   }
   const bool is_known = record.current_content && is_same_delivery(*record.current_content, content);
-  if (is_known || (!poll.is_notification && is_certain)) {
+  if (is_known || (!poll.is_revision_from_notification && is_certain)) {
     record.notified_content.reset();
     return set_current_content(record, content, now);
   }
@@ -284,14 +284,14 @@ DeliveredContent resolve_delivered_content(const view::PackedRelease& release, c
     return {.release_number = release.number(),
             .revision = release.revision(),
             .content_id = release.revision(),
-            .is_secret = release.secret() || release.has_encrypted_values()};
+            .is_secret = release.is_secret() || release.has_encrypted_values()};
   }
   const ReleasePtr resolved = release.gray_releases()->select_release(release.unpack(), instance);
   return {.release_number = resolved->number,
           .revision = resolved->revision,
           .content_id = content_id(*resolved),
           .gray_name = resolved->gray_name,
-          .is_secret = resolved->secret || resolved->revealed_copy != nullptr};
+          .is_secret = resolved->is_secret || resolved->revealed_copy != nullptr};
 }
 
 InstanceRegistry::InstanceRegistry(std::size_t max_records) : table_(std::make_unique<Table>(max_records)) {}
@@ -320,70 +320,70 @@ bool InstanceRegistry::is_warming_up(Timestamp now) const {
 }
 
 void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::string_view address,
-                                   const DeliveredContent& content, bool is_cold_read, RequestStamp stamp) {
+                                   const DeliveredContent& content, bool is_initial_read, TimeAndRevision observed_at) {
   std::string record_key = descriptor_record_key(address, descriptor);
   const MutexLock lock(table_->mutex);
-  Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::full, stamp);
+  Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::full, observed_at);
   InstanceRecord& record = entry.record;
-  if (!is_cold_read) {
-    record_activity(record, stamp.time);
+  if (!is_initial_read) {
+    record_activity(record, observed_at.time);
   } else if (record.open_wait_count == 0) {
-    record_cold_read(record, stamp.time);
+    record_cold_read(record, observed_at.time);
   } else if (record.current_content && is_same_delivery(*record.current_content, content) &&
-             stamp.time - record.received_at >= std::chrono::seconds(1) && entry.redundant_reads != UINT8_MAX) {
+             observed_at.time - record.received_at >= std::chrono::seconds(1) && entry.redundant_reads != UINT8_MAX) {
     ++entry.redundant_reads;
   }
   record.has_read = true;
-  table_->set_current_content(record, content, stamp.time);
+  table_->set_current_content(record, content, observed_at.time);
   if (descriptor.traits.poll_ip.empty() || record.watching_since != Timestamp{}) return;
   InstanceDescriptor proxy{.instance_name = descriptor.traits.poll_ip,
-                           .owner = descriptor.owner,
+                           .credential_id = descriptor.credential_id,
                            .quota_owner = descriptor.quota_owner,
                            .traits = descriptor.traits,
                            .shared_application = descriptor.shared_application};
   proxy.traits.poll_ip.clear();
-  Entry& proxy_entry = table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, stamp);
+  Entry& proxy_entry = table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, observed_at);
   proxy_entry.record.is_proxy = true;
-  proxy_entry.marked_proxy_at = stamp.time;
+  proxy_entry.marked_proxy_at = observed_at.time;
 }
 
-InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor,
+InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor,
                                                        const view::PackedRelease* release, PollRequest poll,
-                                                       RequestStamp stamp) {
+                                                       TimeAndRevision observed_at) {
   using Kind = PollRequest::Kind;
-  const bool exists = release != nullptr && !release->deleted();
+  const bool exists = release != nullptr && !release->is_deleted();
   const bool is_start = exists && poll.known_revision == 0;
   const bool is_wait = poll.kind == Kind::subscription || (poll.kind == Kind::long_poll && !is_start);
-  std::string record_key = descriptor_record_key(release != nullptr ? release->address() : kAnyDirectory, descriptor);
+  std::string record_key = descriptor_record_key(release != nullptr ? release->address() : kConsulDirectoryWildcard, descriptor);
 
   const MutexLock lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
   Entry& entry =
       table_->touch(std::move(record_key), descriptor,
-                    is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, stamp);
+                    is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, observed_at);
   InstanceRecord& record = entry.record;
-  if (poll.kind != Kind::immediate && record.watching_since == Timestamp{}) record.watching_since = stamp.time;
+  if (poll.kind != Kind::immediate && record.watching_since == Timestamp{}) record.watching_since = observed_at.time;
   record.backs_off_after_abort = descriptor.instance.visibility == InstanceIdentity::GrayVisibility::any;
-  if (is_start && !has_read_since_last_wait(record)) record_cold_read(record, stamp.time);
-  if (!is_start || is_wait) record_activity(record, stamp.time);
+  if (is_start && !has_read_since_last_wait(record)) record_cold_read(record, observed_at.time);
+  if (!is_start || is_wait) record_activity(record, observed_at.time);
   // A newer revision than that of this node is from a node that is ahead: it does not name the content here.
-  if (exists && !is_start && poll.known_revision <= stamp.revision) {
+  if (exists && !is_start && poll.known_revision <= observed_at.revision) {
     const bool is_certain = record.detail_level == RecordDetail::full || release->gray_releases() == nullptr;
-    table_->record_claimed_content(record, *release, poll, is_certain, stamp.time);
+    table_->record_claimed_content(record, *release, poll, is_certain, observed_at.time);
   }
   if (is_wait) ++record.open_wait_count;
   if (entry.handle_count++ == 0) table_->idle.erase(table_->idle.iterator_to(entry));
   return {.entry = &entry, .is_waiting = is_wait};
 }
 
-void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
-                                     ReportedApplyState report, Revision revision, const std::string& reason,
-                                     RequestStamp stamp) {
+void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
+                                     ReportedApplyState apply_state, Revision revision, const std::string& reason,
+                                     TimeAndRevision observed_at) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
   const MutexLock lock(table_->mutex);
-  InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, stamp).record;
-  record.last_alive_at = stamp.time;
-  InstanceReports reports = record.reports ? *record.reports : InstanceReports{};
+  InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, observed_at).record;
+  record.last_alive_at = observed_at.time;
+  ApplyReportSummary reports = record.reports ? *record.reports : ApplyReportSummary{};
   // A report on an earlier content, which was overtaken.
   if (revision != 0 && reports.has_revision && record.current_content &&
       reports.reported_content->revision == record.current_content->revision &&
@@ -392,7 +392,7 @@ void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const
 
   // After a restart of the nodes, a repeated report may be all that they learn of an instance.
   const DeliveredContent current = resolve_delivered_content(release, record.identity);
-  if (revision == current.revision) table_->set_current_content(record, current, stamp.time);
+  if (revision == current.revision) table_->set_current_content(record, current, observed_at.time);
   DeliveredContentPtr content;
   for (const DeliveredContentPtr& existing :
        {record.previous_content, reports.refused_content, record.notified_content, record.current_content}) {
@@ -405,34 +405,34 @@ void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const
   if (!content || is_unsure)
     content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
 
-  if (report == ReportedApplyState::applied) reports.applied_content = content;
-  if (report == ReportedApplyState::refused) {
+  if (apply_state == ReportedApplyState::applied) reports.applied_content = content;
+  if (apply_state == ReportedApplyState::refused) {
     if (reports.last_state != ReportedApplyState::refused || reports.refused_content->revision != content->revision) {
-      reports.refused_at = stamp.time;
-      table_->mark_changed(record.address(), stamp.time);
+      reports.refused_at = observed_at.time;
+      table_->mark_changed(record.config_address(), observed_at.time);
     }
     reports.refused_content = content;
     reports.refusal_reason = reason;
   }
-  reports.last_state = report;
-  reports.reported_at = stamp.time;
+  reports.last_state = apply_state;
+  reports.reported_at = observed_at.time;
   reports.has_revision = revision != 0;
   reports.reported_content = std::move(content);
-  record.reports = std::make_shared<const InstanceReports>(std::move(reports));
+  record.reports = std::make_shared<const ApplyReportSummary>(std::move(reports));
 }
 
-std::string_view InstanceRegistry::config_address(Handle handle) {
-  return handle.entry->record.address();  // needs no lock, because the key never changes
+std::string_view InstanceRegistry::config_address(RecordHandle handle) {
+  return handle.entry->record.config_address();  // needs no lock, because the key never changes
 }
 
-void InstanceRegistry::record_delivery(Handle handle, const view::PackedRelease& release, Timestamp now) {
+void InstanceRegistry::record_delivery(RecordHandle handle, const view::PackedRelease& release, Timestamp now) {
   const MutexLock lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
   record.has_read = true;
   table_->set_current_content(record, resolve_delivered_content(release, record.identity), now);
 }
 
-void InstanceRegistry::record_notification(Handle handle, const view::PackedRelease& release, Timestamp now) {
+void InstanceRegistry::record_notification(RecordHandle handle, const view::PackedRelease& release, Timestamp now) {
   const MutexLock lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
@@ -440,7 +440,7 @@ void InstanceRegistry::record_notification(Handle handle, const view::PackedRele
     table_->record_notified(record, content, now);
 }
 
-std::optional<Timestamp> InstanceRegistry::notification_unread_since(Handle handle,
+std::optional<Timestamp> InstanceRegistry::notification_unread_since(RecordHandle handle,
                                                                      bool include_initial_content) const {
   const MutexLock lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
@@ -449,7 +449,7 @@ std::optional<Timestamp> InstanceRegistry::notification_unread_since(Handle hand
   return record.notified_at;
 }
 
-std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, const view::PackedRelease& release,
+std::optional<Timestamp> InstanceRegistry::canary_started_at(RecordHandle handle, const view::PackedRelease& release,
                                                              Timestamp now) {
   if (release.gray_releases() == nullptr) return std::nullopt;
   const MutexLock lock(table_->mutex);
@@ -464,30 +464,30 @@ std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, cons
                           : matches(record.notified_content) ? record.notified_at
                                                              : now;
   const auto directory_entry =
-      table_->entries.find(make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner()));
+      table_->entries.find(make_instance_record_key(kConsulDirectoryWildcard, record.instance_name(), record.credential_id()));
   if (directory_entry != table_->entries.end())
-    directory_entry->canary = std::make_unique<Entry::Canary>(std::string(record.address()), since);
+    directory_entry->canary = std::make_unique<Entry::Canary>(std::string(record.config_address()), since);
   return since;
 }
 
-std::string InstanceRegistry::canary_config_address(Handle handle) const {
+std::string InstanceRegistry::canary_config_address(RecordHandle handle) const {
   const MutexLock lock(table_->mutex);
   return handle.entry->canary ? handle.entry->canary->address : std::string();
 }
 
-void InstanceRegistry::release_handle(Handle handle, bool aborted, bool has_changed, Timestamp now) {
+void InstanceRegistry::finish_poll(RecordHandle handle, bool client_aborted, bool config_changed, Timestamp now) {
   constexpr std::uint8_t kRedundantReadThreshold = 2;
   Entry& entry = *handle.entry;
   InstanceRecord& record = entry.record;
   const MutexLock lock(table_->mutex);
   if (handle.is_waiting) {
     record.last_alive_at = now;
-    if (has_changed) table_->mark_changed(record.address(), now);
+    if (config_changed) table_->mark_changed(record.config_address(), now);
     if (--record.open_wait_count == 0) {
       record.active_periods.back().end = now;
-      record.active_periods.back().aborted = aborted && entry.redundant_reads < kRedundantReadThreshold;
+      record.active_periods.back().aborted = client_aborted && entry.redundant_reads < kRedundantReadThreshold;
       entry.redundant_reads = 0;
-      if (aborted) abort_count_.fetch_add(1, std::memory_order_relaxed);
+      if (client_aborted) abort_count_.fetch_add(1, std::memory_order_relaxed);
     }
   }
   table_->mark_seen(entry, now);
@@ -500,7 +500,7 @@ void InstanceRegistry::release_handle(Handle handle, bool aborted, bool has_chan
 std::string InstanceRegistry::visit_records(std::string_view prefix, std::string_view after_key, const ScopeSet& scopes,
                                             Timestamp now, const Visitor& visitor) const {
   constexpr int kStepsUnderLock = 256;
-  const bool wants_directories = prefix.starts_with(kAnyDirectory);
+  const bool wants_directories = prefix.starts_with(kConsulDirectoryWildcard);
   std::string from = std::max(std::string(prefix), std::string(after_key) + '\0');
   for (;; std::this_thread::yield()) {  // a waiting I/O thread gets the lock
     const MutexLock lock(table_->mutex);
@@ -509,17 +509,17 @@ std::string InstanceRegistry::visit_records(std::string_view prefix, std::string
       if (it == table_->entries.end() || !it->record.record_key.starts_with(prefix)) return "";
       if (step == kStepsUnderLock) break;
       const InstanceRecord& record = it->record;
-      if (record.address() == kAnyDirectory && !wants_directories) return "";
-      if (const ConfigAddressParts scope = split_config_address(record.address());
+      if (record.config_address() == kConsulDirectoryWildcard && !wants_directories) return "";
+      if (const ConfigAddressParts scope = split_config_address(record.config_address());
           !is_in_scopes(scopes, scope.environment, scope.application)) {
         if (wants_directories) return "";
-        it = table_->entries.upper_bound(std::string(application_prefix(record.address())) +
+        it = table_->entries.upper_bound(std::string(application_prefix(record.config_address())) +
                                          "/\xff");  // skips the application
         continue;
       }
       // The readers that its waits belong to have expired, so it must stand for them.
-      if (record.is_proxy && it->marked_proxy_at < now - kIdleTtl) it->record.is_proxy = false;
-      if ((it->handle_count != 0 || record.last_seen_at >= now - kIdleTtl) && !visitor(record))
+      if (record.is_proxy && it->marked_proxy_at < now - kIdleInstanceTtl) it->record.is_proxy = false;
+      if ((it->handle_count != 0 || record.last_seen_at >= now - kIdleInstanceTtl) && !visitor(record))
         return record.record_key;
       ++it;
     }
@@ -537,14 +537,14 @@ std::vector<std::string> InstanceRegistry::recently_changed_configs(Timestamp no
   return addresses;
 }
 
-std::vector<std::string_view> InstanceRegistry::detect_parsers(std::string_view environment,
+std::vector<std::string_view> InstanceRegistry::detect_client_parsers(std::string_view environment,
                                                                std::string_view application, Timestamp now) const {
   std::vector<std::string_view> result;
   const MutexLock lock(table_->mutex);
   const auto scope = table_->runtimes.find(fmt::format("{}/{}", environment, application));
   if (scope == table_->runtimes.end()) return result;
   for (const auto& [runtime, seen] : scope->second) {
-    if (seen < now - kIdleTtl) continue;
+    if (seen < now - kIdleInstanceTtl) continue;
     const auto parsers = default_parsers(runtime);
     if (parsers.empty()) return {};
     result.insert(result.end(), parsers.begin(), parsers.end());

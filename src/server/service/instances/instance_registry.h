@@ -31,12 +31,12 @@ namespace cc::service {
 struct InstanceDescriptor {
   std::string instance_name;  // Instance::name_or_ip()
   // The user or access key, or the network of an anonymous caller. Nobody else can modify the instance's records.
-  std::string owner{};
-  identity::Owner quota_owner{};  // whose share of the registry the records count against
+  std::string credential_id{};
+  identity::QuotaOwner quota_owner{};  // whose share of the registry the records count against
   bool has_explicit_name = false;
   ClientTraits traits{};
   InstanceIdentity instance{};  // incomplete with GrayVisibility::unlabelled or any; reads fill in the rest
-  std::string shared_application{};  // empty if `owner` stands for one application: see kApplicationSeparator
+  std::string shared_application{};  // empty if `credential_id` stands for one application: see kRecordKeyApplicationSeparator
 };
 
 // Describes how an instance checks a config for changes.
@@ -47,15 +47,15 @@ struct PollRequest {
     subscription,  // always stays open
   };
   // The `known_revision` of an instance that has some content, but does not show that it is current.
-  static constexpr Revision kOutdatedRevision = 1;
+  static constexpr Revision kStaleRevisionSentinel = 1;
 
   Kind kind = Kind::long_poll;
   Revision known_revision = 0;  // the instance has all changes up to this one, or nothing if 0
-  bool is_notification = false;  // it was notified of these changes, but may not have read them
+  bool is_revision_from_notification = false;  // it was notified of these changes, but may not have read them
 };
 
 // The time of a request.
-struct RequestStamp {
+struct TimeAndRevision {
   Timestamp time{};
   Revision revision = 0;  // the node's latest revision
 };
@@ -64,14 +64,14 @@ struct RequestStamp {
 class InstanceRegistry {
  public:
   struct Entry;
-  // Pins a record in memory, even if it is evicted. Pass it to release_handle() exactly once.
-  struct Handle {
+  // Pins a record in memory, even if it is evicted. Pass it to finish_poll() exactly once.
+  struct RecordHandle {
     Entry* entry = nullptr;  // if null, the handle must not be passed to any method
     bool is_waiting = false;
   };
 
   // a record expires after this long without a request or open wait
-  static constexpr std::chrono::minutes kIdleTtl{15};
+  static constexpr std::chrono::minutes kIdleInstanceTtl{15};
   static constexpr std::chrono::minutes kWarmUpPeriod{1};  // the longest poll of a usual client
   static constexpr std::chrono::minutes kRecentChangeWindow{2};
 
@@ -87,36 +87,36 @@ class InstanceRegistry {
   Timestamp started_at() const;
   bool is_warming_up(Timestamp now) const;
 
-  // `is_cold_read` means that the request did not claim to have any content already.
+  // `is_initial_read` means that the request did not claim to have any content already.
   void record_read(const InstanceDescriptor& descriptor, std::string_view address, const DeliveredContent& content,
-                   bool is_cold_read, RequestStamp stamp);
-  // `release` is the published release or a tombstone, or null for kAnyDirectory. To bound memory while `max_records`
+                   bool is_initial_read, TimeAndRevision observed_at);
+  // `release` is the published release or a tombstone, or null for kConsulDirectoryWildcard. To bound memory while `max_records`
   // evicted records are still pinned, it records nothing for the largest owners and returns a null handle.
-  Handle record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release, PollRequest poll,
-                     RequestStamp stamp);
+  RecordHandle record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release, PollRequest poll,
+                     TimeAndRevision observed_at);
   // See contract::ReportedConfig for `revision`. `reason` must be short and printable.
-  void record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
-                     ReportedApplyState report, Revision revision, const std::string& reason, RequestStamp stamp);
+  void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
+                     ReportedApplyState apply_state, Revision revision, const std::string& reason, TimeAndRevision observed_at);
 
   // The result is valid until the handle is released.
-  static std::string_view config_address(Handle handle);
+  static std::string_view config_address(RecordHandle handle);
   // Records that the instance now has its variant of `release`.
-  void record_delivery(Handle handle, const view::PackedRelease& release, Timestamp now);
+  void record_delivery(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
   // Records that the instance was notified of its variant of `release`, which it may read from another node.
-  void record_notification(Handle handle, const view::PackedRelease& release, Timestamp now);
+  void record_notification(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
   // Returns when the instance was notified of content that it has not read from this node, if any. Unless
   // `include_initial_content` is set, returns nullopt if this node knows of no earlier content.
-  std::optional<Timestamp> notification_unread_since(Handle handle, bool include_initial_content) const;
+  std::optional<Timestamp> notification_unread_since(RecordHandle handle, bool include_initial_content) const;
   // If GrayReleases::is_initial_canary() holds for the instance, returns when it received its content, or `now` if that
-  // is unknown. For a kAnyDirectory handle, pass the release of canary_config_address().
-  std::optional<Timestamp> canary_started_at(Handle handle, const view::PackedRelease& release, Timestamp now);
-  // For a kAnyDirectory handle, returns the config for which canary_started_at() last found the instance to be a
+  // is unknown. For a kConsulDirectoryWildcard handle, pass the release of canary_config_address().
+  std::optional<Timestamp> canary_started_at(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
+  // For a kConsulDirectoryWildcard handle, returns the config for which canary_started_at() last found the instance to be a
   // canary, or "".
-  std::string canary_config_address(Handle handle) const;
-  // `aborted` means that the client ended the wait, and `has_changed` that the config changed during it.
-  void release_handle(Handle handle, bool aborted, bool has_changed, Timestamp now);
+  std::string canary_config_address(RecordHandle handle) const;
+  // `client_aborted` means that the client ended the wait, and `config_changed` that the config changed during it.
+  void finish_poll(RecordHandle handle, bool client_aborted, bool config_changed, Timestamp now);
   // Returns the number of aborted waits. The counter wraps around.
-  std::uint32_t abort_count() const {
+  std::uint32_t aborted_wait_count() const {
     return abort_count_.load(std::memory_order_relaxed);
   }
 
@@ -130,7 +130,7 @@ class InstanceRegistry {
   std::vector<std::string> recently_changed_configs(Timestamp now) const;
   // Guesses from their User-Agent which parsers an application's clients use (see documents/lint/parser.h). Returns
   // none if any client is unrecognized.
-  std::vector<std::string_view> detect_parsers(std::string_view environment, std::string_view application,
+  std::vector<std::string_view> detect_client_parsers(std::string_view environment, std::string_view application,
                                                Timestamp now) const;
 
  private:
@@ -147,14 +147,14 @@ DeliveredContent resolve_delivered_content(const view::PackedRelease& release, c
 class ReadDeduplicator {
  public:
   struct ReadKey {
-    std::uint64_t reader_id = 0;   // see next_reader_id()
-    std::size_t subject_hash = 0;  // hashes the address and the instance, since instances can share a reader
+    std::uint64_t requester_id = 0;   // see next_requester_id()
+    std::size_t address_instance_hash = 0;  // hashes the address and the instance, since instances can share a reader
     Revision revision = 0;
-    std::uint32_t abort_count = 0;  // from the registry; the first read after an aborted wait may be a restart
+    std::uint32_t aborted_wait_count = 0;  // from the registry; the first read after an aborted wait may be a restart
     bool operator==(const ReadKey&) const = default;
   };
   bool should_record(const ReadKey& read, Timestamp now) {
-    auto& [last, time] = slots_[(read.reader_id * 31 + read.subject_hash) % slots_.size()];
+    auto& [last, time] = slots_[(read.requester_id * 31 + read.address_instance_hash) % slots_.size()];
     if (last == read && now - time < std::chrono::seconds(1)) return false;
     last = read;
     time = now;

@@ -33,7 +33,7 @@ class ThreeNodeInstanceTest : public testing::Test {
     published = view::PackedRelease::pack(std::move(release));
   }
   // Each request takes a millisecond.
-  RequestStamp next() { return {.time = now += 1ms, .revision = published->revision()}; }
+  TimeAndRevision next() { return {.time = now += 1ms, .revision = published->revision()}; }
   void read(std::size_t node, bool is_fresh = true) {
     nodes.at(node).record_read(sender, kConfig, resolve_delivered_content(*published, sender.instance), is_fresh,
                                next());
@@ -42,9 +42,9 @@ class ThreeNodeInstanceTest : public testing::Test {
   struct Wait {
     ThreeNodeInstanceTest& test;
     InstanceRegistry& node;
-    InstanceRegistry::Handle hold;
+    InstanceRegistry::RecordHandle hold;
     bool breaks = false;
-    ~Wait() { node.release_handle(hold, breaks, false, test.next().time); }
+    ~Wait() { node.finish_poll(hold, breaks, false, test.next().time); }
   };
   Wait wait(std::size_t node, std::optional<PollRequest> request = {}) {
     const PollRequest poll = request.value_or(PollRequest{.known_revision = published->revision()});
@@ -55,7 +55,7 @@ class ThreeNodeInstanceTest : public testing::Test {
     last.breaks = true;
   }
   void report(std::size_t node, ReportedApplyState state, Revision revision, const std::string& reason = {}) {
-    nodes.at(node).record_report(sender, *published, state, revision, reason, next());
+    nodes.at(node).record_apply_report(sender, *published, state, revision, reason, next());
   }
 
   std::vector<InstanceRecord> records_at(const std::string& position) const {
@@ -69,18 +69,18 @@ class ThreeNodeInstanceTest : public testing::Test {
     return records;
   }
   std::optional<MergedInstance> find() const {
-    const auto records = records_at(make_instance_record_key(kConfig, sender.instance_name, sender.owner));
+    const auto records = records_at(make_instance_record_key(kConfig, sender.instance_name, sender.credential_id));
     if (records.empty()) return std::nullopt;
     const std::string link = linked_record_key(records);
     return merge_instance_records(records, link.empty() ? std::vector<InstanceRecord>() : records_at(link),
-                                  {.now = now, .is_incomplete = is_incomplete, .last_node_started_at = last_start});
+                                  {.now = now, .is_coverage_incomplete = is_incomplete, .last_node_started_at = last_start});
   }
   MergedInstance merged() const { return find().value(); }
   InstanceState state() const { return merged().state; }
 
   std::array<InstanceRegistry, 3> nodes;
   InstanceDescriptor sender{.instance_name = "shop-1",
-                            .owner = "key:1",
+                            .credential_id = "key:1",
                             .has_explicit_name = true,
                             .instance = make_instance_identity("shop-1", "", "")};
   Timestamp now{24h}, last_start{};
@@ -142,7 +142,7 @@ TEST_F(ThreeNodeInstanceTest, IsLostAfterItsPauseUnlessANodeMayKnowMore) {
 TEST_F(ThreeNodeInstanceTest, WasReplacedIfItEndsLongAfterItGotItsContent) {
   {
     Wait last = wait(0);
-    now += kInstanceReplacedAfter + 1s;
+    now += kInstanceReplacementThreshold + 1s;
     last.breaks = true;
   }
   now += 6s;
@@ -226,10 +226,10 @@ TEST_F(ThreeNodeInstanceTest, HasALongPauseAfterABreakIfItPollsAsAgolloDoes) {
 
 TEST_F(ThreeNodeInstanceTest, GetsTheWaitsFromItsConnectionIfTheyCanOnlyBeItsOwn) {
   const InstanceDescriptor poller{.instance_name = "192.0.2.1",
-                                  .owner = "key:1",
+                                  .credential_id = "key:1",
                                   .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
   const InstanceDescriptor reader{
-      .instance_name = "10.0.0.7", .owner = "key:1", .traits = {.poll_ip = poller.instance_name}};
+      .instance_name = "10.0.0.7", .credential_id = "key:1", .traits = {.poll_ip = poller.instance_name}};
   sender = poller;
   const Wait open = wait(1);
   sender = reader;
@@ -244,25 +244,25 @@ TEST_F(ThreeNodeInstanceTest, GetsTheWaitsFromItsConnectionIfTheyCanOnlyBeItsOwn
 
 TEST_F(ThreeNodeInstanceTest, IsNoOlderForTheWaitsFromItsConnectionWhichStandForItWhenItIsForgotten) {
   const InstanceDescriptor poller{.instance_name = "192.0.2.1",
-                                  .owner = "key:1",
+                                  .credential_id = "key:1",
                                   .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
   sender = poller;
   const Wait open = wait(0);
   publish();
-  sender = {.instance_name = "10.0.0.7", .owner = "key:1", .traits = {.poll_ip = poller.instance_name}};
+  sender = {.instance_name = "10.0.0.7", .credential_id = "key:1", .traits = {.poll_ip = poller.instance_name}};
   read(0);
   EXPECT_EQ(merged().first_seen_revision, 20u);
-  now += InstanceRegistry::kIdleTtl + 1s;
+  now += InstanceRegistry::kIdleInstanceTtl + 1s;
   EXPECT_FALSE(find());
   sender = poller;
   EXPECT_EQ(state(), InstanceState::running);
 }
 
 TEST_F(ThreeNodeInstanceTest, RunsWhileItWaitsForAnotherFolderAlsoAfterReadingASingleKey) {
-  sender.traits.reads_directories = true;
+  sender.traits.reads_consul_directories = true;
   wait(0);
   const Wait other{*this, nodes[2], nodes[2].record_poll(sender, nullptr, {}, next())};
-  sender.traits.reads_directories = false;
+  sender.traits.reads_consul_directories = false;
   read(0);
   read(1);
   now += 50s;
@@ -279,7 +279,7 @@ TEST_F(ThreeNodeInstanceTest, MayBeSeveralProgramsWhileItHasSeveralWaits) {
 TEST_F(ThreeNodeInstanceTest, HasTheContentThatItReadsAfterANotification) {
   const DeliveredContent own = resolve_delivered_content(*published, sender.instance);
   publish();
-  const Wait open = wait(0, PollRequest{.known_revision = 20, .is_notification = true});
+  const Wait open = wait(0, PollRequest{.known_revision = 20, .is_revision_from_notification = true});
   nodes[1].record_read(sender, kConfig, own, false, next());
   is_incomplete = true;
   EXPECT_EQ(merged().release_number, 1u);
@@ -306,7 +306,7 @@ TEST_F(ThreeNodeInstanceTest, MayHaveRefusedAnyContentIfItMayHaveReadAtAMissingN
 TEST_F(ThreeNodeInstanceTest, HasAContentOfWhichItWasNotifiedOnlyIfItsReadMayBeForgotten) {
   read(0);
   publish();
-  const Wait open = wait(0, PollRequest{.known_revision = 20, .is_notification = true});
+  const Wait open = wait(0, PollRequest{.known_revision = 20, .is_revision_from_notification = true});
   EXPECT_EQ(merged().release_number, 1u);
   EXPECT_TRUE(nodes[0].notification_unread_since(open.hold, false));
   last_start = now;
@@ -364,9 +364,9 @@ TEST_F(ThreeNodeInstanceTest, RunsTheEarlierContentAfterARefusalWhichStaysVisibl
 
 TEST_F(ThreeNodeInstanceTest, IsNotTouchedByAnotherCredential) {
   read(0);
-  sender.owner = "key:2";
+  sender.credential_id = "key:2";
   report(0, ReportedApplyState::refused, 10);
-  sender.owner = "key:1";
+  sender.credential_id = "key:1";
   EXPECT_EQ(merged().reported_state, ReportedApplyState::none);
 }
 
@@ -374,12 +374,12 @@ TEST_F(ThreeNodeInstanceTest, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
   InstanceRegistry small(4);
   const auto add = [&](const char* owner, const std::string& name) {
     return small.record_poll({.instance_name = name,
-                              .owner = "key:" + name,
-                              .quota_owner = identity::Owner::from_user(owner),
+                              .credential_id = "key:" + name,
+                              .quota_owner = identity::QuotaOwner::from_user(owner),
                               .has_explicit_name = true},
                              published.get(), {.known_revision = 10}, next());
   };
-  std::vector<InstanceRegistry::Handle> holds{add("bill", "bill-1")};
+  std::vector<InstanceRegistry::RecordHandle> holds{add("bill", "bill-1")};
   for (int i = 0; i < 6; ++i)
     holds.push_back(add("shop", "shop-" + std::to_string(i)));
   holds.push_back(add("shop", "shop-3"));  // is no longer the oldest
@@ -391,18 +391,18 @@ TEST_F(ThreeNodeInstanceTest, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
   EXPECT_EQ(add("shop", "shop-6").entry, nullptr) << "as many replaced records are held as the table has";
   holds.push_back(add("bank", "bank-1"));
   ASSERT_NE(holds.back().entry, nullptr);
-  for (const InstanceRegistry::Handle item : holds)
-    small.release_handle(item, true, false, now);
+  for (const InstanceRegistry::RecordHandle item : holds)
+    small.finish_poll(item, true, false, now);
 }
 
 TEST(RecentReads, AreDueAgainAfterASecondOrABreakOrForAnotherRelease) {
   constexpr Timestamp kNow{24h};
   ReadDeduplicator reads;
-  EXPECT_TRUE(reads.should_record({.reader_id = 1, .revision = 2}, kNow));
-  EXPECT_FALSE(reads.should_record({.reader_id = 1, .revision = 2}, kNow));
-  EXPECT_TRUE(reads.should_record({.reader_id = 1, .revision = 3}, kNow));
-  EXPECT_TRUE(reads.should_record({.reader_id = 1, .revision = 3}, kNow + 1s));
-  EXPECT_TRUE(reads.should_record({.reader_id = 1, .revision = 3, .abort_count = 1}, kNow + 1s));
+  EXPECT_TRUE(reads.should_record({.requester_id = 1, .revision = 2}, kNow));
+  EXPECT_FALSE(reads.should_record({.requester_id = 1, .revision = 2}, kNow));
+  EXPECT_TRUE(reads.should_record({.requester_id = 1, .revision = 3}, kNow));
+  EXPECT_TRUE(reads.should_record({.requester_id = 1, .revision = 3}, kNow + 1s));
+  EXPECT_TRUE(reads.should_record({.requester_id = 1, .revision = 3, .aborted_wait_count = 1}, kNow + 1s));
 }
 
 }  // namespace

@@ -25,19 +25,19 @@ std::string credential_application(const identity::Caller& caller) {
   const auto matches = [&](const identity::CallerPtr& key_caller) {
     return key_caller->grants.front().scope.application == application;
   };
-  return std::ranges::all_of(caller.key_callers, matches) ? application : std::string();
+  return std::ranges::all_of(caller.access_key_callers, matches) ? application : std::string();
 }
 
 // Drops the names that the address already contains, so that an instance's records can share their traits.
-RequestedNames keep_mapped_names(const NameMappings& mappings, RequestedNames names) {
-  const auto clear_unmapped = [&](MappingKind kind, std::string& name) {
+RequestedScopeNames keep_mapped_names(const NameMappings& mappings, RequestedScopeNames names) {
+  const auto clear_unmapped = [&](NameMappingKind kind, std::string& name) {
     if (mappings.resolve(kind, name) == name) name = {};
   };
-  if (names.group.empty()) return names;
-  if (names.tenant.empty()) names.tenant = kNacosPublicNamespace;
-  clear_unmapped(MappingKind::nacos_namespace, names.tenant);
-  if (!mappings.has_group_patterns(names.group)) clear_unmapped(MappingKind::nacos_group, names.group);
-  clear_unmapped(MappingKind::nacos_data_id, names.data_id);
+  if (names.nacos_group.empty()) return names;
+  if (names.nacos_tenant.empty()) names.nacos_tenant = kNacosPublicNamespace;
+  clear_unmapped(NameMappingKind::nacos_namespace, names.nacos_tenant);
+  if (!mappings.has_nacos_group_patterns(names.nacos_group)) clear_unmapped(NameMappingKind::nacos_group, names.nacos_group);
+  clear_unmapped(NameMappingKind::nacos_data_id, names.nacos_data_id);
   return names;
 }
 
@@ -50,19 +50,19 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
       .instance_name = is_named                     ? std::string(requester.instance_name.substr(0, kMaxName))
                        : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
                                                     : std::string(requester.client_ip),
-      .owner = is_anonymous ? "network " + identity::client_network(requester.client_ip) : requester.caller.name,
-      .quota_owner = requester.caller.owner(requester.client_ip),
+      .credential_id = is_anonymous ? "network " + identity::client_network_prefix(requester.client_ip) : requester.caller.name,
+      .quota_owner = requester.caller.quota_owner(requester.client_ip),
       .has_explicit_name = !requester.instance_name.empty(),
       .traits = {.protocol = std::string(requester.protocol),
                  .user_agent = std::string(requester.user_agent.substr(0, kMaxName)),
                  .is_anonymous = is_anonymous,
-                 .reads_directories = requester.reads_directories,
+                 .reads_consul_directories = requester.reads_consul_directories,
                  .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
       .instance = requester.instance};
   descriptor.traits.application = requester.instance.application;
   descriptor.traits.access_key_application = credential_application(requester.caller);
-  if (!requester.instance.application.empty() && requester.caller.sole_application().empty())
-    descriptor.shared_application = services.user_directory->policy().shared_application;
+  if (!requester.instance.application.empty() && requester.caller.access_key_application().empty())
+    descriptor.shared_application = services.user_directory->auth_policy().shared_application;
   if (requester.polls_without_ip && requester.instance_name.empty()) {
     if (const auto connection = parse_ip(requester.client_ip); connection && *connection != instance_ip)
       descriptor.traits.poll_ip = cc::to_string(*connection);
@@ -73,13 +73,13 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
 // Evidence counts only from a caller who gets the content.
 bool counts_as_instance(const Requester& requester, const view::PackedRelease& release, bool waits) {
   if (!can_read_content(requester.caller, release)) return false;
-  if (!requester.is_possibly_tool) return true;
+  if (!requester.is_possibly_admin_tool) return true;
   const ConfigAddressParts parts = split_config_address(release.address());
   return requester.caller.kind != identity::Caller::Kind::user &&
          (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
 }
 
-RequestStamp request_stamp(const ServiceContext& services) {
+TimeAndRevision request_stamp(const ServiceContext& services) {
   return {.time = services.clock.wall_time(), .revision = services.view.revision()};
 }
 
@@ -95,7 +95,7 @@ std::string sanitize_reason(std::string_view reason) {
 
 void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller,
                                  std::string_view requested_application) {
-  if (const std::string_view key_application = caller.sole_application(); !key_application.empty()) {
+  if (const std::string_view key_application = caller.access_key_application(); !key_application.empty()) {
     instance.application = key_application;
   } else if (!requested_application.empty() && requested_application != caller.shared_application &&
              validate_name(requested_application, "application")) {
@@ -106,45 +106,45 @@ void assign_instance_application(InstanceIdentity& instance, const identity::Cal
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
   const ConfigAddressParts parts = split_config_address(release.address());
   return caller.has_permission(Permission::read, parts.environment, parts.application) &&
-         (!release.secret() ||
-          (caller.kind != identity::Caller::Kind::anonymous && can_reveal(caller, ConfigAddress::from_parts(parts))));
+         (!release.is_secret() ||
+          (caller.kind != identity::Caller::Kind::anonymous && can_reveal_secret(caller, ConfigAddress::from_parts(parts))));
 }
 
 void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
-                          bool is_cold_read) {
+                          bool is_initial_read) {
   const view::PackedRelease* const published = services.view.find_packed(release.address_text);
   if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false))
     return;
   DeliveredContent content = resolve_delivered_content(*published, requester.instance);
-  if (content.revision != release.revision || published->deleted()) {  // it has changed since the request began
+  if (content.revision != release.revision || published->is_deleted()) {  // it has changed since the request began
     content = {.release_number = release.number,
                .revision = release.revision,
                .content_id = content_id(release),
                .gray_name = release.gray_name,
-               .is_secret = release.secret || release.revealed_copy != nullptr || release.is_revealed};
+               .is_secret = release.is_secret || release.revealed_copy != nullptr || release.is_revealed};
   }
   services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content,
-                                  is_cold_read, request_stamp(services));
+                                  is_initial_read, request_stamp(services));
 }
 
 void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
-                           bool is_cold_read) {
+                           bool is_initial_read) {
   if (services.instances == nullptr || addresses.empty()) return;
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   for (const std::string& address : addresses) {
     const view::PackedRelease* const published = services.view.find_packed(address);
-    if (published == nullptr || published->deleted() || !counts_as_instance(requester, *published, false)) continue;
+    if (published == nullptr || published->is_deleted() || !counts_as_instance(requester, *published, false)) continue;
     services.instances->record_read(descriptor, address, resolve_delivered_content(*published, requester.instance),
-                                    is_cold_read, request_stamp(services));
+                                    is_initial_read, request_stamp(services));
   }
 }
 
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                               std::string_view prefix) {
-  const auto releases = list_readable_configs(services.view, caller, prefix, "", kMaxConfigsPerDirectory + 1,
+  const auto releases = list_readable_configs(services.view, caller, prefix, "", kMaxTrackedConfigsPerPrefix + 1,
                                               view::TombstonePolicy::omit);
   std::vector<std::string> addresses;
-  if (releases.size() > kMaxConfigsPerDirectory) return addresses;
+  if (releases.size() > kMaxTrackedConfigsPerPrefix) return addresses;
   addresses.reserve(releases.size());
   for (const view::PackedReleasePtr& release : releases)
     addresses.emplace_back(release->address());
@@ -153,7 +153,7 @@ std::vector<std::string> list_tracked_configs(const ServiceContext& services, co
 
 // --- waits ---
 
-struct InstanceWait::State {
+struct InstanceWaitGuard::State {
   explicit State(ServiceContext& service_context)
       : services(service_context), start_revision(service_context.view.revision()) {}
   State(const State&) = delete;
@@ -163,38 +163,38 @@ struct InstanceWait::State {
     const bool aborted = is_pending && !services.stopping;
     // Avoid the view in these cases: at shutdown, the destructor may run on another thread.
     const bool may_have_changed = !is_pending && !services.stopping && services.view.revision() != start_revision;
-    for (const InstanceRegistry::Handle handle : handles) {
+    for (const InstanceRegistry::RecordHandle handle : handles) {
       const view::PackedRelease* const release =
           may_have_changed ? services.view.find_packed(InstanceRegistry::config_address(handle)) : nullptr;
-      services.instances->release_handle(handle, aborted,
+      services.instances->finish_poll(handle, aborted,
                                          release != nullptr && release->last_change_revision() > start_revision, now);
     }
   }
 
   ServiceContext& services;
   const Revision start_revision;
-  boost::container::small_vector<InstanceRegistry::Handle, 1> handles;
+  boost::container::small_vector<InstanceRegistry::RecordHandle, 1> handles;
   bool is_pending = false;
 };
 
-InstanceWait::InstanceWait() = default;
-InstanceWait::~InstanceWait() = default;
-InstanceWait::InstanceWait(InstanceWait&&) noexcept = default;
-InstanceWait& InstanceWait::operator=(InstanceWait&&) noexcept = default;
+InstanceWaitGuard::InstanceWaitGuard() = default;
+InstanceWaitGuard::~InstanceWaitGuard() = default;
+InstanceWaitGuard::InstanceWaitGuard(InstanceWaitGuard&&) noexcept = default;
+InstanceWaitGuard& InstanceWaitGuard::operator=(InstanceWaitGuard&&) noexcept = default;
 
-void InstanceWait::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
+void InstanceWaitGuard::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
                                   const view::PackedRelease* release, PollRequest poll) {
   if (!state_) state_ = std::make_unique<State>(services);
   auto& handles = state_->handles;
   if (handles.size() >= kMaxConfigsPerWait) return;
   if (handles.size() == handles.capacity())
     handles.reserve(2 * handles.size());  // so that a failed allocation cannot leak the handle
-  const InstanceRegistry::Handle handle =
+  const InstanceRegistry::RecordHandle handle =
       services.instances->record_poll(descriptor, release, poll, request_stamp(services));
   if (handle.entry != nullptr) handles.push_back(handle);
 }
 
-void InstanceWait::track(ServiceContext& services, const Requester& requester, std::string_view address,
+void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester, std::string_view address,
                          PollRequest poll) {
   const view::PackedRelease* const release = services.view.find_packed(address);
   if (services.instances != nullptr && release != nullptr &&
@@ -202,10 +202,10 @@ void InstanceWait::track(ServiceContext& services, const Requester& requester, s
     acquire_handle(services, make_instance_descriptor(services, requester), release, poll);
 }
 
-void InstanceWait::track(ServiceContext& services, const Requester& requester,
+void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester,
                          std::span<const view::WatchKey> watch_keys, PollRequest::Kind kind) {
   if (services.instances == nullptr ||
-      (requester.is_possibly_tool && requester.caller.kind == identity::Caller::Kind::user))
+      (requester.is_possibly_admin_tool && requester.caller.kind == identity::Caller::Kind::user))
     return;
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   const auto add_config = [&](std::string_view address, Revision after) {
@@ -213,7 +213,7 @@ void InstanceWait::track(ServiceContext& services, const Requester& requester,
     if (release != nullptr && counts_as_instance(requester, *release, kind != PollRequest::Kind::immediate))
       acquire_handle(services, descriptor, release, {.kind = kind, .known_revision = after});
   };
-  if (requester.reads_directories) acquire_handle(services, descriptor, nullptr, {.kind = kind});
+  if (requester.reads_consul_directories) acquire_handle(services, descriptor, nullptr, {.kind = kind});
   std::size_t directories = 0;
   for (const view::WatchKey& watch_key : watch_keys) {
     if (state_ && state_->handles.size() >= kMaxConfigsPerWait) break;
@@ -226,46 +226,46 @@ void InstanceWait::track(ServiceContext& services, const Requester& requester,
   }
 }
 
-void InstanceWait::set_response_pending(bool is_pending) {
+void InstanceWaitGuard::set_response_pending(bool is_pending) {
   if (state_) state_->is_pending = is_pending;
 }
 
-void InstanceWait::record_event(std::string_view address,
-                                void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&,
+void InstanceWaitGuard::record_event(std::string_view address,
+                                void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle, const view::PackedRelease&,
                                                                  Timestamp)) {
   if (!state_) return;
   ServiceContext& services = state_->services;
   const view::PackedRelease* const release = services.view.find_packed(address);
   const auto it = std::ranges::find(state_->handles, address, &InstanceRegistry::config_address);
-  if (release != nullptr && !release->deleted() && it != state_->handles.end())
+  if (release != nullptr && !release->is_deleted() && it != state_->handles.end())
     (services.instances->*method)(*it, *release, services.clock.wall_time());
 }
 
-void InstanceWait::record_delivery(std::string_view address) {
+void InstanceWaitGuard::record_delivery(std::string_view address) {
   record_event(address, &InstanceRegistry::record_delivery);
 }
 
-void InstanceWait::record_notification(std::string_view address) {
+void InstanceWaitGuard::record_notification(std::string_view address) {
   record_event(address, &InstanceRegistry::record_notification);
 }
 
-std::optional<Timestamp> InstanceWait::notification_unread_since(bool include_initial_content) const {
+std::optional<Timestamp> InstanceWaitGuard::notification_unread_since(bool include_initial_content) const {
   std::optional<Timestamp> latest;
   if (!state_) return latest;
-  for (const InstanceRegistry::Handle handle : state_->handles)
+  for (const InstanceRegistry::RecordHandle handle : state_->handles)
     latest = std::max(latest, state_->services.instances->notification_unread_since(handle, include_initial_content));
   return latest;
 }
 
-std::optional<std::chrono::milliseconds> InstanceWait::max_duration() const {
+std::optional<std::chrono::milliseconds> InstanceWaitGuard::max_wait_duration() const {
   if (!state_) return std::nullopt;
   const ServiceContext& services = state_->services;
   const Timestamp now = services.clock.wall_time();
   std::optional<Timestamp> latest;
-  for (const InstanceRegistry::Handle handle : state_->handles) {
+  for (const InstanceRegistry::RecordHandle handle : state_->handles) {
     const std::string_view address = InstanceRegistry::config_address(handle);
     const view::PackedRelease* const release =
-        address == kAnyDirectory ? services.view.find_packed(services.instances->canary_config_address(handle))
+        address == kConsulDirectoryWildcard ? services.view.find_packed(services.instances->canary_config_address(handle))
                                  : services.view.find_packed(address);
     if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
   }
@@ -287,8 +287,8 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   const std::string reason = sanitize_reason(report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
-    if (release == nullptr || release->deleted() || !can_read_content(*ctx.caller, *release)) continue;
-    services.instances->record_report(descriptor, *release, report.state, config.revision, reason,
+    if (release == nullptr || release->is_deleted() || !can_read_content(*ctx.caller, *release)) continue;
+    services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason,
                                       request_stamp(services));
   }
   return {};

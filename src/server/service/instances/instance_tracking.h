@@ -24,7 +24,7 @@ namespace cc::service {
 
 // The reader of a directory or prefix counts as an instance of its configs only up to this many. Beyond that it is a
 // mirror or a tool, and the cost of tracking each poll would grow with the installation.
-inline constexpr std::size_t kMaxConfigsPerDirectory = 100;
+inline constexpr std::size_t kMaxTrackedConfigsPerPrefix = 100;
 
 // The sender of a request, which may be an instance. Does not own the caller or the viewed strings.
 struct Requester {
@@ -35,10 +35,10 @@ struct Requester {
   InstanceIdentity instance{};
   // Set if the request names no instance and uses a protocol that tools use too. Users then do not count as instances,
   // nor do publishers unless they wait for changes.
-  bool is_possibly_tool = false;
-  bool reads_directories = false;  // see ClientTraits
+  bool is_possibly_admin_tool = false;
+  bool reads_consul_directories = false;  // see ClientTraits
   bool polls_without_ip = false;   // see ClientTraits::poll_ip
-  RequestedNames requested_names{};
+  RequestedScopeNames requested_names{};
 };
 
 // Sets instance.application to the sole application of the caller's access key, or else to `requested_application` if
@@ -53,38 +53,38 @@ inline std::uint64_t hash_instance(const InstanceIdentity& instance) {
 // Returns true if the caller would receive the release unmasked.
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release);
 
-inline std::uint64_t get_reader_id(const RequestContext& ctx) {
+inline std::uint64_t get_requester_id(const RequestContext& ctx) {
   return ctx.session ? ctx.session->id : 0;
 }
-// Returns true if record_instance_read() is due, which is about once a second for the same arguments. `reader_id`
+// Returns true if record_instance_read() is due, which is about once a second for the same arguments. `requester_id`
 // identifies the session or connection.
-inline bool should_record_instance_read(ServiceContext& services, std::uint64_t reader_id, std::uint64_t instance_hash,
+inline bool should_record_instance_read(ServiceContext& services, std::uint64_t requester_id, std::uint64_t instance_hash,
                                         std::string_view address, Revision revision, Timestamp now) {
   return services.instances != nullptr && services.read_deduplicator.should_record(
-                                              {.reader_id = reader_id,
-                                               .subject_hash = std::hash<std::string_view>()(address) ^ instance_hash,
+                                              {.requester_id = requester_id,
+                                               .address_instance_hash = std::hash<std::string_view>()(address) ^ instance_hash,
                                                .revision = revision,
-                                               .abort_count = services.instances->abort_count()},
+                                               .aborted_wait_count = services.instances->aborted_wait_count()},
                                               now);
 }
-// Records that the instance receives `release`. `is_cold_read` means that it did not claim to have any content already.
+// Records that the instance receives `release`. `is_initial_read` means that it did not claim to have any content already.
 void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
-                          bool is_cold_read);
+                          bool is_initial_read);
 // Like record_instance_read(), for the current contents of `addresses`.
 void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
-                           bool is_cold_read);
-// Returns the addresses to track for the reader of a directory, or none if they exceed kMaxConfigsPerDirectory.
+                           bool is_initial_read);
+// Returns the addresses to track for the reader of a directory, or none if they exceed kMaxTrackedConfigsPerPrefix.
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                               std::string_view prefix);
 
 // Marks an instance as waiting for some configs until this is destroyed. Must not outlive the ServiceContext. Watch
 // requires one, so that no protocol can forget to track its instances.
-class InstanceWait {
+class InstanceWaitGuard {
  public:
-  InstanceWait();  // tracks nothing, as for a client that is not an instance
-  ~InstanceWait();
-  InstanceWait(InstanceWait&&) noexcept;
-  InstanceWait& operator=(InstanceWait&&) noexcept;
+  InstanceWaitGuard();  // tracks nothing, as for a client that is not an instance
+  ~InstanceWaitGuard();
+  InstanceWaitGuard(InstanceWaitGuard&&) noexcept;
+  InstanceWaitGuard& operator=(InstanceWaitGuard&&) noexcept;
 
   // Adds a config, if it exists or has existed, and the caller may read it.
   void track(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll);
@@ -104,14 +104,14 @@ class InstanceWait {
   std::optional<Timestamp> notification_unread_since(bool include_initial_content) const;
   // Returns how much longer the wait may stay open if the instance is an initial canary, or else nullopt. Only a new
   // request proves that it is alive, because a proxy can keep a dead client's wait open.
-  std::optional<std::chrono::milliseconds> max_duration() const;
+  std::optional<std::chrono::milliseconds> max_wait_duration() const;
 
  private:
   struct State;
   void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
                       const view::PackedRelease* release, PollRequest poll);
   void record_event(std::string_view address,
-                    void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&, Timestamp));
+                    void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle, const view::PackedRelease&, Timestamp));
 
   std::unique_ptr<State> state_;
 };

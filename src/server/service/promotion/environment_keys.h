@@ -13,17 +13,17 @@
 
 namespace cc::service {
 
-using contract::EnvironmentKeysResponse;
+using contract::EnvironmentKeyPatternsResponse;
 
 // Omits the applications that the caller may not read.
-Task<Result<EnvironmentKeysResponse>> read_environment_keys(ServiceContext& services, const RequestContext& ctx);
+Task<Result<EnvironmentKeyPatternsResponse>> read_environment_key_patterns(ServiceContext& services, const RequestContext& ctx);
 // Returns all patterns after the change.
-Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services,
+Task<Result<PutResult<EnvironmentKeyPatternsResponse>>> put_environment_key_patterns(ServiceContext& services,
                                                                       const RequestContext& ctx,
-                                                                      contract::PutEnvironmentKeysRequest request);
+                                                                      contract::PutEnvironmentKeyPatternsRequest request);
 
 // Returns the global patterns, followed by those of `application`.
-std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries,
+std::vector<std::string> environment_specific_key_patterns(const std::vector<EnvironmentSpecificKeyPatterns>& entries,
                                                   const std::string& application);
 
 }  // namespace cc::service

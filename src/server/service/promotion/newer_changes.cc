@@ -21,12 +21,12 @@ std::string stable_key_name(const ChangedKey& row) {
 // The last release that changed each key, by its stable_key_name(). The first release of a config changes nothing.
 std::map<std::string, ReleaseInfo> find_last_key_changes(const RequestContext& ctx, const HistorySource& history,
                                                          ReleasePtr newer, Revision after,
-                                                         std::uint64_t& budget_bytes) {
+                                                         std::uint64_t& remaining_read_bytes) {
   constexpr int kMaxReleases = 20;
   std::map<std::string, ReleaseInfo> changes;
   for (int i = 0; i < kMaxReleases && newer->number > 1 && newer->revision > after; ++i) {
-    if (budget_bytes < newer->content.size() || history.deadline().is_expired()) break;
-    budget_bytes -= newer->content.size();
+    if (remaining_read_bytes < newer->content.size() || history.deadline().is_expired()) break;
+    remaining_read_bytes -= newer->content.size();
     const auto older = history.load_release(newer->address, newer->number - 1);
     if (!older || is_hidden_from_caller(ctx, *older->value)) break;
     const auto keys = diff_keys(older->value->format, reveal_content(ctx, *older->value), newer->format,
@@ -38,7 +38,7 @@ std::map<std::string, ReleaseInfo> find_last_key_changes(const RequestContext& c
   return changes;
 }
 
-contract::TargetChange to_target_change(const ReleaseInfo& release) {
+contract::PromotionTargetChange to_target_change(const ReleaseInfo& release) {
   return {.release_number = release.number,
           .author = release.author,
           .time = release.published_at,
@@ -48,7 +48,7 @@ contract::TargetChange to_target_change(const ReleaseInfo& release) {
 }  // namespace
 
 void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& history, const PromotionJob& job,
-                               PromotedConfig& config, std::uint64_t& budget_bytes) {
+                               PromotedConfig& config, std::uint64_t& remaining_read_bytes) {
   if (!config.has_changes() || !job.source || !job.target) return;
   const ReleasePtr source = job.source->unpack(), target = job.target->unpack();
   if (!can_flatten(target->format)) {
@@ -56,11 +56,11 @@ void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& h
     return;
   }
   if (config.keys.empty()) return;
-  const auto target_changes = find_last_key_changes(ctx, history, target, 0, budget_bytes);
+  const auto target_changes = find_last_key_changes(ctx, history, target, 0, remaining_read_bytes);
   Revision oldest = source->revision;
   for (const auto& [key, release] : target_changes)
     oldest = std::min(oldest, release.revision);
-  const auto source_changes = find_last_key_changes(ctx, history, source, oldest, budget_bytes);
+  const auto source_changes = find_last_key_changes(ctx, history, source, oldest, remaining_read_bytes);
   if (target_changes.empty()) return;
   std::map<std::string, const ReleaseInfo*> later;
   for (const ChangedKey& row : diff_keys(target->format, reveal_content(ctx, *target), source->format,

@@ -39,18 +39,18 @@ Result<> validate_promotion(const PromotionScope& from, const PromotionRequest& 
 }
 
 log::Command make_promote_command(const ServiceContext& services, const PromotionRequest& request,
-                                  const std::vector<PlannedContent>& contents) {
+                                  const std::vector<PlannedPromotionWrite>& contents) {
   log::Command command;
   log::PromoteConfigs& payload = *command.mutable_promote_configs();
-  for (const PlannedContent& planned : contents) {
+  for (const PlannedPromotionWrite& planned : contents) {
     log::PromoteConfigs::Item& item = *payload.add_configs();
     log::SaveDraft& draft = *item.mutable_draft();
-    to_proto(planned.target, *draft.mutable_address());
+    to_proto(planned.target_address, *draft.mutable_address());
     draft.set_format(std::string(to_string(planned.format)));
-    set_command_content(services.keyring.get(), planned.target, planned.content, md5_hex(planned.content), draft);
+    set_command_content(services.keyring.get(), planned.target_address, planned.content, md5_hex(planned.content), draft);
     draft.set_base_release(planned.base_release);
     if (!request.force) to_proto(ExpectedRevision(planned.draft_revision), *draft.mutable_expected());
-    item.set_source_environment(planned.source.to_string());
+    item.set_source_address(planned.source_address.to_string());
     item.set_source_release(planned.source_release);
     item.set_secret(planned.is_secret);
   }
@@ -58,19 +58,19 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
 }
 
 // Hashes the release numbers and patterns that a promotion is computed from. Omits contents, which may be secret.
-std::string promotion_fingerprint(const PromotionResult& promotion, const std::vector<EnvironmentKeyPatterns>& keys) {
+std::string promotion_fingerprint(const PromotionResult& promotion, const std::vector<EnvironmentSpecificKeyPatterns>& keys) {
   std::string inputs;
   for (const PromotedConfig& config : promotion.configs) {
     inputs += fmt::format("{} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
                           config.target_release.value_or(0), config.result == PromotionOutcome::hidden,
-                          fmt::join(application_key_patterns(keys, config.address.application), "\n"));
+                          fmt::join(environment_specific_key_patterns(keys, config.address.application), "\n"));
   }
   return md5_hex(inputs);
 }
 
 Result<> check_complete(const PromotionResult& promotion, const PromotionRequest& request) {
   if (promotion.missing.empty()) return {};
-  const contract::MissingValue& first = promotion.missing.front();
+  const contract::MissingPromotionValue& first = promotion.missing.front();
   return fail(
       errors::PromotionValuesMissing{
           .count = promotion.missing.size(), .environment = request.to, .key = first.key, .config = first.config},
@@ -100,11 +100,11 @@ Result<> check_ready(const RequestContext& ctx, const PromotionResult& promotion
 
 Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request,
                            PromotionResult& promotion) {
-  if (promotion.contents.empty()) co_return Result<>{};
+  if (promotion.planned_writes.empty()) co_return Result<>{};
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
-    outcome = co_await propose(services, ctx, make_promote_command(services, request, promotion.contents));
+    outcome = co_await propose(services, ctx, make_promote_command(services, request, promotion.planned_writes));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
   if (ctx.dry_run) co_return Result<>{};
@@ -118,15 +118,15 @@ Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, 
 
 // The change request with the promoted configs: with their drafts, or before these are saved with their contents. It is
 // sorted, so that the next promotion of the same contents does not change it.
-ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest& options,
+ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequestOptions& options,
                                           const PromotionResult& promotion) {
   ChangeRequestUpdate change{
       .number = options.number, .title = options.edit.title, .description = options.edit.description};
   change.reviewers = options.edit.reviewers;
   if (options.edit.configs) change.configs = *options.edit.configs;
   if (options.if_match) change.expected = ExpectedRevision(*options.if_match);
-  for (const PlannedContent& planned : promotion.contents) {
-    ChangeRequestItem config{.address = planned.target};
+  for (const PlannedPromotionWrite& planned : promotion.planned_writes) {
+    ChangeRequestItem config{.address = planned.target_address};
     if (promotion.saved) {
       config.draft_revision = promotion.revision;
     } else {
@@ -143,7 +143,7 @@ ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest
 
 // Returns the error that the change request would cause.
 Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx,
-                                    const contract::PromotionChangeRequest& options, const PromotionResult& promotion) {
+                                    const contract::PromotionChangeRequestOptions& options, const PromotionResult& promotion) {
   ChangeRequestUpdate change = make_promotion_update(options, promotion);
   if (change.configs.empty()) co_return Result<>{};
   ctx.dry_run = true;
@@ -154,7 +154,7 @@ Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx
 }
 
 Task<Result<>> open_change_request(ServiceContext& services, RequestContext ctx,
-                                   const contract::PromotionChangeRequest& options, PromotionResult& promotion) {
+                                   const contract::PromotionChangeRequestOptions& options, PromotionResult& promotion) {
   ChangeRequestUpdate change = make_promotion_update(options, promotion);
   if (change.configs.empty()) co_return Result<>{};
   // The drafts were the first command of this request.
@@ -191,7 +191,7 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
   }
   CO_TRYV(validate_promotion(from, request));
   CO_TRY(PromotionTargetState target_state,
-         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return load_target_state(queries, from, request.to);
          }));
   CO_TRY(auto jobs, select_promotion_jobs(services, ctx, from, request));
@@ -210,12 +210,12 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
             job.draft = draft->second;
             job.is_own_draft = ctx.caller->matches_actor(draft->second.author);
           }
-          if (job.is_own_draft && job.source) TRYV(read_own_draft(ctx, queries, keyring.get(), job));
-          planner.set_environment_patterns(
-              application_key_patterns(target_state.environment_keys, job.target_address.application));
+          if (job.is_own_draft && job.source) TRYV(load_caller_draft(ctx, queries, keyring.get(), job));
+          planner.set_environment_specific_key_patterns(
+              environment_specific_key_patterns(target_state.environment_key_patterns, job.target_address.application));
           TRYV(planner.plan(job, promotion));
         }
-        promotion.fingerprint = promotion_fingerprint(promotion, target_state.environment_keys);
+        promotion.fingerprint = promotion_fingerprint(promotion, target_state.environment_key_patterns);
         if (!request.fingerprint.empty() && request.fingerprint != promotion.fingerprint)
           return fail(errors::PromotionPreviewOutdated{});
         TRYV(planner.check_all_keys_matched());

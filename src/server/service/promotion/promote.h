@@ -23,10 +23,10 @@ using contract::PromotionOutcome;
 using contract::PromotionRequest;
 
 // The new content of a config in the target, for a draft or another command that publishes it later.
-struct PlannedContent {
-  ConfigAddress target, source;
+struct PlannedPromotionWrite {
+  ConfigAddress target_address, source_address;
   ReleaseNumber source_release = 0;
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   std::string content;
   ReleaseNumber base_release = 0;  // the target release that the content is based on, or 0
   bool is_secret = false;
@@ -34,7 +34,7 @@ struct PlannedContent {
 };
 
 struct PromotionResult : contract::PromotionResponse {
-  std::vector<PlannedContent> contents{};  // the changed contents that have no missing values
+  std::vector<PlannedPromotionWrite> planned_writes{};  // the changed contents that have no missing values
   bool replayed = false;
 };
 

@@ -23,7 +23,7 @@ class Promote : public testing::Test {
   }
   void put(const ConfigAddress& address, const std::string& content, std::optional<bool> secret = {}) {
     const auto done = node.run(
-        publish(node.services(), node.admin_context(), {.address = address, .content = content, .secret = secret}));
+        publish_config(node.services(), node.admin_context(), {.address = address, .content = content, .secret = secret}));
     EXPECT_TRUE(done) << done.error().message;
   }
   Result<PromotionResult> plan(PromotionRequest request = {.from = "dev/shop", .to = "prod"}) {
@@ -35,11 +35,11 @@ class Promote : public testing::Test {
 
 TEST_F(Promote, PlansWithTheRevisionsThatACommitNeeds) {
   const PromotionResult planned = plan().value();
-  ASSERT_EQ(planned.contents.size(), 1u);
-  const PlannedContent& content = planned.contents.front();
-  EXPECT_EQ(content.target, kPromotedTo);
+  ASSERT_EQ(planned.planned_writes.size(), 1u);
+  const PlannedPromotionWrite& content = planned.planned_writes.front();
+  EXPECT_EQ(content.target_address, kPromotedTo);
   EXPECT_EQ(content.content, "pool: 20\ndb.url: prod\n");
-  EXPECT_EQ(content.format, Format::yaml);
+  EXPECT_EQ(content.format, ConfigFormat::yaml);
   EXPECT_EQ(content.base_release, 1u);
   EXPECT_FALSE(content.is_secret);
   EXPECT_THAT(planned.configs.front().retained_keys, ElementsAre("db.url"));
@@ -64,8 +64,8 @@ TEST_F(Promote, TakesValuesOfTheEnvironmentFromThePublishedConfigAndNotFromAnEar
     const PromotionRequest earlier{.from = "dev/shop", .to = "prod", .values = {{"db.url", value}}};
     ASSERT_TRUE(node.run(promote_configs(node.services(), node.admin_context(), earlier)));
     const PromotionResult planned = plan().value();
-    ASSERT_EQ(planned.contents.size(), 1u);
-    EXPECT_EQ(planned.contents.front().content, "pool: 20\ndb.url: prod\n");
+    ASSERT_EQ(planned.planned_writes.size(), 1u);
+    EXPECT_EQ(planned.planned_writes.front().content, "pool: 20\ndb.url: prod\n");
   }
 }
 
@@ -75,8 +75,8 @@ TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
       .from = "dev/shop/default/new.yaml", .to = "prod", .values = {{"db.url", std::string("given")}}};
   ASSERT_TRUE(node.run(promote_configs(node.services(), node.admin_context(), first)));
   const PromotionResult planned = plan({.from = "dev/shop/default/new.yaml", .to = "prod"}).value();
-  ASSERT_EQ(planned.contents.size(), 1u);
-  EXPECT_EQ(planned.contents.front().content, "db.url: given\n");
+  ASSERT_EQ(planned.planned_writes.size(), 1u);
+  EXPECT_EQ(planned.planned_writes.front().content, "db.url: given\n");
 }
 
 TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
@@ -85,7 +85,7 @@ TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
         promote_configs(node.services(), node.admin_context(),
                         {.from = "dev/shop",
                          .to = "prod",
-                         .change_request = contract::PromotionChangeRequest{.edit = {.title = std::move(title)}}}));
+                         .change_request = contract::PromotionChangeRequestOptions{.edit = {.title = std::move(title)}}}));
   };
   EXPECT_EQ(propose(std::string(300, 'x')).error().code, Code::invalid_argument);
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
@@ -103,7 +103,7 @@ TEST_F(Promote, UpdatesItsChangeRequestWhoseDraftsAreRemovedWhenItIsPublished) {
         node.services(), node.admin_context(),
         {.from = "dev/shop",
          .to = "prod",
-         .change_request = contract::PromotionChangeRequest{.number = number, .edit = {.title = "Release 2.1"}}}));
+         .change_request = contract::PromotionChangeRequestOptions{.number = number, .edit = {.title = "Release 2.1"}}}));
     ASSERT_TRUE(proposed) << proposed.error().message;
     EXPECT_EQ(proposed->change_request.value().number, 1u);
   }
@@ -116,7 +116,7 @@ TEST_F(Promote, KeepsAnInvalidDraft) {
   ASSERT_TRUE(
       node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "a: [\n"})));
   EXPECT_EQ(plan().error().code, Code::conflict);
-  EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .force = true})->contents.size(), 1u);
+  EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .force = true})->planned_writes.size(), 1u);
 }
 
 TEST_F(Promote, CreatesADraftFromTheVersionOfItsKeys) {
@@ -124,7 +124,7 @@ TEST_F(Promote, CreatesADraftFromTheVersionOfItsKeys) {
       promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod", .keys = {"pool"}}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
-  EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .keys = {"pool"}})->contents.front().base_release, 1u);
+  EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .keys = {"pool"}})->planned_writes.front().base_release, 1u);
   const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
   EXPECT_EQ(published.error().code, Code::conflict) << "it would undo version 2";
 }
@@ -136,7 +136,7 @@ TEST_F(Promote, ReplacesAnOlderDraftWithAWholeConfigThatCanBePublished) {
   const auto promoted =
       node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod"}));
   ASSERT_TRUE(promoted) << promoted.error().message;
-  EXPECT_EQ(promoted->contents.front().content, "pool: 20\ndb.url: new\n");
+  EXPECT_EQ(promoted->planned_writes.front().content, "pool: 20\ndb.url: new\n");
   const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
   ASSERT_TRUE(published) << published.error().message;
   EXPECT_EQ(node.view().find(kPromotedTo.to_string())->number, 3u);
@@ -147,20 +147,20 @@ TEST_F(Promote, ReplacesAnOlderDraftWithSelectedKeysOnlyWithForce) {
       node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
   const PromotionRequest forced{.from = "dev/shop", .to = "prod", .keys = {"pool"}, .force = true};
-  EXPECT_EQ(plan(forced)->contents.front().base_release, 2u);
-  EXPECT_EQ(plan(forced)->contents.front().content, "pool: 20\ndb.url: prod\n");
+  EXPECT_EQ(plan(forced)->planned_writes.front().base_release, 2u);
+  EXPECT_EQ(plan(forced)->planned_writes.front().content, "pool: 20\ndb.url: prod\n");
 }
 
 TEST_F(Promote, RejectsSelectedKeysBetweenTwoFormats) {
   const ConfigAddress from{"dev", "shop", "default", "a.conf"}, to{"prod", "shop", "default", "a.conf"};
-  const auto publish_as = [&](const ConfigAddress& address, const std::string& content, Format format) {
+  const auto publish_as = [&](const ConfigAddress& address, const std::string& content, ConfigFormat format) {
     ASSERT_TRUE(node.run(
-        publish(node.services(), node.admin_context(), {.address = address, .content = content, .format = format})));
+        publish_config(node.services(), node.admin_context(), {.address = address, .content = content, .format = format})));
   };
-  publish_as(from, "a: 1\n", Format::yaml);
-  publish_as(to, "a=2\n", Format::properties);
-  EXPECT_EQ(plan({.from = "dev/shop/default/a.conf", .to = "prod"})->contents.front().format, Format::yaml);
-  publish_as(to, "a=2\ndb.url=x\n", Format::properties);
+  publish_as(from, "a: 1\n", ConfigFormat::yaml);
+  publish_as(to, "a=2\n", ConfigFormat::properties);
+  EXPECT_EQ(plan({.from = "dev/shop/default/a.conf", .to = "prod"})->planned_writes.front().format, ConfigFormat::yaml);
+  publish_as(to, "a=2\ndb.url=x\n", ConfigFormat::properties);
   EXPECT_EQ(plan({.from = "dev/shop/default/a.conf", .to = "prod"}).error().code, Code::invalid_argument);
 }
 

@@ -71,8 +71,8 @@ bool is_secret_value(std::string_view key, std::string_view value) {
 
 // The rows of diff_keys(), without secrets. A secret text and a key file are one value, as is any text with
 // `is_one_value`.
-Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, Format old_format,
-                                                         std::string_view before, Format new_format,
+Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, ConfigFormat old_format,
+                                                         std::string_view before, ConfigFormat new_format,
                                                          std::string_view after, bool is_one_value,
                                                          const KeyPatterns& specific, const Deadline& deadline) {
   std::vector<contract::PromotedKey> rows;
@@ -101,7 +101,7 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
 
 }  // namespace
 
-Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
+Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
                         PromotionJob& job) {
   auto draft = queries.get_draft(job.target_address);
   if (!draft && draft.error().code == Code::not_found) {  // the draft was discarded in the meantime
@@ -114,23 +114,23 @@ Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries
   return {};
 }
 
-Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promotion) {
+Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& result) {
   if (deadline_.is_expired()) {
     return fail(errors::PromotionTimeout{});
   }
   PromotedConfig config{
       .source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
-  if (job.draft) config.draft = contract::TargetDraft{job.draft->author, job.draft->revision, job.draft->saved_at};
+  if (job.draft) config.draft = contract::PromotionTargetDraft{job.draft->author, job.draft->revision, job.draft->saved_at};
   const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
   if (target) config.target_release = target->number;
   if (!job.source) {
     config.result = PromotionOutcome::target_only;
-    promotion.configs.push_back(std::move(config));
+    result.configs.push_back(std::move(config));
     return {};
   }
   const ReleasePtr source = job.source->unpack();
   config.source_release = source->number;
-  config.secret = config.secret || source->secret;
+  config.secret = config.secret || source->is_secret;
   if (!selected_keys_.empty() && !can_flatten(source->format)) return {};
   const bool is_hidden = is_hidden_from_caller(ctx_, *source) || (job.is_secret_in_target() && !job.can_reveal_target);
   // With access to the values of the source only, the caller could compare guesses with the values of the target.
@@ -138,20 +138,20 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promot
                            encryption::has_encrypted_values(reveal_content(ctx_, *source));
   if (is_hidden || (hide_values && !can_flatten(source->format))) {
     config.result = PromotionOutcome::hidden;
-    promotion.configs.push_back(std::move(config));
+    result.configs.push_back(std::move(config));
     has_hidden_configs_ = true;
     return {};
   }
   // Only now: whether a hidden config has a selected key must not change the response.
   if (!selected_keys_.empty() && !has_selected_key(*source, target)) return {};
-  auto planned = plan_text(job, *source, target, hide_values, config, promotion);
+  auto planned = plan_text(job, *source, target, hide_values, config, result);
   if (!planned) return fail(std::move(planned).error().with_context(job.target_address.to_string()));
   if (*planned) TRYV(compare_with_target(target, **planned, config));
   if (config.result != PromotionOutcome::unchanged && !source->encrypted_data_key.empty())
     return fail(errors::DataKeyWouldBeLost{.key = source->address_text});
   if (config.result != PromotionOutcome::unchanged && config.missing.empty())
-    promotion.contents.push_back(**std::move(planned));
-  promotion.configs.push_back(std::move(config));
+    result.planned_writes.push_back(**std::move(planned));
+  result.configs.push_back(std::move(config));
   return {};
 }
 
@@ -184,10 +184,10 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
     if (!documents) continue;
     for (const FlatDocument& document : *documents) {
       for (const FlatKeyValue& entry : document.keys) {
-        if (!selected_keys_.matches_key_or_list(entry.key)) continue;
+        if (!selected_keys_.matches_key_or_parent_list(entry.key)) continue;
         any = true;
         for (std::size_t i = 0; i < request_.keys.size(); ++i)
-          if (!matched_keys_.contains(i) && KeyPatterns(std::span(&request_.keys[i], 1)).matches_key_or_list(entry.key))
+          if (!matched_keys_.contains(i) && KeyPatterns(std::span(&request_.keys[i], 1)).matches_key_or_parent_list(entry.key))
             matched_keys_.insert(i);
       }
     }
@@ -246,20 +246,20 @@ void PromotionPlanner::mark_rules_used(const ConfigAddress& address, const TextP
     if (matched_keep_patterns_.contains(text)) continue;
     const KeyPatterns pattern = config_patterns(address, {strip_document_suffix(text)});
     if (std::ranges::any_of(promoted.matched_keep_keys,
-                            [&](const std::string& named) { return pattern.matches_key_or_list(named); }))
+                            [&](const std::string& named) { return pattern.matches_key_or_parent_list(named); }))
       matched_keep_patterns_.insert(text);
   }
 }
 
-Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
+Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
                                                                   const ReleasePtr& target, bool hide_values,
                                                                   PromotedConfig& config, PromotionResult& promotion) {
   TRY(TargetText target_text, load_target_text(job, target));
   std::string content = reveal_content(ctx_, source);
   if (keyring_ != nullptr && !hide_values && encryption::has_encrypted_values(content) &&
-      try_reveal_secret(ctx_, source.address_text, source.number)) {
+      authorize_secret_reveal(ctx_, source.address_text, source.number)) {
     // The response shows whether the target's values are equal, so it reveals them too.
-    if (target && target->revealed_copy) try_reveal_secret(ctx_, target->address_text, target->number);
+    if (target && target->revealed_copy) authorize_secret_reveal(ctx_, target->address_text, target->number);
     content = encryption::reencrypt_values_for_target(*keyring_, job.source_address, content, job.target_address,
                                                       target_text.content.value_or(""));
   }
@@ -267,15 +267,15 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
   if (target_text.content && target_text.format != source.format) TRYV(check_format_change(source, target_text, rules));
   const bool same_format = target_text.content && target_text.format == source.format;
   TRY(TextPromotionResult promoted,
-      promote_text(source.format, job.target_address.name, content,
+      promote_config_text(source.format, job.target_address.name, content,
                    same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules,
                    deadline_));
   mark_rules_used(job.target_address, promoted);
-  if (promoted.is_omitted) return std::nullopt;
+  if (promoted.is_config_omitted) return std::nullopt;
   for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
     const std::string& key = promoted.missing_keys[i];
     const std::string& value = promoted.missing_key_values[i];
-    const bool is_secret = config.secret || value == kElidedValue || is_secret_value(key, value);
+    const bool is_secret = config.secret || value == kHiddenValuePlaceholder || is_secret_value(key, value);
     promotion.missing.push_back({job.target_address.to_string(), key, is_secret ? std::string(kSecretMask) : value});
   }
   if (target_text.content) {
@@ -285,7 +285,7 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
                                               is_one_value, environment_keys_, deadline_));
     std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
       return contains_key_or_parent(promoted.overridden_keys, row.key) ||
-             (!selected_keys_.empty() && !selected_keys_.matches_key_or_list(strip_document_suffix(row.key)));
+             (!selected_keys_.empty() && !selected_keys_.matches_key_or_parent_list(strip_document_suffix(row.key)));
     });
   }
   config.retained_keys = std::move(promoted.kept_keys);
@@ -305,8 +305,8 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
       config.problem = contract::ValidationFailure{std::move(warnings).error()};
     }
   }
-  return PlannedContent{.target = job.target_address,
-                        .source = job.source_address,
+  return PlannedPromotionWrite{.target_address = job.target_address,
+                        .source_address = job.source_address,
                         .source_release = source.number,
                         .format = source.format,
                         .content = std::move(promoted.content),
@@ -318,14 +318,14 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
 Result<> PromotionPlanner::check_format_change(const Release& source, const TargetText& target_text,
                                                const PromotionRules& rules) const {
   std::string retained_key;
-  const std::pair<Format, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
+  const std::pair<ConfigFormat, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
                                                        {target_text.format, *target_text.content}};
   for (const auto& [format, content] : texts) {
     const auto documents = can_flatten(format) ? flatten_config(format, content) : Result<FlatDocuments>();
     if (!documents) continue;
     if (!can_flatten(format) && retained_key.empty()) {
       TRY(const TextPromotionResult alone,
-          promote_text(format, source.address.name, content, std::nullopt, rules, deadline_));
+          promote_config_text(format, source.address.name, content, std::nullopt, rules, deadline_));
       if (!alone.missing_keys.empty()) retained_key = alone.missing_keys.front();
     }
     for (const FlatDocument& document : *documents) {
@@ -342,12 +342,12 @@ Result<> PromotionPlanner::check_format_change(const Release& source, const Targ
       .target = to_string(target_text.format), .source = to_string(source.format), .key = retained_key});
 }
 
-Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
+Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedPromotionWrite& planned,
                                                PromotedConfig& config) const {
   const std::string_view before = target ? std::string_view(reveal_content(ctx_, *target)) : "";
   if (!target) {
     config.result = PromotionOutcome::created;
-  } else if (before == planned.content && target->format == planned.format && target->secret == planned.is_secret) {
+  } else if (before == planned.content && target->format == planned.format && target->is_secret == planned.is_secret) {
     config.result = PromotionOutcome::unchanged;
     return {};
   } else {
@@ -370,7 +370,7 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
   config.diff = format_unified_diff(before, planned.content,
                                     target ? fmt::format("{} (release {})", target->address_text, target->number)
                                            : std::string("(nothing published)"),
-                                    planned.target.to_string());
+                                    planned.target_address.to_string());
   return {};
 }
 

@@ -14,7 +14,7 @@ namespace cc::service {
 namespace {
 
 // "a or b or c". Split in halves, so that many names do not nest deeply.
-ErrorValue format_alternatives(std::span<const std::string> names) {
+MessageArg format_alternatives(std::span<const std::string> names) {
   if (names.size() == 1) return names.front();
   const std::size_t half = names.size() / 2;
   return errors::EitherConfigName{.first = format_alternatives(names.first(half)),
@@ -81,7 +81,7 @@ Result<PromotionTargetState> load_target_state(const state::Queries& queries, co
   if (!source_scope.partial_address.application.empty())
     TRYV(queries.get_application(source_scope.partial_address.application));
   PromotionTargetState result;
-  TRY(result.environment_keys, queries.list_environment_keys());
+  TRY(result.environment_key_patterns, queries.list_environment_key_patterns());
   const state::ConfigFilter filter{.environment = target_environment,
                                    .application = source_scope.partial_address.application,
                                    .cluster = source_scope.partial_address.cluster,
@@ -128,13 +128,13 @@ Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceC
   }
   if (size > services.limits.max_transfer_bytes) {
     return fail(
-        errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(services.limits.max_transfer_bytes)},
+        errors::PromotionTooLarge{.size = format_byte_size(size), .limit = format_byte_size(services.limits.max_transfer_bytes)},
         boost::json::serialize(
             boost::json::object{{"size_bytes", size}, {"limit_bytes", services.limits.max_transfer_bytes}}));
   }
   for (auto& [address, job] : jobs) {
-    job.can_reveal_source = can_reveal(*ctx.caller, job.source_address);
-    job.can_reveal_target = can_reveal(*ctx.caller, job.target_address);
+    job.can_reveal_source = can_reveal_secret(*ctx.caller, job.source_address);
+    job.can_reveal_target = can_reveal_secret(*ctx.caller, job.target_address);
     job.policy = make_content_policy(services, job.target_address, is_secret(services, job.target_address));
   }
   return jobs;

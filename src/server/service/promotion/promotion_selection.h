@@ -41,7 +41,7 @@ std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext&
 
 // The inputs of a promotion that are not in the view.
 struct PromotionTargetState {
-  std::vector<EnvironmentKeyPatterns> environment_keys;
+  std::vector<EnvironmentSpecificKeyPatterns> environment_key_patterns;
   std::map<std::string, Draft> drafts;  // by address; without content
 };
 // Fails with not_found if an environment or application does not exist. Blocks.

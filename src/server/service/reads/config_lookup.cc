@@ -27,10 +27,10 @@ ReleasePtr find_config(const view::ConfigView& view, std::string_view environmen
 }
 
 ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
-                       std::span<const std::string> clusters, std::span<const std::string> names,
+                       std::span<const std::string> clusters, std::span<const std::string> config_names,
                        const InstanceIdentity& instance) {
   for (const std::string& cluster : clusters) {
-    for (const std::string& name : names) {
+    for (const std::string& name : config_names) {
       if (ReleasePtr release = find_config(view, environment, application, cluster, name, instance)) return release;
     }
   }

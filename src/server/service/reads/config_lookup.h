@@ -22,9 +22,9 @@ std::vector<std::string> cluster_search_order(std::span<const std::string_view> 
 ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
                        std::string_view cluster, std::string_view name, const InstanceIdentity& instance);
 
-// Returns the first published config among `names` in the first cluster that has any of them, or null.
+// Returns the first published config among `config_names` in the first cluster that has any of them, or null.
 ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
-                       std::span<const std::string> clusters, std::span<const std::string> names,
+                       std::span<const std::string> clusters, std::span<const std::string> config_names,
                        const InstanceIdentity& instance);
 
 }  // namespace cc::service

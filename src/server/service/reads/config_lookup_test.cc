@@ -13,13 +13,13 @@ using testing::ElementsAre;
 
 class LookupTest : public testing::Test {
  protected:
-  void publish_config(std::string_view key, std::string content) {
-    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+  void publish_test_config(std::string_view key, std::string content) {
+    ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                  {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
   }
   std::string found(std::vector<std::string_view> clusters, std::vector<std::string> names) {
     const auto release =
-        find_config(node.view(), "dev", "shop", cluster_search_order(clusters), names, view::kNonGrayInstance);
+        find_config(node.view(), "dev", "shop", cluster_search_order(clusters), names, view::kBaselineInstance);
     return release ? release->address_text : "";
   }
   TestNode node;
@@ -30,18 +30,18 @@ TEST_F(LookupTest, FallsBackToTheDefaultCluster) {
               ElementsAre("north", "south", "default"));
   EXPECT_THAT(cluster_search_order(std::vector<std::string_view>{"default"}), ElementsAre("default"));
 
-  publish_config("dev/shop/default/a.yaml", "a: 1");
-  publish_config("dev/shop/north/b.yaml", "b: 1");
+  publish_test_config("dev/shop/default/a.yaml", "a: 1");
+  publish_test_config("dev/shop/north/b.yaml", "b: 1");
   EXPECT_EQ(found({"north"}, {"a.yaml"}), "dev/shop/default/a.yaml");
   EXPECT_EQ(found({"north"}, {"a.yaml", "b.yaml"}), "dev/shop/north/b.yaml") << "the cluster comes before the name";
   EXPECT_EQ(found({"south"}, {"b.yaml"}), "");
 }
 
 TEST_F(LookupTest, DoesNotFindConfigsOfOtherApplicationsBySlashesInAName) {
-  publish_config("dev/shop/north/default/a.yaml", "a: 1");
-  EXPECT_EQ(find_config(node.view(), "dev/shop", "north", "default", "a.yaml", view::kNonGrayInstance), nullptr);
-  EXPECT_EQ(find_config(node.view(), "dev", "shop/north", "default", "a.yaml", view::kNonGrayInstance), nullptr);
-  EXPECT_NE(find_config(node.view(), "dev", "shop", "north/default", "a.yaml", view::kNonGrayInstance), nullptr)
+  publish_test_config("dev/shop/north/default/a.yaml", "a: 1");
+  EXPECT_EQ(find_config(node.view(), "dev/shop", "north", "default", "a.yaml", view::kBaselineInstance), nullptr);
+  EXPECT_EQ(find_config(node.view(), "dev", "shop/north", "default", "a.yaml", view::kBaselineInstance), nullptr);
+  EXPECT_NE(find_config(node.view(), "dev", "shop", "north/default", "a.yaml", view::kBaselineInstance), nullptr)
       << "a folder of a cluster";
 }
 

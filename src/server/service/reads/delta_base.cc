@@ -11,13 +11,13 @@ namespace {
 constexpr std::chrono::seconds kBaseSearchTimeout{1};  // beyond this, sending the full content is faster
 
 bool is_base(const DeltaBaseQuery& query, const ReleasePtr& release) {
-  return release && !release->deleted && !release->secret && query.predicate(*release);
+  return release && !release->deleted && !release->is_secret && query.matches_client_content(*release);
 }
 
 }  // namespace
 
-bool allows_delta(const ServiceContext& services, const Release& release) {
-  return !release.secret && !release.is_revealed && !is_secret(services, release.address);
+bool can_send_as_delta(const ServiceContext& services, const Release& release) {
+  return !release.is_secret && !release.is_revealed && !is_secret(services, release.address);
 }
 
 ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance,

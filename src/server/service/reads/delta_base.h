@@ -19,13 +19,13 @@ constexpr bool is_delta_worthwhile(std::size_t delta_bytes, std::size_t full_byt
 }
 
 // Returns true if `release`, in the form that the caller receives, may be sent as a delta.
-bool allows_delta(const ServiceContext& services, const Release& release);
+bool can_send_as_delta(const ServiceContext& services, const Release& release);
 
-// Identifies a client's base. The caller must be allowed to read the config, and allows_delta() must hold.
+// Identifies a client's base. The caller must be allowed to read the config, and can_send_as_delta() must hold.
 struct DeltaBaseQuery {
   ConfigAddress address;
   ReleaseNumber release_number = 0;
-  std::function<bool(const Release&)> predicate;
+  std::function<bool(const Release&)> matches_client_content;
 };
 
 // Tries the published release, the instance's release, and the one that it had before a gray release last changed.

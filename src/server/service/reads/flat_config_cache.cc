@@ -41,7 +41,7 @@ Result<FlatConfigPtr> make_flat_config(WorkerPools& workers, const ReleasePtr& r
   constexpr std::size_t kAsyncFreeBytes = 256u << 10;
   if (config.memory_bytes < kAsyncFreeBytes) return std::make_shared<const FlatConfig>(std::move(config));
   return FlatConfigPtr(new FlatConfig(std::move(config)), [&workers](const FlatConfig* unused) {
-    asio::post(workers.pool(WorkKind::read), [freed = std::unique_ptr<const FlatConfig>(unused)] {});
+    asio::post(workers.pool(WorkKind::config_read), [freed = std::unique_ptr<const FlatConfig>(unused)] {});
   });
 }
 
@@ -76,7 +76,7 @@ Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const Reque
     } else if (ticket) {
       break;
     } else {
-      CO_TRYV(co_await ticket.emplace(services, ctx.owner()).wait(ctx.deadline));
+      CO_TRYV(co_await ticket.emplace(services, ctx.quota_owner()).await_turn(ctx.deadline));
     }
   }
   struct InFlightGuard {
@@ -86,14 +86,14 @@ Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const Reque
   };
   in_flight_.emplace(release, std::make_shared<asio::steady_timer>(services.io, asio::steady_timer::time_point::max()));
   const InFlightGuard guard{*this, release};
-  CO_TRYV(co_await ticket->run(parse));
+  CO_TRYV(co_await ticket->await_turn_and_run(parse));
   store(key, release, result);
   co_return Result<>{};
 }
 
 Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& services, const RequestContext& ctx,
                                                           ReleasePtr release, WorkKind work_kind) {
-  if (release->requires_reveal() && !try_reveal_secret(ctx, release->address_text, release->number))
+  if (release->requires_reveal_permission() && !authorize_secret_reveal(ctx, release->address_text, release->number))
     co_return fail(errors::SecretNotOpened{.key = release->address_text});
   const std::string key = has_gray_etag(*release) ? release->address_text + release->etag : release->address_text;
   ParseResultPtr result = find(key, release);
@@ -103,7 +103,7 @@ Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& servic
   };
   if (is_cheap_to_parse(release->content.unchecked_bytes())) {
     CO_TRYV(co_await run_with_cpu_budget(services, ctx, parse));
-  } else if (work_kind == WorkKind::read) {
+  } else if (work_kind == WorkKind::config_read) {
     CO_TRYV(co_await parse_once(services, ctx, key, release, parse, result));
     co_return *result;
   } else {

@@ -27,7 +27,7 @@ ResponseCacheKey listing_variant(const ServiceContext& services, const RequestCo
                                  const ConfigListing& listing) {
   ResponseCacheKey variant;
   for (const ConfigAddress& address : listing.secret_scopes)
-    variant.add_parameter(can_reveal(*ctx.caller, address) ? "revealed" : "");
+    variant.add_parameter(can_reveal_secret(*ctx.caller, address) ? "revealed" : "");
   for (const std::string& address : listing.gray_addresses)
     variant.add_parameter(services.view.find(address, ctx.instance)->etag);
   return variant;
@@ -37,9 +37,9 @@ ResponseCacheKey listing_variant(const ServiceContext& services, const RequestCo
 std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& services, const RequestContext& ctx,
                                                        std::vector<view::PackedReleasePtr> releases) {
   std::erase_if(releases, [&](const view::PackedReleasePtr& release) {
-    return release->deleted() ||
-           (release->secret() &&
-            !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
+    return release->is_deleted() ||
+           (release->is_secret() &&
+            !can_reveal_secret(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });
   for (view::PackedReleasePtr& release : releases) {
     if (release->gray_releases() != nullptr)
@@ -63,21 +63,21 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
   std::size_t published = 0;
   for (const view::PackedReleasePtr& release : readable) {
     latest = std::max(latest, release->last_change_revision());
-    if (release->deleted()) continue;
+    if (release->is_deleted()) continue;
     ++published;
     if (release->gray_releases() != nullptr) listing->gray_addresses.emplace_back(release->address());
     const bool can_have_secrets =
-        release->secret() || release->has_encrypted_values() || release->gray_releases() != nullptr;
+        release->is_secret() || release->has_encrypted_values() || release->gray_releases() != nullptr;
     if (can_have_secrets &&
         (listing->secret_scopes.empty() || !is_in_same_application(listing->secret_scopes.back(), release->address())))
       listing->secret_scopes.push_back(ConfigAddress::from_parts(split_config_address(release->address())));
   }
   const ResponseCacheKey variant = listing_variant(services, ctx, *listing);
-  listing->caller_variant_key = variant.name();
+  listing->caller_variant_key = variant.request_key();
   // Each change gives a release or a tombstone a revision that is higher than all before.
   listing->cache_key = listing_cache_key(services, *ctx.caller, prefix);
-  listing->cache_key.add_sources(variant)
-      .add_version(services.view.load_count())
+  listing->cache_key.append_key(variant)
+      .add_version(services.view.load_generation())
       .add_version(latest)
       .add_version(readable.size());
 
@@ -90,9 +90,9 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
     if (counted == listing->count_by_environment.end())
       counted = listing->count_by_environment.emplace(environment, 0).first;
     ++counted->second;
-    if (release->secret() || release->is_revealed())
+    if (release->is_secret() || release->is_revealed())
       listing->secret_reveals.push_back(
-          {.target = std::string(release->address()), .release_number = release->number()});
+          {.audit_target = std::string(release->address()), .release_number = release->number()});
   }
   if (!listing->secret_reveals.empty()) listing->cache_key.mark_secret();
   // Also if there are no other configs: it must not tell whether they exist.
@@ -102,11 +102,11 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
 
 std::size_t listing_bytes(const ConfigListing& listing) {
   std::size_t bytes = sizeof(ConfigListing) + 2 * listing.cache_key.size_bytes() +
-                      listing.count_by_environment.size() * kResponseBytesPerItem;
+                      listing.count_by_environment.size() * kEstimatedResponseBytesPerItem;
   for (const std::string& address : listing.gray_addresses)
     bytes += sizeof(std::string) + address.size();
   for (const SecretReveal& secret : listing.secret_reveals)
-    bytes += sizeof(SecretReveal) + secret.target.size();
+    bytes += sizeof(SecretReveal) + secret.audit_target.size();
   return bytes + listing.secret_scopes.size() * (sizeof(ConfigAddress) + SizeLimits{}.max_address_bytes());
 }
 
@@ -115,7 +115,7 @@ std::size_t listing_bytes(const ConfigListing& listing) {
 bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, std::string_view prefix) {
   const std::uint64_t generation = services.view.prefix_generation(prefix);
   const ResponseCacheKey name = listing_cache_key(services, *ctx.caller, prefix);
-  ConfigListingPtr listing = services.listing_cache.find(name.name(), generation);
+  ConfigListingPtr listing = services.listing_cache.find(name.request_key(), generation);
   if (!listing) {
     auto readable = list_readable_configs(services.view, *ctx.caller, prefix, "", kMaxInlineListing,
                                           view::TombstonePolicy::include);
@@ -126,31 +126,31 @@ bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, s
       unfinished->is_truncated = true;
       listing = std::move(unfinished);
     }
-    services.listing_cache.put(name.name(), generation, listing, listing_bytes(*listing), ctx.owner());
+    services.listing_cache.put(name.request_key(), generation, listing, listing_bytes(*listing), ctx.quota_owner());
   }
   return listing->is_truncated || listing->config_count >= kMaxInlineListing;
 }
 
-ConfigListingPtr get_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix) {
+ConfigListingPtr get_config_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix) {
   const std::uint64_t generation = services.view.prefix_generation(prefix);
   ResponseCacheKey name = listing_cache_key(services, *ctx.caller, prefix);
-  ConfigListingPtr listing = services.listing_cache.find(name.name(), generation);
+  ConfigListingPtr listing = services.listing_cache.find(name.request_key(), generation);
   if (listing && !listing->is_truncated) {
     const ResponseCacheKey variant = listing_variant(services, ctx, *listing);
-    if (variant.name() == listing->caller_variant_key) return listing;
+    if (variant.request_key() == listing->caller_variant_key) return listing;
     // Callers who get other releases than the first one have a listing of their own.
-    if (ConfigListingPtr cached = services.listing_cache.find(name.add_sources(variant).name(), generation))
+    if (ConfigListingPtr cached = services.listing_cache.find(name.append_key(variant).request_key(), generation))
       return cached;
   }
   listing = make_listing(services, ctx, prefix,
                          list_readable_configs(services.view, *ctx.caller, prefix, view::TombstonePolicy::include));
-  services.listing_cache.put(name.name(), generation, listing, listing_bytes(*listing), ctx.owner());
+  services.listing_cache.put(name.request_key(), generation, listing, listing_bytes(*listing), ctx.quota_owner());
   return listing;
 }
 
-ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
+ListedReleasesPtr get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
                                    const ConfigListing& listing) {
-  ListedReleases releases = listing.releases.lock();
+  ListedReleasesPtr releases = listing.releases.lock();
   if (!releases) {
     listing.releases = releases = std::make_shared<const std::vector<view::PackedReleasePtr>>(
         resolve_for_caller(services, ctx, list_readable_configs(services.view, *ctx.caller, prefix)));
@@ -164,13 +164,13 @@ void record_listing_read(ServiceContext& services, const RequestContext& ctx, co
   if (!listing.secret_reveals.empty()) mark_response_private(ctx);
   if (services.keyring && !services.keyring->has_root_keys()) {
     for (const SecretReveal& secret : listing.secret_reveals) {
-      if (!services.keyring->has_data_key(split_config_address(secret.target).environment))
-        return set_decryption_error(ctx, encryption::secret_not_served_error(secret.target));
+      if (!services.keyring->has_data_key(split_config_address(secret.audit_target).environment))
+        return set_decryption_error(ctx, encryption::missing_data_key_error(secret.audit_target));
     }
   }
   if (ctx.caller->kind != identity::Caller::Kind::user) return;  // no record is written for the others
   for (const SecretReveal& secret : listing.secret_reveals)
-    try_reveal_secret(ctx, secret.target, secret.release_number);
+    authorize_secret_reveal(ctx, secret.audit_target, secret.release_number);
 }
 
 }  // namespace cc::service

@@ -17,7 +17,7 @@ namespace cc::service {
 
 // Sorted by address, with gray releases selected and values decrypted. Omits secret configs that the caller may not
 // see.
-using ListedReleases = std::shared_ptr<const std::vector<view::PackedReleasePtr>>;
+using ListedReleasesPtr = std::shared_ptr<const std::vector<view::PackedReleasePtr>>;
 
 struct ConfigListing {
   ResponseCacheKey cache_key;  // covers the prefix and the releases
@@ -32,15 +32,15 @@ struct ConfigListing {
   std::vector<SecretReveal> secret_reveals;  // the listed releases that are secret or decrypted
   std::map<std::string, std::uint64_t, std::less<>> count_by_environment;  // numbers of listed configs
   std::string caller_variant_key;  // which variants of `gray_addresses` and `secret_scopes` the caller gets
-  mutable ListedReleases::weak_type releases;  // alive only while a request uses them
+  mutable ListedReleasesPtr::weak_type releases;  // alive only while a request uses them
 };
 using ConfigListingPtr = std::shared_ptr<const ConfigListing>;
 
-// Returns true if get_listing() would take too long for an I/O thread. See http::Request::try_defer_to_background().
+// Returns true if get_config_listing() would take too long for an I/O thread. See http::Request::try_defer_to_background().
 bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
-ConfigListingPtr get_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
-// `listing` must come from get_listing() with the same arguments, and the view must not have changed since.
-ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
+ConfigListingPtr get_config_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
+// `listing` must come from get_config_listing() with the same arguments, and the view must not have changed since.
+ListedReleasesPtr get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
                                    const ConfigListing& listing);
 // Must be called when the contents are sent. Records the reveal of their secrets, and updates the metrics.
 void record_listing_read(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing);

@@ -29,7 +29,7 @@ namespace cc::service {
 
 // What is the same for all instances of an application in one cluster.
 struct ApplicationConfigs {
-  ConfigInventory without_gray;
+  ConfigNameList without_gray;
   std::vector<std::string> with_gray;  // addresses whose content depends on the instance
 };
 
@@ -44,23 +44,23 @@ constexpr std::size_t kNamesPerStem = 5;  // a whole name is looked up in one fo
 
 std::size_t count_combinations(const PropertySourcesRequest& request) {
   return request.applications.size() * request.profiles.size() *
-         (request.config_stems.size() + request.config_names.size() / kNamesPerStem);
+         (request.config_base_names.size() + request.config_names.size() / kNamesPerStem);
 }
 
 // With the shared application, if the caller may read it.
-SourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx,
+PropertySourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx,
                               const PropertySourcesRequest& request) {
   const std::array<std::string_view, 1> requested_cluster{request.cluster};
   const std::vector<std::string> clusters = cluster_search_order(requested_cluster);
   const auto list_directories = [&](const std::string& application) {
-    ConfigPrefixes directories;
+    ConfigAddressPrefixes directories;
     for (const std::string& cluster : clusters)
       directories.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
     return directories;
   };
-  SourceQuery query{
-      .profiles = request.profiles, .config_stems = request.config_stems, .extra_config_names = request.config_names};
-  const std::string& shared = services.user_directory->policy().shared_application;
+  PropertySourceQuery query{
+      .profiles = request.profiles, .config_base_names = request.config_base_names, .extra_config_names = request.config_names};
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
   if (!readable_shared_application(services, ctx, request.environment).empty())
     query.shared_prefixes = list_directories(shared);
   for (const std::string& application : request.applications) {
@@ -84,33 +84,33 @@ bool has_placeholders(const PropertySource& source) {
                              [](const FlatKeyValue& entry) { return entry.value.contains("${"); });
 }
 
-SelectedSources to_selected_sources(SourceSelection selection, const LoadedConfigs& loaded,
+ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, const LoadedConfigs& loaded,
                                     const std::function<bool(const std::string&)>& exists) {
-  SelectedSources found;
+  ResolvedPropertySources found;
   for (SelectedDocument& entry : selection.documents) {
     const FlatConfigPtr& config = loaded.at(entry.address);
     const bool is_next_document = !found.sources.empty() && found.sources.back().config == config;
-    found.cache_key.add_source(is_next_document ? nullptr : config->release.get())
+    found.cache_key.add_release(is_next_document ? nullptr : config->release.get())
         .add_parameter(std::to_string(entry.document_index));
-    found.sources.push_back({.config = config, .document = entry.document, .name = format_source_name(entry)});
+    found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
   }
   std::erase_if(selection.searched_configs,
-                [&](const ConfigPrecedence& position) { return !exists(position.address); });
-  found.config_ranks = std::move(selection.searched_configs);
-  for (const ConfigPrecedence& position : found.config_ranks) {
-    found.cache_key.add_parameter(position.address).add_version(position.document_end_index);
+                [&](const SearchedConfig& position) { return !exists(position.address); });
+  found.config_precedences = std::move(selection.searched_configs);
+  for (const SearchedConfig& position : found.config_precedences) {
+    found.cache_key.add_parameter(position.address).add_version(position.cumulative_document_count);
     if (const auto config = loaded.find(position.address); config != loaded.end())
       found.releases.push_back(config->second->release);
   }
   for (const auto& [address, config] : loaded)
     found.parsed_bytes += config->memory_bytes;
   found.has_placeholders =
-      found.parsed_bytes < kLargeResponseBytes && std::ranges::any_of(found.sources, has_placeholders);
+      found.parsed_bytes < kLargeResponseThresholdBytes && std::ranges::any_of(found.sources, has_placeholders);
   return found;
 }
 
 Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const RequestContext& ctx, ReleasePtr found) {
-  CO_TRY(ReleasePtr release, reveal_or_deny(services, ctx, std::move(found)));
+  CO_TRY(ReleasePtr release, reveal_secrets_or_deny(services, ctx, std::move(found)));
   co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release));
 }
 
@@ -128,20 +128,20 @@ class SourceSearch {
       : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {}
 
   // Null if that needs more than kMaxQuickSteps.
-  Task<Result<SelectedSourcesPtr>> run_inline() {
+  Task<Result<ResolvedPropertySourcesPtr>> run_inline() {
     const ContinuePredicate is_quick = [](std::size_t steps) { return steps <= kMaxQuickSteps; };
     const auto in_view = [this](const std::string& address) { return look_up(address); };
     const auto exists = [this](const std::string& address) { return services_.view.find_packed(address) != nullptr; };
     for (;;) {
       CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, [&] { select(is_quick, in_view, exists); }));
-      if (!selected_) co_return SelectedSourcesPtr();
+      if (!selected_) co_return ResolvedPropertySourcesPtr();
       if (missing_.empty()) co_return *std::move(selected_);
       CO_TRYV(co_await load_missing());
     }
   }
 
   // `ticket` is set for an application's request, and null for a user's.
-  Task<Result<SelectedSourcesPtr>> run_on_workers(ResponseQueueTicket* ticket) {
+  Task<Result<ResolvedPropertySourcesPtr>> run_on_workers(ResponseQueueTicket* ticket) {
     const auto cached_lookup = [this](const std::string& address) {
       const auto [it, is_new] = lookups_.try_emplace(address);
       if (is_new) pending_lookups_.push_back(&*it);
@@ -155,7 +155,7 @@ class SourceSearch {
     };
     const Deadline deadline(services_.clock, ctx_.deadline);
     for (;;) {
-      auto running = ticket != nullptr ? ticket->run([&] { job(deadline); })
+      auto running = ticket != nullptr ? ticket->await_turn_and_run([&] { job(deadline); })
                                        : run_worker_job(services_, ctx_, WorkKind::parse, job);
       CO_TRYV(co_await std::move(running));
       if (!selected_) co_return fail(errors::SourceSelectionTimeout{});
@@ -177,7 +177,7 @@ class SourceSearch {
     if (published == nullptr) return {};
     return {.exists = true,
             .differs_by_caller =
-                published->gray_releases() != nullptr || published->secret() || published->has_encrypted_values(),
+                published->gray_releases() != nullptr || published->is_secret() || published->has_encrypted_values(),
             .release = find_source_release(services_, ctx_, address)};
   }
 
@@ -198,17 +198,17 @@ class SourceSearch {
       missing_.emplace(address, std::move(found));
       return &not_loaded;
     };
-    auto selection = select_sources_interruptible(should_continue, query_, find);
+    auto selection = select_property_sources_interruptible(should_continue, query_, find);
     if (!selection) return;
     if (!missing_.empty()) {
       selected_.emplace();
     } else if (!*selection) {
       selected_.emplace(fail(selection->error()));
     } else {
-      SelectedSources sources = to_selected_sources(**std::move(selection), loaded_, exists);
+      ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, exists);
       caller_specific.insert(loaded_caller_specific_.begin(), loaded_caller_specific_.end());
       sources.caller_specific_releases.assign(caller_specific.begin(), caller_specific.end());
-      selected_.emplace(std::make_shared<const SelectedSources>(std::move(sources)));
+      selected_.emplace(std::make_shared<const ResolvedPropertySources>(std::move(sources)));
     }
   }
 
@@ -240,12 +240,12 @@ class SourceSearch {
 
   ServiceContext& services_;
   const RequestContext& ctx_;
-  const SourceQuery query_;
+  const PropertySourceQuery query_;
   const LoadConfig load_;
   LoadedConfigs loaded_;
   std::map<std::string, ReleasePtr> loaded_caller_specific_;
   std::map<std::string, ViewLookup> missing_;           // those that the last selection has lacked
-  std::optional<Result<SelectedSourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
+  std::optional<Result<ResolvedPropertySourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
   std::map<std::string, ViewLookup> lookups_;           // all that workers have asked for
   std::vector<std::pair<const std::string, ViewLookup>*>
       pending_lookups_;  // those of lookups_ that were not looked up yet
@@ -254,7 +254,7 @@ class SourceSearch {
 ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
   ResponseCacheKey name(request.environment);
   name.add_parameter(request.cluster).add_parameter(shared);
-  for (const auto* names : {&request.applications, &request.profiles, &request.config_stems, &request.config_names}) {
+  for (const auto* names : {&request.applications, &request.profiles, &request.config_base_names, &request.config_names}) {
     name.add_parameter(std::to_string(names->size()));
     for (const std::string& item : *names)
       name.add_parameter(item);
@@ -262,7 +262,7 @@ ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std:
   return name;
 }
 
-std::uint64_t sources_generation(const view::ConfigView& view, const PropertySourcesRequest& request,
+std::uint64_t property_sources_generation(const view::ConfigView& view, const PropertySourcesRequest& request,
                                  std::string_view shared) {
   const auto application_generation = [&](std::string_view application) {
     return view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application));
@@ -277,27 +277,27 @@ ReleasePtr source_for_caller(const ServiceContext& services, const RequestContex
   return decrypt_values_if_permitted(*ctx.caller, find_source_release(services, ctx, address));
 }
 
-bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx, const SelectedSources& selected) {
+bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx, const ResolvedPropertySources& selected) {
   return std::ranges::all_of(selected.caller_specific_releases, [&](const auto& used) {
     return view::is_same_release(source_for_caller(services, ctx, used.first), used.second);
   });
 }
 
-std::size_t retained_bytes(const SelectedSources& selected) {
-  // The names in `sources` and `config_ranks` are also in the key.
+std::size_t retained_bytes(const ResolvedPropertySources& selected) {
+  // The names in `sources` and `config_precedences` are also in the key.
   return selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
          selected.sources.size() * (sizeof(PropertySource) + SizeLimits{}.max_address_bytes()) +
-         (selected.config_ranks.size() + selected.caller_specific_releases.size()) * kResponseBytesPerItem;
+         (selected.config_precedences.size() + selected.caller_specific_releases.size()) * kEstimatedResponseBytesPerItem;
 }
 
-void add_to_inventory(ConfigInventory& inventory, const view::PackedRelease& config, const InstanceIdentity& instance,
+void add_to_inventory(ConfigNameList& available_configs, const view::PackedRelease& config, const InstanceIdentity& instance,
                       bool has_keys) {
   constexpr std::size_t kMaxInventoryNames = 4 * kMaxNames;  // with the variants of profiles and clusters
-  inventory.latest_revision = std::max(inventory.latest_revision, view::effective_revision(config, instance));
+  available_configs.latest_revision = std::max(available_configs.latest_revision, view::effective_revision(config, instance));
   if (!has_keys) return;
-  inventory.is_complete = inventory.is_complete && inventory.names.size() < kMaxInventoryNames;
-  if (inventory.names.size() < kMaxInventoryNames)
-    inventory.names.emplace_back(split_config_address(config.address()).name);
+  available_configs.is_complete = available_configs.is_complete && available_configs.names.size() < kMaxInventoryNames;
+  if (available_configs.names.size() < kMaxInventoryNames)
+    available_configs.names.emplace_back(split_config_address(config.address()).name);
 }
 
 // Lists the directories once after each change, since all instances of an application ask. `prefix`: "prod/shop/".
@@ -308,7 +308,7 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
   ResponseCacheKey name(prefix);
   name.add_parameter(cluster);
   const std::uint64_t generation = services.view.prefix_generation(prefix);
-  if (auto cached = services.application_configs_cache.find(name.name(), generation)) return cached;
+  if (auto cached = services.application_configs_cache.find(name.request_key(), generation)) return cached;
 
   auto found = std::make_shared<ApplicationConfigs>();
   std::size_t bytes = 0;
@@ -317,7 +317,7 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
         services.view.list_by_prefix(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
     if (listed.size() == kMaxPerDirectory) found->without_gray.is_complete = false;
     for (const view::PackedReleasePtr& config : listed) {
-      const bool has_keys = !config->deleted() && can_flatten(config->format());
+      const bool has_keys = !config->is_deleted() && can_flatten(config->format());
       if (config->gray_releases() != nullptr) {
         found->with_gray.emplace_back(config->address());
       } else {
@@ -326,7 +326,7 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
       if (has_keys || config->gray_releases() != nullptr) bytes += sizeof(std::string) + config->address().size();
     }
   }
-  services.application_configs_cache.put(name.name(), generation, found, bytes, ctx.owner());
+  services.application_configs_cache.put(name.request_key(), generation, found, bytes, ctx.quota_owner());
   return found;
 }
 
@@ -334,17 +334,17 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
 
 std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
                                              std::string_view environment) {
-  const std::string& shared = services.user_directory->policy().shared_application;
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
   return !shared.empty() && ctx.caller->has_permission(Permission::read, environment, shared) ? std::string_view(shared)
                                                                                               : "";
 }
 
-std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx,
+std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
                                  const PropertySourcesRequest& request) {
-  return sources_generation(services.view, request, readable_shared_application(services, ctx, request.environment));
+  return property_sources_generation(services.view, request, readable_shared_application(services, ctx, request.environment));
 }
 
-ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx,
+ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
                                      const PropertySourcesRequest& request) {
   const std::string& application = request.applications.back();
   if (request.profiles.size() > kMaxNames ||
@@ -352,36 +352,36 @@ ConfigInventory get_config_inventory(ServiceContext& services, const RequestCont
     return {};
   const auto configs = find_application_configs(
       services, ctx, fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application), request.cluster);
-  ConfigInventory inventory = configs->without_gray;
+  ConfigNameList available_configs = configs->without_gray;
   for (const std::string& address : configs->with_gray) {
     const view::PackedRelease* const config = services.view.find_packed(address);
     CHECK(config != nullptr);
-    add_to_inventory(inventory, *config, ctx.instance, find_source_release(services, ctx, address) != nullptr);
+    add_to_inventory(available_configs, *config, ctx.instance, find_source_release(services, ctx, address) != nullptr);
   }
-  return inventory;
+  return available_configs;
 }
 
-std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory,
+std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
                                                 const PropertySourcesRequest& request) {
   return select_extra_config_names(
-      inventory.names, request.profiles == kDefaultProfiles ? std::vector<std::string>() : request.profiles);
+      available_configs.names, request.profiles == kDefaultSpringProfiles ? std::vector<std::string>() : request.profiles);
 }
 
 std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
                                                 const std::optional<std::string>& config_list,
                                                 PropertySourcesRequest& request) {
-  const ConfigInventory inventory = get_config_inventory(services, ctx, request);
+  const ConfigNameList available_configs = list_available_config_names(services, ctx, request);
   if (config_list) {
-    request.config_stems = parse_name_list(*config_list);
-    const auto exists = [&](const std::string& name) { return std::ranges::count(inventory.names, name) != 0; };
-    if (request.config_stems.size() <= kMaxNames && std::ranges::all_of(request.config_stems, exists))
-      request.config_names = std::exchange(request.config_stems, {});
+    request.config_base_names = parse_name_list(*config_list);
+    const auto exists = [&](const std::string& name) { return std::ranges::count(available_configs.names, name) != 0; };
+    if (request.config_base_names.size() <= kMaxNames && std::ranges::all_of(request.config_base_names, exists))
+      request.config_names = std::exchange(request.config_base_names, {});
     return {};
   }
   // Callers without a login do not learn the names of secret configs.
   if (ctx.caller->kind == identity::Caller::Kind::anonymous) return {};
-  std::vector<std::string> others = mergeable_config_names(inventory, request);
-  if (inventory.is_complete && others.size() <= kMaxNames && std::ranges::none_of(inventory.names, is_main_config)) {
+  std::vector<std::string> others = mergeable_config_names(available_configs, request);
+  if (available_configs.is_complete && others.size() <= kMaxNames && std::ranges::none_of(available_configs.names, is_spring_application_config)) {
     request.config_names = std::move(others);
     return {};
   }
@@ -389,7 +389,7 @@ std::vector<std::string> apply_config_selection(ServiceContext& services, const 
   return others;
 }
 
-std::vector<std::string> remove_selected_names(std::vector<std::string> names, const PropertySources& sources) {
+std::vector<std::string> exclude_resolved_config_names(std::vector<std::string> names, const PropertySources& sources) {
   for (const PropertySource& source : sources)
     std::erase(names, source.config->release->address.name);
   return names;
@@ -405,19 +405,19 @@ std::vector<std::string> parse_name_list(std::string_view list) {
   return names;
 }
 
-bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx,
+bool is_property_source_lookup_expensive(ServiceContext& services, const RequestContext& ctx,
                             const PropertySourcesRequest& request) {
   if (count_combinations(request) > kMaxQuickCombinations) return true;
-  if (!services.cpu_budget.is_exhausted(services.clock, ctx.owner())) return false;
+  if (!services.cpu_budget.is_exhausted(services.clock, ctx.quota_owner())) return false;
   const std::string_view shared = readable_shared_application(services, ctx, request.environment);
-  return !services.sources_cache.find(selection_cache_key(request, shared).name(),
-                                      sources_generation(services.view, request, shared));
+  return !services.sources_cache.find(selection_cache_key(request, shared).request_key(),
+                                      property_sources_generation(services.view, request, shared));
 }
 
-Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
   if (request.applications.empty() || request.profiles.empty() ||
-      (request.config_stems.empty() && request.config_names.empty()) || request.config_names.size() > kMaxNames ||
-      request.applications.size() + request.profiles.size() + request.config_stems.size() > kMaxNames) {
+      (request.config_base_names.empty() && request.config_names.empty()) || request.config_names.size() > kMaxNames ||
+      request.applications.size() + request.profiles.size() + request.config_base_names.size() > kMaxNames) {
     return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
   }
   const std::size_t combinations = count_combinations(request);
@@ -434,34 +434,34 @@ Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, 
   return {};
 }
 
-Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx,
+Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                  const PropertySourcesRequest& request) {
-  SelectedSourcesPtr selected;
+  ResolvedPropertySourcesPtr selected;
   // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
   std::optional<ResponseQueueTicket> ticket;
   while (!selected) {
     const std::string_view shared = readable_shared_application(services, ctx, request.environment);
-    const std::uint64_t generation = sources_generation(services.view, request, shared);
+    const std::uint64_t generation = property_sources_generation(services.view, request, shared);
     ResponseCacheKey name = selection_cache_key(request, shared);
-    selected = services.sources_cache.find(name.name(), generation);
+    selected = services.sources_cache.find(name.request_key(), generation);
     // Callers who get other releases than the first one have a selection of their own, which may have other imports.
     while (selected && !is_valid_for_caller(services, ctx, *selected)) {
       for (const auto& [address, used] : selected->caller_specific_releases)
-        name.add_source(source_for_caller(services, ctx, address).get());
-      selected = services.sources_cache.find(name.name(), generation);
+        name.add_release(source_for_caller(services, ctx, address).get());
+      selected = services.sources_cache.find(name.request_key(), generation);
     }
     if (selected) {
       for (const auto& [address, used] : selected->caller_specific_releases)
-        CO_TRYV(reveal_or_deny(services, ctx, find_source_release(services, ctx, address)));
+        CO_TRYV(reveal_secrets_or_deny(services, ctx, find_source_release(services, ctx, address)));
       break;
     }
     SourceSearch search(services, ctx, request, load_for_client);
     auto searching = ticket ? search.run_on_workers(&*ticket) : search.run_inline();
     CO_TRY(selected, co_await std::move(searching));
     if (selected) {
-      services.sources_cache.put(name.name(), generation, selected, retained_bytes(*selected), ctx.owner());
+      services.sources_cache.put(name.request_key(), generation, selected, retained_bytes(*selected), ctx.quota_owner());
     } else {
-      CO_TRYV(co_await ticket.emplace(services, ctx.owner(), services.selection_queues).wait(ctx.deadline));
+      CO_TRYV(co_await ticket.emplace(services, ctx.quota_owner(), services.property_source_queues).await_turn(ctx.deadline));
     }
   }
   if (!selected->sources.empty()) services.read_counts->add(request.environment);
@@ -471,31 +471,31 @@ Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const
 Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
                                                     ReleasePtr release) {
   ReleasePtr visible = inherit_secret_flag(services, release);
-  if (visible->secret) {
-    CO_TRY(visible, reveal_or_mask(services, ctx, std::move(visible)));
+  if (visible->is_secret) {
+    CO_TRY(visible, reveal_or_mask_secrets(services, ctx, std::move(visible)));
   }
-  if (!is_masked(*visible))
+  if (!is_content_masked(*visible))
     co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release), WorkKind::parse);
   co_return std::make_shared<const FlatConfig>(
       FlatConfig{.release = std::move(visible), .documents = FlatDocuments(1)});
 }
 
-Task<Result<PropertySources>> load_sources_for_display(ServiceContext& services, const RequestContext& ctx,
+Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
                                                        const PropertySourcesRequest& request) {
   SourceSearch search(services, ctx, request, load_config_for_display);
-  CO_TRY(SelectedSourcesPtr selected, co_await search.run_inline());
+  CO_TRY(ResolvedPropertySourcesPtr selected, co_await search.run_inline());
   if (!selected) {
     CO_TRY(selected, co_await search.run_on_workers(nullptr));
   }
   co_return selected->sources;
 }
 
-std::uint64_t estimate_merge_bytes(const SelectedSources& selected, bool expand_placeholders) {
+std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders) {
   // A few placeholders that refer to each other can expand to megabytes.
-  return expand_placeholders && selected.has_placeholders ? kLargeResponseBytes : selected.parsed_bytes;
+  return expand_placeholders && resolved.has_placeholders ? kLargeResponseThresholdBytes : resolved.parsed_bytes;
 }
 
-FlatKeyValues merge_sources(std::span<const PropertySource> sources) {
+FlatKeyValues merge_property_sources(std::span<const PropertySource> sources) {
   std::vector<const FlatDocument*> documents;
   documents.reserve(sources.size());
   for (const PropertySource& source : sources)
@@ -503,11 +503,11 @@ FlatKeyValues merge_sources(std::span<const PropertySource> sources) {
   return merge_documents(documents);
 }
 
-Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& keys) {
+Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties) {
   std::vector<FlatDocumentRef> documents;
   for (const PropertySource& source : sources)
     documents.push_back({source.config->release->format, source.document});
-  return resolve_placeholders(escape_placeholders(keys, collect_env_file_keys(documents)));
+  return resolve_placeholders(escape_placeholders(properties, collect_env_file_keys(documents)));
 }
 
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources) {
@@ -522,7 +522,7 @@ std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const Propert
 
 bool has_secrets(const PropertySources& sources) {
   return std::ranges::any_of(sources, [](const PropertySource& source) {
-    return source.config->release->secret || source.config->release->is_revealed;
+    return source.config->release->is_secret || source.config->release->is_revealed;
   });
 }
 

@@ -21,33 +21,33 @@
 namespace cc::service {
 
 // Spring Boot's profile when the application sets none.
-inline const std::vector<std::string> kDefaultProfiles{"default"};
+inline const std::vector<std::string> kDefaultSpringProfiles{"default"};
 
 struct PropertySourcesRequest {
   std::string environment;
   // The last one wins. The shared application is added with the lowest precedence.
   std::vector<std::string> applications;
   std::string cluster;  // empty means `default`
-  std::vector<std::string> profiles = kDefaultProfiles;  // the last one wins
-  std::vector<std::string> config_stems{"application"};  // without profile and extension; the last one wins
-  std::vector<std::string> config_names{};               // see SourceQuery
+  std::vector<std::string> profiles = kDefaultSpringProfiles;  // the last one wins
+  std::vector<std::string> config_base_names{"application"};  // without profile and extension; the last one wins
+  std::vector<std::string> config_names{};               // see PropertySourceQuery
 };
 
 // Splits a list such as "dev, eu". Keeps only the first occurrence of each name.
 std::vector<std::string> parse_name_list(std::string_view list);
 
 // The configs that the caller's instance gets from the last application of a request, in its cluster and in `default`.
-struct ConfigInventory {
+struct ConfigNameList {
   std::vector<std::string> names;  // only configs that can be flattened
   Revision latest_revision = 0;  // the latest change of any config there, including deletions
   bool is_complete = true;  // false if there are too many to list
 };
-// Safe to call before authorize_sources(): the result is empty if the caller may not read the application, or there are
+// Safe to call before authorize_property_sources(): the result is empty if the caller may not read the application, or there are
 // too many profiles.
-ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx,
+ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
                                      const PropertySourcesRequest& request);
 // Returns the PropertySourcesRequest::config_names that select the whole inventory.
-std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory,
+std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
                                                 const PropertySourcesRequest& request);
 
 // Sets the configs of `request` from a user's list of Spring-style stems or full names. Without a list, keeps the stem
@@ -65,40 +65,40 @@ struct PropertySource {
 };
 using PropertySources = std::vector<PropertySource>;  // the first wins
 
-// Returns true if resolve_sources() could take too long for an I/O thread (see
+// Returns true if resolve_property_sources() could take too long for an I/O thread (see
 // http::Request::try_defer_to_background()). The cost also depends on imports, so any uncached selection counts as
 // expensive once the owner's CpuBudget is exhausted.
-bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
+bool is_property_source_lookup_expensive(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
 
 // Returns the name of the shared application, or "" if there is none or the caller may not read it.
 std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
                                              std::string_view environment);
 // Returns a number that increases whenever a config that the request could select changes, and sometimes for other
 // changes.
-std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx,
+std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
                                  const PropertySourcesRequest& request);
 
 // Checks the permission to read all the applications, and audits a denial. Also rejects invalid or too many names.
-Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
+Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
 
-struct SelectedSources {
+struct ResolvedPropertySources {
   PropertySources sources;
   // All configs that the request can refer to, in order of precedence: also those without a source, because they were
   // deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
-  std::vector<ConfigPrecedence> config_ranks;
+  std::vector<SearchedConfig> config_precedences;
   // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
   std::vector<ReleasePtr> releases;
-  ResponseCacheKey cache_key;  // covers `sources` and `config_ranks`
+  ResponseCacheKey cache_key;  // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
-  bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseBytes or more
+  bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
   // The examined configs that differ between callers, with the release used for each. A cached selection is only reused
   // for callers that get the same releases.
   std::vector<std::pair<std::string, ReleasePtr>> caller_specific_releases;
 };
-using SelectedSourcesPtr = std::shared_ptr<const SelectedSources>;
+using ResolvedPropertySourcesPtr = std::shared_ptr<const ResolvedPropertySources>;
 // Selects and parses the sources, or returns them from the cache. Fails if one is a secret that the caller may not see,
-// because an application must not start without it. Call authorize_sources() first.
-Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx,
+// because an application must not start without it. Call authorize_property_sources() first.
+Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                  const PropertySourcesRequest& request);
 
 // Flattens a release for a user who is inspecting what a client receives. Does not count as a read, and leaves values
@@ -106,22 +106,22 @@ Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const
 // caller must be allowed to read the config.
 Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
                                                     ReleasePtr release);
-// Like resolve_sources(), but loads the configs with load_config_for_display(). Call authorize_sources() first.
-Task<Result<PropertySources>> load_sources_for_display(ServiceContext& services, const RequestContext& ctx,
+// Like resolve_property_sources(), but loads the configs with load_config_for_display(). Call authorize_property_sources() first.
+Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
                                                        const PropertySourcesRequest& request);
 
 // Estimates the cost of merging the sources, for get_or_build_response().
-std::uint64_t estimate_merge_bytes(const SelectedSources& selected, bool expand_placeholders);
+std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders);
 // See merge_documents().
-FlatKeyValues merge_sources(std::span<const PropertySource> sources);
-// Applies resolve_placeholders() to `keys`, the result of merge_sources().
-Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& keys);
+FlatKeyValues merge_property_sources(std::span<const PropertySource> sources);
+// Applies resolve_placeholders() to `properties`, the result of merge_property_sources().
+Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties);
 // Returns the input for render_merged_document(). It points into `sources`.
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
 // Returns true if any source is a secret config or has decrypted values.
 bool has_secrets(const PropertySources& sources);
 // Removes the names that are among `sources`, for example because another config imports them.
-std::vector<std::string> remove_selected_names(std::vector<std::string> names, const PropertySources& sources);
+std::vector<std::string> exclude_resolved_config_names(std::vector<std::string> names, const PropertySources& sources);
 // Returns 0 if there are no sources.
 Revision max_source_revision(const PropertySources& sources);
 

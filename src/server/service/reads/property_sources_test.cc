@@ -14,13 +14,13 @@ using testing::IsEmpty;
 
 class PropertySourcesTest : public testing::Test {
  protected:
-  void publish_config(std::string_view key, std::string content) {
-    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+  void publish_test_config(std::string_view key, std::string content) {
+    ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                  {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
   }
   PropertySources sources(const PropertySourcesRequest& request) {
-    EXPECT_TRUE(authorize_sources(node.services(), node.admin_context(), request));
-    return node.run(resolve_sources(node.services(), node.admin_context(), request)).value()->sources;
+    EXPECT_TRUE(authorize_property_sources(node.services(), node.admin_context(), request));
+    return node.run(resolve_property_sources(node.services(), node.admin_context(), request)).value()->sources;
   }
   static std::vector<std::string> names(const PropertySources& sources) {
     std::vector<std::string> names;
@@ -35,7 +35,7 @@ class PropertySourcesTest : public testing::Test {
 TEST_F(PropertySourcesTest, HaveTheOrderOfSpringBoot) {
   for (const char* application : {"shop", "application"}) {
     for (const char* name : {"application.yml", "application-dev.yml"})
-      publish_config(std::string("dev/") + application + "/default/" + name, "a: 1");
+      publish_test_config(std::string("dev/") + application + "/default/" + name, "a: 1");
   }
   EXPECT_THAT(names(sources({.environment = "dev", .applications = {"shop"}, .profiles = {"dev"}})),
               ElementsAre("dev/shop/default/application-dev.yml", "dev/application/default/application-dev.yml",
@@ -45,9 +45,9 @@ TEST_F(PropertySourcesTest, HaveTheOrderOfSpringBoot) {
 }
 
 TEST_F(PropertySourcesTest, PreferTheConfigOfAClusterToThatOfDefault) {
-  publish_config("dev/shop/default/application.yml", "a: 1");
-  publish_config("dev/shop/default/application.properties", "a=1");
-  publish_config("dev/shop/north/application.yml", "a: 2");
+  publish_test_config("dev/shop/default/application.yml", "a: 1");
+  publish_test_config("dev/shop/default/application.properties", "a=1");
+  publish_test_config("dev/shop/north/application.yml", "a: 2");
   EXPECT_THAT(names(sources({.environment = "dev", .applications = {"shop"}, .cluster = "north"})),
               ElementsAre("dev/shop/north/application.yml", "dev/shop/default/application.properties"));
 }
@@ -55,40 +55,40 @@ TEST_F(PropertySourcesTest, PreferTheConfigOfAClusterToThatOfDefault) {
 TEST_F(PropertySourcesTest, ListConfigsThatHaveNoSource) {
   const PropertySourcesRequest request{
       .environment = "dev", .applications = {"shop"}, .cluster = "north", .profiles = {"dev"}};
-  publish_config("dev/shop/default/application-dev.yml", "a: 1");
-  publish_config("dev/shop/default/application.yml", "a: 1");
-  publish_config("dev/shop/north/application.yml", "spring.config.activate.on-profile: eu\na: 2");
-  publish_config("dev/shop/default/application-eu.yml", "a: 3");
+  publish_test_config("dev/shop/default/application-dev.yml", "a: 1");
+  publish_test_config("dev/shop/default/application.yml", "a: 1");
+  publish_test_config("dev/shop/north/application.yml", "spring.config.activate.on-profile: eu\na: 2");
+  publish_test_config("dev/shop/default/application-eu.yml", "a: 3");
   const ConfigAddress deleted = ConfigAddress::parse("dev/shop/default/application-dev.yml").value();
   ASSERT_TRUE(node.run(delete_config(node.services(), node.admin_context(), deleted, "", {})));
   EXPECT_THAT(names(sources(request)), IsEmpty());
-  const auto found = *node.run(resolve_sources(node.services(), node.admin_context(), request)).value();
+  const auto found = *node.run(resolve_property_sources(node.services(), node.admin_context(), request)).value();
   std::vector<std::string> configs;
-  for (const ConfigPrecedence& config : found.config_ranks)
+  for (const SearchedConfig& config : found.config_precedences)
     configs.push_back(config.address);
   EXPECT_THAT(configs, ElementsAre("dev/shop/default/application-dev.yml", "dev/shop/north/application.yml",
                                    "dev/shop/default/application.yml"));
 }
 
 TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
-  publish_config("dev/shop/default/application.yml", "hosts: [a, b, c]\nempty: [1]\nport: 1\nname: x\n");
-  publish_config("dev/shop/default/application-dev.yml", "hosts: [z]\nempty: []\nport: 2\n");
+  publish_test_config("dev/shop/default/application.yml", "hosts: [a, b, c]\nempty: [1]\nport: 1\nname: x\n");
+  publish_test_config("dev/shop/default/application-dev.yml", "hosts: [z]\nempty: []\nport: 2\n");
   const auto found = sources({.environment = "dev", .applications = {"shop"}, .profiles = {"dev"}});
-  EXPECT_THAT(merge_sources(found), ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"},
+  EXPECT_THAT(merge_property_sources(found), ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"},
                                                 FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
   EXPECT_EQ(max_source_revision(found), node.view().find("dev/shop/default/application-dev.yml")->revision);
 }
 
 TEST_F(PropertySourcesTest, ValidateNames) {
   const auto code = [&](const PropertySourcesRequest& request) {
-    return authorize_sources(node.services(), node.admin_context(), request).error().code;
+    return authorize_property_sources(node.services(), node.admin_context(), request).error().code;
   };
   EXPECT_EQ(code({.environment = "dev", .applications = {}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev/shop", .applications = {"a"}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev", .applications = {"a/b"}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev", .applications = std::vector<std::string>(100, "a")}), Code::invalid_argument);
   const std::vector<std::string> many(16, "a");
-  EXPECT_EQ(code({.environment = "dev", .applications = {"a"}, .profiles = many, .config_stems = many}),
+  EXPECT_EQ(code({.environment = "dev", .applications = {"a"}, .profiles = many, .config_base_names = many}),
             Code::invalid_argument);
 }
 
@@ -108,19 +108,19 @@ class FlatConfigsTest : public PropertySourcesTest {
 
 TEST_F(FlatConfigsTest, AreComputedOncePerRelease) {
   FlatConfigCache flat;
-  publish_config("dev/shop/default/a.yaml", "a: 1");
+  publish_test_config("dev/shop/default/a.yaml", "a: 1");
   const FlatConfigPtr first = get(flat, "dev/shop/default/a.yaml");
   EXPECT_EQ(first->documents.at(0).keys, (FlatKeyValues{{"a", "1"}}));
   EXPECT_EQ(get(flat, "dev/shop/default/a.yaml"), first);
   const std::size_t bytes = flat.size_bytes();
-  publish_config("dev/shop/default/a.yaml", "a: 2");
+  publish_test_config("dev/shop/default/a.yaml", "a: 2");
   EXPECT_EQ(get(flat, "dev/shop/default/a.yaml")->documents.at(0).keys, (FlatKeyValues{{"a", "2"}}));
   EXPECT_EQ(flat.size_bytes(), bytes) << "the old release is removed";
 }
 
 TEST_F(FlatConfigsTest, AreComputedOnceForConcurrentRequests) {
   FlatConfigCache flat;
-  publish_config("dev/shop/default/large.properties", "a=" + std::string(100'000, 'x'));
+  publish_test_config("dev/shop/default/large.properties", "a=" + std::string(100'000, 'x'));
   const ReleasePtr release = node.view().find("dev/shop/default/large.properties");
   std::vector<std::shared_ptr<TestNode::TaskHandle<Result<FlatConfigPtr>>>> running;
   for (int i = 0; i < 100; ++i)
@@ -134,7 +134,7 @@ TEST_F(FlatConfigsTest, LimitTheirMemory) {
   FlatConfigCache flat(10'000);
   for (int i = 0; i < 20; ++i) {
     const std::string key = "dev/shop/default/" + std::to_string(i) + ".properties";
-    publish_config(key, "a=" + std::string(2000, 'x'));
+    publish_test_config(key, "a=" + std::string(2000, 'x'));
     get(flat, key);
     EXPECT_LE(flat.size_bytes(), 10'000U);
   }

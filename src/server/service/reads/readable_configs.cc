@@ -87,11 +87,11 @@ std::vector<view::PackedReleasePtr> list_readable_configs(const view::ConfigView
 }
 
 std::vector<view::PackedReleasePtr> list_readable_configs(const view::ConfigView& view, const identity::Caller& caller,
-                                                          std::string_view prefix, std::string_view after,
+                                                          std::string_view prefix, std::string_view start_after,
                                                           std::size_t limit, view::TombstonePolicy tombstones) {
   std::vector<view::PackedReleasePtr> found;
   for (const std::string& readable : readable_prefixes(view, caller, prefix)) {
-    auto batch = view.list_by_prefix(readable, after, limit - found.size(), tombstones);
+    auto batch = view.list_by_prefix(readable, start_after, limit - found.size(), tombstones);
     std::ranges::move(batch, std::back_inserter(found));
   }
   return found;

@@ -27,9 +27,9 @@ bool can_read_prefix(const identity::Caller& caller, std::string_view prefix);
 std::vector<view::PackedReleasePtr> list_readable_configs(
     const view::ConfigView& view, const identity::Caller& caller, std::string_view prefix,
     view::TombstonePolicy tombstones = view::TombstonePolicy::omit);
-// As above, but returns only the first `limit` configs whose addresses follow `after`.
+// As above, but returns only the first `limit` configs whose addresses follow `start_after`.
 std::vector<view::PackedReleasePtr> list_readable_configs(
-    const view::ConfigView& view, const identity::Caller& caller, std::string_view prefix, std::string_view after,
+    const view::ConfigView& view, const identity::Caller& caller, std::string_view prefix, std::string_view start_after,
     std::size_t limit, view::TombstonePolicy tombstones = view::TombstonePolicy::omit);
 
 // Returns sorted, non-overlapping prefixes that cover exactly the readable addresses under `prefix`.

@@ -18,16 +18,16 @@ namespace {
 
 constexpr std::size_t kMaxSnapshotReleases = 400;  // with shared and imported ones; limits the size of a cursor
 
-PropertySourcesRequest build_sources_request(const contract::SnapshotRequest& request, ServiceContext& services,
-                                             const RequestContext& ctx, ConfigInventory& inventory) {
+PropertySourcesRequest build_sources_request(const contract::ConfigSnapshotRequest& request, ServiceContext& services,
+                                             const RequestContext& ctx, ConfigNameList& inventory) {
   PropertySourcesRequest sources_request{
       .environment = request.environment, .applications = {request.application}, .cluster = request.cluster};
   if (!request.profiles.empty()) sources_request.profiles = request.profiles;
   if (request.configs.empty()) {
-    inventory = get_config_inventory(services, ctx, sources_request);
+    inventory = list_available_config_names(services, ctx, sources_request);
     sources_request.config_names = mergeable_config_names(inventory, sources_request);
   } else {
-    sources_request.config_stems.clear();
+    sources_request.config_base_names.clear();
     sources_request.config_names = request.configs;
   }
   return sources_request;
@@ -35,18 +35,18 @@ PropertySourcesRequest build_sources_request(const contract::SnapshotRequest& re
 
 // A mistyped name must not look like an application whose values are all defaults.
 Result<> check_snapshot_exists(const ServiceContext& services, const RequestContext& ctx,
-                               const contract::SnapshotRequest& request, const ConfigInventory& inventory,
-                               const SelectedSources& selected) {
+                               const contract::ConfigSnapshotRequest& request, const ConfigNameList& inventory,
+                               const ResolvedPropertySources& selected) {
   const std::string scope = request.environment + "/" + request.application;
   if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.scope = scope});
   for (const std::string& name : request.configs) {
-    const auto has_keys = [&](const ConfigPrecedence& config) {
+    const auto has_keys = [&](const SearchedConfig& config) {
       const ReleasePtr release = split_config_address(config.address).name == name
                                      ? services.view.find(config.address, ctx.instance)
                                      : nullptr;
       return release && !release->deleted && can_flatten(release->format);
     };
-    if (std::ranges::none_of(selected.config_ranks, has_keys))
+    if (std::ranges::none_of(selected.config_precedences, has_keys))
       return fail(errors::SnapshotMissingConfig{.scope = scope, .name = name});
   }
   return {};
@@ -70,9 +70,9 @@ std::set<std::string> parse_release_hashes(const ServiceContext& services, std::
 }
 
 SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const RequestContext& ctx,
-                                    const SelectedSources& selected, Revision changed) {
-  SnapshotCursor cursor{.revision = changed, .timeline = services.timeline};
-  for (const ConfigPrecedence& config : selected.config_ranks) {
+                                    const ResolvedPropertySources& selected, Revision changed) {
+  SnapshotCursor cursor{.revision = changed, .timeline_id = services.timeline_id};
+  for (const SearchedConfig& config : selected.config_precedences) {
     if (const view::PackedRelease* const release = services.view.find_packed(config.address))
       cursor.revision = std::max(cursor.revision, view::effective_revision(*release, ctx.instance));
   }
@@ -84,59 +84,59 @@ SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const Reques
 }  // namespace
 
 std::string SnapshotCursor::to_string() const {
-  return fmt::format("{}.{}.{}", revision, release_hashes, timeline);
+  return fmt::format("{}.{}.{}", revision, release_hashes, timeline_id);
 }
 
 std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& services, std::string_view text) {
   const std::size_t first = text.find('.'), second = text.find('.', first + 1);
-  if (second == std::string_view::npos || text.substr(second + 1) != services.timeline) return std::nullopt;
+  if (second == std::string_view::npos || text.substr(second + 1) != services.timeline_id) return std::nullopt;
   const auto revision = parse_uint(text.substr(0, first), "cursor");
   if (!revision || *revision > services.view.revision()) return std::nullopt;
-  return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), services.timeline};
+  return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), services.timeline_id};
 }
 
-PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx,
-                                            const contract::SnapshotRequest& request) {
-  ConfigInventory inventory;
+PropertySourcesRequest make_property_sources_request(ServiceContext& services, const RequestContext& ctx,
+                                            const contract::ConfigSnapshotRequest& request) {
+  ConfigNameList inventory;
   return build_sources_request(request, services, ctx, inventory);
 }
 
-Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx,
-                                           const contract::SnapshotRequest& request) {
+Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
+                                           const contract::ConfigSnapshotRequest& request) {
   constexpr std::size_t kMaxConfigs = 100;
   CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
   // Parsing can take a worker. If a config changes meanwhile, the sources may be of two revisions.
   while (services.clock.now() < ctx.deadline) {
-    ConfigInventory inventory;
+    ConfigNameList inventory;
     const PropertySourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
     if (!inventory.is_complete || (request.configs.empty() && sources_request.config_names.size() > kMaxConfigs))
       co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
-    CO_TRYV(authorize_sources(services, ctx, sources_request));
-    const std::uint64_t generation = sources_generation(services, ctx, sources_request);
-    CO_TRY(SelectedSourcesPtr selected, co_await resolve_sources(services, ctx, sources_request));
-    if (generation != sources_generation(services, ctx, sources_request)) continue;
+    CO_TRYV(authorize_property_sources(services, ctx, sources_request));
+    const std::uint64_t generation = property_sources_generation(services, ctx, sources_request);
+    CO_TRY(ResolvedPropertySourcesPtr selected, co_await resolve_property_sources(services, ctx, sources_request));
+    if (generation != property_sources_generation(services, ctx, sources_request)) continue;
     if (selected->releases.size() > kMaxSnapshotReleases)
       co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
     CO_TRYV(check_snapshot_exists(services, ctx, request, inventory, *selected));
     SnapshotCursor cursor = make_snapshot_cursor(services, ctx, *selected, inventory.latest_revision);
     co_return ConfigSnapshot{
-        .selection = std::move(selected), .cursor = std::move(cursor), .view_revision = services.view.revision()};
+        .property_sources = std::move(selected), .cursor = std::move(cursor), .view_revision = services.view.revision()};
   }
   co_return fail(errors::SourceSelectionTimeout{});
 }
 
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
                                          bool expand_placeholders) {
-  const PropertySources& sources = snapshot.selection->sources;
+  const PropertySources& sources = snapshot.property_sources->sources;
   FlatKeyValues written, resolved;
   if (expand_placeholders) {
-    written = merge_sources(sources);
+    written = merge_property_sources(sources);
     TRY(resolved, resolve_source_placeholders(sources, written));
   }
-  TRY(std::string values, render_merged_document(to_merge_inputs(ctx, sources), Format::json, written, resolved));
+  TRY(std::string values, render_merged_document(to_merge_inputs(ctx, sources), ConfigFormat::json, written, resolved));
   values.pop_back();  // the end of the line
   if (!values.starts_with('{')) values = values == "null" ? "{}" : fmt::format(R"({{"document":{}}})", values);
-  contract::SnapshotResponse body{
+  contract::ConfigSnapshotResponse body{
       .cursor = snapshot.cursor.to_string(), .revision = snapshot.cursor.revision, .secret = has_secrets(sources)};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
@@ -148,13 +148,13 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
 
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot) {
   std::vector<std::string> addresses;
-  for (const ReleasePtr& release : snapshot.selection->releases)
+  for (const ReleasePtr& release : snapshot.property_sources->releases)
     addresses.push_back(release->address_text);
   return addresses;
 }
 
 std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
-                                                const contract::SnapshotRequest& request,
+                                                const contract::ConfigSnapshotRequest& request,
                                                 const ConfigSnapshot& snapshot) {
   std::vector<view::WatchKey> watch_keys;
   for (const std::string_view application :
@@ -167,12 +167,12 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
   return watch_keys;
 }
 
-Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                                const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot) {
+Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                                const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot) {
   const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
   const std::set<std::string> received =
       parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
-  const std::vector<ReleasePtr>& releases = snapshot.selection->releases;
+  const std::vector<ReleasePtr>& releases = snapshot.property_sources->releases;
   const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
   // A program that refuses a snapshot with no new release must be missing a deleted config. Report that on its
   // remaining ones.

@@ -19,7 +19,7 @@ namespace cc::service {
 struct SnapshotCursor {
   Revision revision = 0;  // a node at this revision has the whole snapshot and all earlier deletions
   std::string release_hashes{};  // a short hash of each release in the snapshot
-  std::string timeline{};
+  std::string timeline_id{};
 
   std::string to_string() const;
 };
@@ -27,18 +27,18 @@ struct SnapshotCursor {
 std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& services, std::string_view text);
 
 struct ConfigSnapshot {
-  SelectedSourcesPtr selection;
+  ResolvedPropertySourcesPtr property_sources;
   SnapshotCursor cursor;
   Revision view_revision = 0;  // when the snapshot was taken
 };
 
-// Returns the request that take_snapshot() would resolve, for is_selection_expensive().
-PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx,
-                                            const contract::SnapshotRequest& request);
+// Returns the request that take_config_snapshot() would resolve, for is_property_source_lookup_expensive().
+PropertySourcesRequest make_property_sources_request(ServiceContext& services, const RequestContext& ctx,
+                                            const contract::ConfigSnapshotRequest& request);
 // Requires the permission to read the application. Fails with not_found if it has no config with keys, or a requested
 // config is missing. Starts over if a config changes during parsing, so the result never mixes revisions.
-Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx,
-                                           const contract::SnapshotRequest& request);
+Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
+                                           const contract::ConfigSnapshotRequest& request);
 // Returns the response body. Can be slow for large snapshots.
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
                                          bool expand_placeholders);
@@ -47,12 +47,12 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot);
 // Returns watch keys that cover every change that could affect the next snapshot.
 std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
-                                                const contract::SnapshotRequest& request,
+                                                const contract::ConfigSnapshotRequest& request,
                                                 const ConfigSnapshot& snapshot);
 
 // Turns the report in `request` into reports on the configs of `snapshot`, which must be current. A refusal applies to
 // the releases that are not in the applied snapshot. Releases that the client has not received yet get no report.
-Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                                const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot);
+Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                                const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot);
 
 }  // namespace cc::service

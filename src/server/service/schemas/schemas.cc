@@ -36,13 +36,13 @@ std::string literal_scope_part(const std::string& part) {
 }
 
 Result<> authorize_schema(ServiceContext& services, const RequestContext& ctx, AuditAction action,
-                          const ConfigAddress& pattern) {
-  return authorize(services, ctx, Permission::manage_applications, action, pattern.to_string(),
-                   literal_scope_part(pattern.environment), literal_scope_part(pattern.application));
+                          const ConfigAddress& address_pattern) {
+  return authorize(services, ctx, Permission::manage_applications, action, address_pattern.to_string(),
+                   literal_scope_part(address_pattern.environment), literal_scope_part(address_pattern.application));
 }
 
 bool can_see_schema(const identity::Caller& caller, const state::Schema& schema) {
-  const ConfigAddressParts scope = split_config_address(schema.pattern);
+  const ConfigAddressParts scope = split_config_address(schema.address_pattern);
   return caller.has_permission_anywhere(Permission::read, literal_scope_part(std::string(scope.environment)),
                                         literal_scope_part(std::string(scope.application)));
 }
@@ -50,34 +50,34 @@ bool can_see_schema(const identity::Caller& caller, const state::Schema& schema)
 // Published configs that match the pattern, if the caller may read them. Secret configs require permission to see them,
 // because the result of the check reveals something about their content.
 std::vector<view::PackedReleasePtr> published_configs(const ServiceContext& services, const RequestContext& ctx,
-                                                      const std::string& pattern) {
+                                                      const std::string& address_pattern) {
   std::vector<view::PackedReleasePtr> found =
-      list_readable_configs(services.view, *ctx.caller, literal_prefix(pattern));
+      list_readable_configs(services.view, *ctx.caller, literal_prefix(address_pattern));
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
-    return !matches_address_pattern(pattern, release->address()) ||
-           (release->secret() &&
-            !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
+    return !matches_address_pattern(address_pattern, release->address()) ||
+           (release->is_secret() &&
+            !can_reveal_secret(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });
   return found;
 }
 
 // Like a publish, it checks the content in the format of its name, too.
 std::vector<lint::Problem> find_release_problems(const RequestContext& ctx, const schema::Schema& schema,
-                                                 const Release& release, const identity::ContentRules& rules) {
+                                                 const Release& release, const identity::ConfigPublishRules& rules) {
   const std::string& content = reveal_content(ctx, release);
-  const lint::Parsers parsers = configured_parsers(rules, release.address.application);
-  if (const Format named = format_from_extension(release.address.name);
+  const lint::ParserSpecs parsers = configured_parsers(rules, release.address.application);
+  if (const ConfigFormat named = format_from_extension(release.address.name);
       named != release.format && schema::supports_schema(named)) {
     if (!validate_syntax(named, content)) return lint::lint_content(named, content);  // the syntax error
-    std::vector<lint::Problem> problems = schema.validate(named, content, !release.secret, parsers);
+    std::vector<lint::Problem> problems = schema.validate(named, content, !release.is_secret, parsers);
     if (!problems.empty()) return problems;
   }
-  return schema.validate(release.format, content, !release.secret, parsers);
+  return schema.validate(release.format, content, !release.is_secret, parsers);
 }
 
 // Blocks until all are checked, or the time is over.
 Result<> check_published(const RequestContext& ctx, const schema::Schema& schema,
-                         const std::vector<view::PackedReleasePtr>& configs, const identity::ContentRules& rules,
+                         const std::vector<view::PackedReleasePtr>& configs, const identity::ConfigPublishRules& rules,
                          const Deadline& deadline, PutSchemaResponse& out) {
   for (const view::PackedReleasePtr& entry : configs) {
     if (deadline.is_expired()) {
@@ -102,26 +102,26 @@ Result<> check_published(const RequestContext& ctx, const schema::Schema& schema
 
 Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx,
                                            PutSchemaRequest request) {
-  const std::string pattern = request.pattern.to_string();
-  CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_put, request.pattern));
-  CO_TRYV(validate(request.pattern));
-  CO_TRYV(validate_nfc(pattern, "pattern"));
-  if (format_from_extension(request.pattern.name) == Format::xml) co_return fail(errors::SchemaNotForXml{});
-  PutSchemaResponse saved{.pattern = pattern};
-  const auto configs = published_configs(services, ctx, pattern);
+  const std::string address_pattern = request.address_pattern.to_string();
+  CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_put, request.address_pattern));
+  CO_TRYV(validate(request.address_pattern));
+  CO_TRYV(validate_nfc(address_pattern, "pattern"));
+  if (format_from_extension(request.address_pattern.name) == ConfigFormat::xml) co_return fail(errors::SchemaNotForXml{});
+  PutSchemaResponse saved{.pattern = address_pattern};
+  const auto configs = published_configs(services, ctx, address_pattern);
   const auto directory = services.user_directory;  // copied, since it may be replaced while the worker runs
   CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
     TRY(const schema::Schema parsed, schema::Schema::parse(request.content));
     saved.warnings = contract::to_warnings(schema::find_ignored_keywords(request.content));
-    return check_published(ctx, parsed, configs, directory->content_rules(), deadline, saved);
+    return check_published(ctx, parsed, configs, directory->publish_rules(), deadline, saved);
   }));
   log::Command command;
   log::PutSchema& payload = *command.mutable_put_schema();
-  payload.set_pattern(pattern);
+  payload.set_pattern(address_pattern);
   payload.set_content(std::move(request.content));
   if (request.expected_revision) to_proto(*request.expected_revision, *payload.mutable_expected());
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
-  const state::Schema* const stored = services.schemas->items.find(pattern);
+  const state::Schema* const stored = services.schemas->items.find(address_pattern);
   saved.revision = stored != nullptr ? stored->revision : ctx.dry_run ? 0 : result.revision;
   saved.created = result.created;
   saved.replayed = result.replayed;
@@ -129,33 +129,33 @@ Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const Reque
 }
 
 Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx,
-                                         const ConfigAddress& pattern, std::optional<ExpectedRevision> expected) {
-  CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_delete, pattern));
+                                         const ConfigAddress& address_pattern, std::optional<ExpectedRevision> expected_revision) {
+  CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_delete, address_pattern));
   log::Command command;
-  command.mutable_delete_schema()->set_pattern(pattern.to_string());
-  if (expected) to_proto(*expected, *command.mutable_delete_schema()->mutable_expected());
+  command.mutable_delete_schema()->set_pattern(address_pattern.to_string());
+  if (expected_revision) to_proto(*expected_revision, *command.mutable_delete_schema()->mutable_expected());
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
 Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
-  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_list));
+  TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_list));
   std::vector<SchemaInfo> items;
   for (const state::Schema& entry : services.schemas->items) {
     if (!can_see_schema(*ctx.caller, entry)) continue;
-    items.push_back({.pattern = entry.pattern,
+    items.push_back({.pattern = entry.address_pattern,
                      .author = entry.author,
                      .revision = entry.revision,
-                     .time = entry.time,
+                     .time = entry.updated_at,
                      .size = entry.content.size()});
   }
   return paginate_by_name(
       items, page, [](const SchemaInfo& info) { return info.pattern; }, [](const SchemaInfo&) { return true; });
 }
 
-Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern) {
-  const std::string text = pattern.to_string();
-  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_read,
-                          literal_scope_part(pattern.environment), literal_scope_part(pattern.application)));
+Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address_pattern) {
+  const std::string text = address_pattern.to_string();
+  TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_read,
+                          literal_scope_part(address_pattern.environment), literal_scope_part(address_pattern.application)));
   const state::Schema* const found = services.schemas->items.find(text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
   return *found;
@@ -168,7 +168,7 @@ Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const Re
   std::vector<std::string_view> contents;
   std::vector<Revision> revisions;
   for (const state::Schema& entry : services.schemas->items) {
-    if (!matches_address_pattern(entry.pattern, text)) continue;
+    if (!matches_address_pattern(entry.address_pattern, text)) continue;
     contents.push_back(entry.content);
     revisions.push_back(entry.revision);
   }
@@ -177,15 +177,15 @@ Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const Re
 }
 
 Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx,
-                                          std::vector<std::string> patterns) {
+                                          std::vector<std::string> address_patterns) {
   std::vector<view::PackedReleasePtr> configs;
-  for (const std::string& pattern : patterns) {
-    CO_TRY(const ConfigAddress scope, ConfigAddress::parse(pattern));
-    CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_propose,
+  for (const std::string& address_pattern : address_patterns) {
+    CO_TRY(const ConfigAddress scope, ConfigAddress::parse(address_pattern));
+    CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_propose,
                                literal_scope_part(scope.environment), literal_scope_part(scope.application)));
-    const auto found = published_configs(services, ctx, pattern);
+    const auto found = published_configs(services, ctx, address_pattern);
     if (found.empty()) {
-      co_return fail(errors::SchemaSampleNotFound{.pattern = pattern});
+      co_return fail(errors::SchemaSampleNotFound{.pattern = address_pattern});
     }
     configs.insert(configs.end(), found.begin(), found.end());
     if (configs.size() > kMaxSamples) break;
@@ -204,7 +204,7 @@ Task<Result<std::string>> generate_schema(ServiceContext& services, const Reques
           const Release& release = *releases.emplace_back(entry->unpack());
           samples.push_back({.format = release.format,
                              .content = reveal_content(ctx, release),
-                             .parsers = configured_parsers(directory->content_rules(), release.address.application)});
+                             .parsers = configured_parsers(directory->publish_rules(), release.address.application)});
         }
         return schema::infer_schema(samples, deadline);
       });

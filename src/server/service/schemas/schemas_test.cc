@@ -32,11 +32,11 @@ class Schemas : public testing::Test {
                                 bool dry_run = false) {
     ctx.dry_run = dry_run;
     return node.run(put_schema(node.services(), ctx,
-                               {.pattern = key(pattern), .content = std::string(schema), .expected_revision = {}}));
+                               {.address_pattern = key(pattern), .content = std::string(schema), .expected_revision = {}}));
   }
   Result<PublishResult> publish(std::string content, std::optional<bool> secret = {}) {
     return node.run(
-        service::publish(node.services(), node.admin_context(),
+        service::publish_config(node.services(), node.admin_context(),
                          {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
   }
 
@@ -67,40 +67,40 @@ TEST_F(Schemas, ApplyAllMatchingSchemas) {
 TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
   const auto refused =
-      node.run(service::publish(node.services(), node.admin_context(),
-                                {.address = kAddress, .content = "port: eighty\n", .format = Format::text}));
+      node.run(service::publish_config(node.services(), node.admin_context(),
+                                {.address = kAddress, .content = "port: eighty\n", .format = ConfigFormat::text}));
   EXPECT_THAT(refused.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
 
 TEST_F(Schemas, ApplyInTheFormatOfTheName) {
-  const auto publish_as = [&](std::string_view name, Format format, const std::string& content) {
-    return node.run(service::publish(node.services(), node.admin_context(),
+  const auto publish_as = [&](std::string_view name, ConfigFormat format, const std::string& content) {
+    return node.run(service::publish_config(node.services(), node.admin_context(),
                                      {.address = key(name), .content = content, .format = format}));
   };
   const std::string nested = "server:\n  port: eighty\n";
-  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, nested));
-  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, "a: [\n")) << "no rule applies yet";
-  ASSERT_TRUE(publish_as("dev/shop/default/plain", Format::yaml, "server:\n  port: 80\n"));
+  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", ConfigFormat::text, nested));
+  ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", ConfigFormat::text, "a: [\n")) << "no rule applies yet";
+  ASSERT_TRUE(publish_as("dev/shop/default/plain", ConfigFormat::yaml, "server:\n  port: 80\n"));
   const auto saved = put("*/*/*/*", R"({"properties": {"server": {"properties": {"port": {"type": "integer"}}}}})");
   EXPECT_EQ(saved.value().violating_count, 1u);
 
-  EXPECT_FALSE(publish_as("dev/shop/default/b.yaml", Format::properties, nested));
-  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "applications read it as YAML";
-  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, "server:\n  port: 81\n"))
+  EXPECT_FALSE(publish_as("dev/shop/default/b.yaml", ConfigFormat::properties, nested));
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", ConfigFormat::text, nested)) << "applications read it as YAML";
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", ConfigFormat::text, "server:\n  port: 81\n"))
       << "the next version would not be checked";
   const ConfigAddress plain = key("dev/shop/default/plain");
   ASSERT_TRUE(node.run(delete_config(node.services(), node.admin_context(), plain, "", std::nullopt)));
-  EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "a deletion does not end the schema";
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", ConfigFormat::text, nested)) << "a deletion does not end the schema";
   const auto again = node.run(
-      service::publish(node.services(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
+      service::publish_config(node.services(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
   EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
-  const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
+  const auto unreadable = publish_as("dev/shop/default/b.yaml", ConfigFormat::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
   EXPECT_THAT(unreadable.error(), HasReason("format_required_by_policy", {{"format", "yaml"}}));
-  EXPECT_FALSE(publish_as("dev/shop/default/b.json", Format::text, "// a comment\n{}"));
-  EXPECT_TRUE(publish_as("dev/shop/default/b.yaml", Format::text, "server:\n  port: 80\n"));
-  EXPECT_TRUE(publish_as("dev/shop/default/notes.txt", Format::text, nested));
+  EXPECT_FALSE(publish_as("dev/shop/default/b.json", ConfigFormat::text, "// a comment\n{}"));
+  EXPECT_TRUE(publish_as("dev/shop/default/b.yaml", ConfigFormat::text, "server:\n  port: 80\n"));
+  EXPECT_TRUE(publish_as("dev/shop/default/notes.txt", ConfigFormat::text, nested));
 }
 
 TEST_F(Schemas, ReportErrorsDespiteManyWarnings) {

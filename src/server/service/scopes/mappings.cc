@@ -24,28 +24,28 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_mapping(ServiceContext& services, const RequestContext& ctx, AuditAction action, MappingKind kind,
+Result<> authorize_mapping(ServiceContext& services, const RequestContext& ctx, AuditAction action, NameMappingKind kind,
                            std::string_view name) {
   return authorize(services, ctx, Permission::manage_environments, action, fmt::format("{}/{}", to_string(kind), name));
 }
 
 // The names of clusters and configs among the targets that the caller knows from no config. They refer to `mappings`.
-std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const ServiceContext& services,
+std::set<std::pair<NameMappingKind, std::string_view>> foreign_targets(const ServiceContext& services,
                                                                    const identity::Caller& caller,
-                                                                   const std::vector<Mapping>& mappings) {
-  std::set<std::pair<MappingKind, std::string_view>> foreign;
+                                                                   const std::vector<NameMappingEntry>& mappings) {
+  std::set<std::pair<NameMappingKind, std::string_view>> foreign;
   if (caller.has_permission(Permission::read)) return foreign;
   // An import must know where to put configs that do not exist yet.
   const bool imports = caller.has_permission_anywhere(Permission::edit_draft);
-  for (const Mapping& mapping : mappings) {
-    if (mapping.kind == MappingKind::spring_label || (mapping.kind == MappingKind::nacos_data_id && !imports))
+  for (const NameMappingEntry& mapping : mappings) {
+    if (mapping.kind == NameMappingKind::spring_label || (mapping.kind == NameMappingKind::nacos_data_id && !imports))
       foreign.emplace(mapping.kind, mapping.target);
   }
   if (foreign.empty()) return foreign;
   for (const view::PackedReleasePtr& release : list_readable_configs(services.view, caller, "")) {
     const ConfigAddressParts parts = split_config_address(release->address());
-    foreign.erase({MappingKind::spring_label, parts.cluster});
-    foreign.erase({MappingKind::nacos_data_id, parts.name});
+    foreign.erase({NameMappingKind::spring_label, parts.cluster});
+    foreign.erase({NameMappingKind::nacos_data_id, parts.name});
   }
   return foreign;
 }
@@ -57,23 +57,23 @@ class MappingSimulator {
 
   // Returns the address that the instance would receive under `mappings`, or "" if none.
   Task<std::string> resolve(const MergedInstance& instance, const NameMappings& mappings) {
-    const RequestedNames& sent = instance.requested_names;
+    const RequestedScopeNames& sent = instance.requested_names;
     ConfigAddress address = ConfigAddress::from_parts(split_config_address(instance.config_address));
     if (instance.protocol == "nacos") {
       const auto either = [](const std::string& name, const std::string& part) { return name.empty() ? part : name; };
       address =
-          mappings.resolve_nacos_address(either(sent.tenant, address.environment),
-                                         either(sent.group, address.application), either(sent.data_id, address.name));
-    } else if (!sent.label.empty()) {
-      address.cluster = mappings.resolve(MappingKind::spring_label, sent.label);
-      auto [it, is_new] = clusters_.try_emplace({address.environment, sent.applications, address.cluster});
+          mappings.resolve_nacos_address(either(sent.nacos_tenant, address.environment),
+                                         either(sent.nacos_group, address.application), either(sent.nacos_data_id, address.name));
+    } else if (!sent.spring_label.empty()) {
+      address.cluster = mappings.resolve(NameMappingKind::spring_label, sent.spring_label);
+      auto [it, is_new] = clusters_.try_emplace({address.environment, sent.spring_applications, address.cluster});
       if (is_new) {
-        const std::vector<std::string> applications = parse_name_list(sent.applications);
-        it->second = co_await is_cluster_served(services_, ctx_, address.environment, applications, address.cluster);
+        const std::vector<std::string> applications = parse_name_list(sent.spring_applications);
+        it->second = co_await is_config_cluster_served(services_, ctx_, address.environment, applications, address.cluster);
       }
       if (!it->second) co_return "";
       if (!is_published(address)) address.cluster = kDefaultCluster;
-    } else if (!sent.datacenter.empty() && std::ranges::count(mappings.datacenters(), sent.datacenter) == 0) {
+    } else if (!sent.datacenter.empty() && std::ranges::count(mappings.consul_datacenters(), sent.datacenter) == 0) {
       co_return "";
     }
     co_return is_published(address) && can_get(instance, address.to_string()) ? address.to_string() : "";
@@ -82,13 +82,13 @@ class MappingSimulator {
  private:
   bool is_published(const ConfigAddress& address) const {
     const view::PackedRelease* const release = services_.view.find_packed(address.to_string());
-    return release != nullptr && !release->deleted();
+    return release != nullptr && !release->is_deleted();
   }
 
   bool can_get(const MergedInstance& instance, const std::string& address) {
     const view::PackedRelease& release = *services_.view.find_packed(address);
     if (address == instance.config_address) return true;
-    if (instance.is_anonymous) return !release.secret();
+    if (instance.is_anonymous) return !release.is_secret();
     auto [it, is_new] = callers_.try_emplace(instance.principal_name);
     if (is_new)
       it->second = services_.user_directory->find_caller_by_name(instance.principal_name, services_.clock.wall_time());
@@ -97,32 +97,32 @@ class MappingSimulator {
 
   ServiceContext& services_;
   const RequestContext& ctx_;
-  std::map<std::tuple<std::string, std::string, std::string>, bool> clusters_;  // results of is_cluster_served()
+  std::map<std::tuple<std::string, std::string, std::string>, bool> clusters_;  // results of is_config_cluster_served()
   std::map<std::string, identity::CallerPtr> callers_;
 };
 
 }  // namespace
 
-Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const RequestContext& ctx) {
-  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::mapping_list));
-  const std::vector<Mapping> all_mappings = services.mappings->list();
+Result<std::vector<NameMappingEntry>> list_mappings(ServiceContext& services, const RequestContext& ctx) {
+  TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::mapping_list));
+  const std::vector<NameMappingEntry> all_mappings = services.mappings->list();
   const auto foreign = foreign_targets(services, *ctx.caller, all_mappings);
-  std::vector<Mapping> mappings = all_mappings;
-  std::erase_if(mappings, [&](const Mapping& mapping) {
+  std::vector<NameMappingEntry> mappings = all_mappings;
+  std::erase_if(mappings, [&](const NameMappingEntry& mapping) {
     if (foreign.contains({mapping.kind, mapping.target})) return true;
     // It could be the name of a secret config.
-    if (mapping.kind == MappingKind::nacos_data_id && ctx.caller->kind == identity::Caller::Kind::anonymous)
+    if (mapping.kind == NameMappingKind::nacos_data_id && ctx.caller->kind == identity::Caller::Kind::anonymous)
       return true;
-    const auto target_if = [&](MappingKind kind) {
+    const auto target_if = [&](NameMappingKind kind) {
       return mapping.kind == kind ? std::string_view(mapping.target) : "";
     };
-    return !ctx.caller->has_permission_anywhere(Permission::read, target_if(MappingKind::nacos_namespace),
-                                                target_if(MappingKind::nacos_group));
+    return !ctx.caller->has_permission_anywhere(Permission::read, target_if(NameMappingKind::nacos_namespace),
+                                                target_if(NameMappingKind::nacos_group));
   });
   return mappings;
 }
 
-Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping) {
+Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, NameMappingEntry mapping) {
   CO_TRYV(authorize_mapping(services, ctx, AuditAction::mapping_put, mapping.kind, mapping.name));
   CO_TRYV(validate(mapping));
   CO_TRYV(validate_nfc(mapping.target, "target"));
@@ -134,7 +134,7 @@ Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestCo
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind,
+Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, NameMappingKind kind,
                                           std::string name) {
   CO_TRYV(authorize_mapping(services, ctx, AuditAction::mapping_delete, kind, name));
   CO_TRYV(validate_mapping_name(kind, name));
@@ -145,16 +145,16 @@ Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const Reques
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
-                                                       Mapping mapping) {
+Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
+                                                       NameMappingEntry mapping) {
   constexpr std::size_t kPageSize = 1000, kMaxLosses = 1000, kMaxListedInstances = 5;
   const auto current = services.mappings;
   const NameMappings changed = current->with_mapping(mapping);
-  contract::MappingPreview preview;
+  contract::NameMappingPreview preview;
   if (changed == *current) co_return preview;
   MappingSimulator simulator(services, ctx);
-  std::map<std::pair<std::string, std::string>, contract::MappingImpact> losses;
-  InstanceRange range{.address = "", .is_prefix = true};
+  std::map<std::pair<std::string, std::string>, contract::NameMappingImpact> losses;
+  InstanceQueryRange range{.address = "", .is_prefix = true};
   do {
     CO_TRY(const InstancePage page, co_await list_instances(services, ctx, range, kPageSize));
     if (page.is_warming_up || !page.missing_nodes.empty()) preview.instances_incomplete = true;
@@ -168,7 +168,7 @@ Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services,
         preview.instances_incomplete = true;
         continue;
       }
-      contract::MappingImpact& loss = losses[{instance.config_address, replacement}];
+      contract::NameMappingImpact& loss = losses[{instance.config_address, replacement}];
       if (loss.instance_count++ == 0)
         std::tie(loss.address, loss.replacement_address) = std::tie(instance.config_address, replacement);
       if (loss.instance_count <= kMaxListedInstances)
@@ -181,7 +181,7 @@ Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services,
   co_return preview;
 }
 
-Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
+Task<bool> is_config_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                              const std::vector<std::string>& applications, const std::string& cluster) {
   if (cluster.empty() || cluster == kDefaultCluster || is_default_git_branch(cluster)) co_return true;
   for (const std::string& application : applications) {
@@ -190,7 +190,7 @@ Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx
   }
   for (const std::string& application : applications) {
     const auto clusters = co_await list_clusters(services, ctx, environment, application, {});
-    if (clusters && std::ranges::find(clusters->items, cluster, &Cluster::name) != clusters->items.end())
+    if (clusters && std::ranges::find(clusters->items, cluster, &ConfigCluster::name) != clusters->items.end())
       co_return true;
   }
   co_return false;

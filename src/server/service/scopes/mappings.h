@@ -14,21 +14,21 @@
 namespace cc::service {
 
 // Omits the mappings to environments and applications in which the caller may read nothing.
-Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const RequestContext& ctx);
+Result<std::vector<NameMappingEntry>> list_mappings(ServiceContext& services, const RequestContext& ctx);
 
 // Both require an administrator of all environments. If clients would get different configs in an environment that
 // needs approvals or is frozen, they also require RequestContext::emergency_reason.
-Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping);
-Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind,
+Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, NameMappingEntry mapping);
+Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, NameMappingKind kind,
                                           std::string name);
 
 // Returns the instances that would lose a config if `mapping` were saved, or deleted if its target is empty. The caller
 // must already be authorized for that change.
-Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
-                                                       Mapping mapping);
+Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
+                                                       NameMappingEntry mapping);
 
 // Returns true if a Spring client of `applications` would be served when its label maps to `cluster`.
-Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
+Task<bool> is_config_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                              const std::vector<std::string>& applications, const std::string& cluster);
 
 }  // namespace cc::service

@@ -34,10 +34,10 @@
 namespace cc::service {
 namespace {
 
-std::string cluster_path(const Cluster& cluster) {
+std::string cluster_path(const ConfigCluster& cluster) {
   return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
 }
-std::string cluster_path(const ClusterRef& cluster) {
+std::string cluster_path(const ConfigClusterRef& cluster) {
   return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
 }
 
@@ -64,7 +64,7 @@ Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
   TRYV(validate_text_field(services.limits, freeze.reason, "reason of a freeze time"));
   TRYV(validate_display_text(freeze.reason, "reason of a freeze time"));
   if (freeze.weekly) {
-    TRY(freeze.weekly->utc_offsets, load_utc_offsets(freeze.weekly->time_zone, now));
+    TRY(freeze.weekly->zone_transitions, load_time_zone_transitions(freeze.weekly->time_zone, now));
   } else if (freeze.ends_at <= freeze.starts_at) {
     return fail(
         errors::FreezeTimeEmpty{.from = format_timestamp(freeze.starts_at), .until = format_timestamp(freeze.ends_at)});
@@ -96,7 +96,7 @@ Result<> check_approvals_and_freezes(ServiceContext& services, EnvironmentUpdate
 }
 
 Task<Result<std::vector<Environment>>> load_environments(ServiceContext& services, const RequestContext& ctx) {
-  return query_state(services, ctx, WorkKind::query,
+  return query_state(services, ctx, WorkKind::sql_query,
                      [](const state::Queries& queries) { return queries.list_environments(); });
 }
 
@@ -109,23 +109,23 @@ Task<Result<std::optional<Environment>>> find_environment(ServiceContext& servic
 
 Task<Result<std::optional<Application>>> find_application(ServiceContext& services, const RequestContext& ctx,
                                                           const std::string& name) {
-  auto found = co_await query_state(services, ctx, WorkKind::query,
+  auto found = co_await query_state(services, ctx, WorkKind::sql_query,
                                     [&](const state::Queries& queries) { return queries.get_application(name); });
   if (found) co_return *std::move(found);
   if (found.error().code == Code::not_found) co_return std::nullopt;
   co_return fail(std::move(found).error());
 }
 
-Task<Result<std::optional<Cluster>>> find_cluster(ServiceContext& services, const RequestContext& ctx,
-                                                  const ClusterRef& cluster) {
-  CO_TRY(const auto items, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+Task<Result<std::optional<ConfigCluster>>> find_cluster(ServiceContext& services, const RequestContext& ctx,
+                                                  const ConfigClusterRef& cluster) {
+  CO_TRY(const auto items, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_clusters(cluster.environment, cluster.application);
          }));
-  const auto it = std::ranges::find(items, cluster.name, &Cluster::name);
+  const auto it = std::ranges::find(items, cluster.name, &ConfigCluster::name);
   co_return it == items.end() ? std::nullopt : std::optional(*it);
 }
 
-Result<> validate_cluster_name(const ClusterRef& cluster, const SizeLimits& limits) {
+Result<> validate_cluster_name(const ConfigClusterRef& cluster, const SizeLimits& limits) {
   TRYV(validate_name(cluster.environment, "environment", limits.max_name_bytes));
   TRYV(validate_name(cluster.application, "application", limits.max_name_bytes));
   return validate_name(cluster.name, "cluster", limits.max_name_bytes);
@@ -134,13 +134,13 @@ Result<> validate_cluster_name(const ClusterRef& cluster, const SizeLimits& limi
 // Whether releases or audit records of a deleted application with this name can still be read. Its deletion has the
 // latest of its audit records.
 Task<Result<bool>> has_history(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
-  CO_TRY(const bool published, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(const bool published, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.has_releases(name);
          }));
   if (published) co_return true;
   const AuditFilter deletion{
       .action = std::string(to_string(AuditAction::application_delete)), .target = name, .outcome = "done"};
-  CO_TRY(const auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+  CO_TRY(const auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.list_audit_records(deletion, {.limit = 1});
          }));
   co_return !found.value.items.empty();
@@ -171,8 +171,8 @@ Task<Result<>> authorize_new_application(ServiceContext& services, const Request
 // team, or changing its team, requires the permission for all applications.
 Result<> authorize_shared_application(ServiceContext& services, const RequestContext& ctx,
                                       const PutApplicationRequest& change) {
-  if (change.name != services.user_directory->policy().shared_application) return {};
-  const identity::ApplicationTeams& teams = *services.user_directory->application_teams();
+  if (change.name != services.user_directory->auth_policy().shared_application) return {};
+  const identity::TeamByApplication& teams = *services.user_directory->application_teams();
   const auto it = teams.find(change.name);
   const std::string team = it == teams.end() ? std::string() : it->second;
   if (change.team.value_or(team) == team) return {};
@@ -212,7 +212,7 @@ Result<> set_config_teams(const ServiceContext& services, const std::string& app
   for (const auto& [config, team] : teams) {
     TRYV(validate_config_name(config));
     if (!team.empty()) {
-      if (application != services.user_directory->policy().shared_application)
+      if (application != services.user_directory->auth_policy().shared_application)
         return fail(errors::ConfigTeamOutsideSharedApplication{.name = application});
       TRYV(validate_name(team, "team", services.limits.max_name_bytes));
     }
@@ -228,7 +228,7 @@ Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx,
                             const std::map<std::string, bool>& environments, log::PutApplication& out) {
   for (const auto& [environment, open] : environments) {
     TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
-    const Scope team_scope{.environment = environment, .application = {}, .team = out.team()};
+    const AccessScope team_scope{.environment = environment, .application = {}, .team = out.team()};
     if (!out.create_only() || !ctx.caller->has_permission_in_entire_scope(Permission::manage_users, team_scope))
       TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::application_put, out.name(), environment,
                      out.name()));
@@ -252,7 +252,7 @@ Result<> check_environment_change(ServiceContext& services, const RequestContext
   if (change.description) TRYV(validate_text_field(services.limits, *change.description, "description"));
   TRYV(validate_appearance(change));
   if (change.refuse_warnings) TRYV(validate_warning_codes(*change.refuse_warnings));
-  return validate_and_resolve_rules(services, change);
+  return validate_and_resolve_environment_rules(services, change);
 }
 
 struct CopyItem {
@@ -273,8 +273,8 @@ Result<std::vector<CopyItem>> list_copy_items(const ServiceContext& services, co
         {std::move(release), make_content_policy(services, address, secret || is_secret(services, address))});
   }
   if (size <= services.limits.max_transfer_bytes) return items;
-  return fail(errors::EnvironmentTooLargeToCopy{.size = format_size(size),
-                                                .limit = format_size(services.limits.max_transfer_bytes)});
+  return fail(errors::EnvironmentTooLargeToCopy{.size = format_byte_size(size),
+                                                .limit = format_byte_size(services.limits.max_transfer_bytes)});
 }
 
 // Blocks. If the source has secrets that the caller may not see, it only sets `hidden`.
@@ -282,9 +282,9 @@ Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyri
                      const Deadline& deadline, log::PublishConfigs::Item& out, std::optional<ConfigAddress>& hidden) {
   const ReleasePtr source = config.source->unpack();
   const ContentPolicy& policy = config.policy;
-  std::string content = read_for_validation(ctx, *source);
+  std::string content = read_content_for_validation(ctx, *source);
   const bool has_values = keyring != nullptr && encryption::has_encrypted_values(content);
-  if ((source->secret || has_values) && !try_reveal_secret(ctx, source->address_text, source->number)) {
+  if ((source->is_secret || has_values) && !authorize_secret_reveal(ctx, source->address_text, source->number)) {
     hidden = source->address;
     return {};
   }
@@ -374,9 +374,9 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
 
 }  // namespace
 
-Result<> validate_and_resolve_rules(ServiceContext& services, EnvironmentUpdate& change) {
-  TRYV(check_approvals_and_freezes(services, change));
-  return validate_rollout_rule(services, change);
+Result<> validate_and_resolve_environment_rules(ServiceContext& services, EnvironmentUpdate& update) {
+  TRYV(check_approvals_and_freezes(services, update));
+  return validate_rollout_rule(services, update);
 }
 
 Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx,
@@ -392,7 +392,7 @@ Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& 
   const state::VisibilityFilter readable = [caller = ctx.caller](const ConfigAddress& address) {
     return caller->has_permission_anywhere(Permission::read, address.environment, address.application);
   };
-  co_return co_await query_state(services, ctx, WorkKind::query,
+  co_return co_await query_state(services, ctx, WorkKind::sql_query,
                                  [&](const state::Queries& queries) { return queries.list_team_rules(readable); });
 }
 
@@ -408,16 +408,16 @@ Task<Result<Environment>> read_environment(ServiceContext& services, const Reque
 // they return the given values, because the change was successful.
 
 Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx,
-                                                     EnvironmentUpdate change) {
-  CO_TRYV(check_environment_change(services, ctx, change));
+                                                     EnvironmentUpdate update) {
+  CO_TRYV(check_environment_change(services, ctx, update));
   log::Command command;
-  state::to_proto(change, *command.mutable_put_environment());
-  const Environment fallback = state::merge_environment_change(
-      command.put_environment(), {.name = change.name,
+  state::to_proto(update, *command.mutable_put_environment());
+  const Environment fallback = state::merge_environment_update(
+      command.put_environment(), {.name = update.name,
                                   .created_at = services.clock.wall_time(),
-                                  .freezes = change.freezes.value_or(change.added_freezes)});
+                                  .freezes = update.freezes.value_or(update.added_freezes)});
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
-  const auto stored = co_await find_environment(services, ctx, change.name);
+  const auto stored = co_await find_environment(services, ctx, update.name);
   co_return PutResult<Environment>{
       .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
 }
@@ -458,7 +458,7 @@ Task<Result<Page<Application>>> list_applications(ServiceContext& services, cons
   // Filtered before the page is cut: its cursor contains the last name.
   const auto visible = [&](const std::string& name) { return can_see_scope(ctx, "", name); };
   co_return co_await query_state(
-      services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<Page<Application>> {
+      services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<Page<Application>> {
         TRY(Page<Application> found, queries.list_applications(page, visible));
         TRYV(queries.fill_last_change_times(found.items, [&](const ConfigAddress& address) {
           return ctx.caller->has_permission(Permission::read, address.environment, address.application);
@@ -495,7 +495,7 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
   if (request.parsers) {
     for (const std::string& parser : *request.parsers)
       CO_TRYV(lint::resolve_parser(parser));
-    payload.set_readers(fmt::format("{}", fmt::join(*request.parsers, ",")));
+    payload.set_parsers(fmt::format("{}", fmt::join(*request.parsers, ",")));
   }
   if (request.config_teams) CO_TRYV(set_config_teams(services, request.name, *request.config_teams, payload));
   if (request.anonymous_read) CO_TRYV(set_anonymous_read(services, ctx, *request.anonymous_read, payload));
@@ -538,20 +538,20 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
   co_return result;
 }
 
-Task<Result<Page<Cluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
+Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
                                           std::string application, PageRequest page) {
   CO_TRYV(authorize_list(services, ctx, AuditAction::cluster_list));
-  CO_TRY(auto items, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(auto items, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_clusters(environment, application);
          }));
-  const auto get_name = [](const Cluster& item) { return cluster_path(item); };
+  const auto get_name = [](const ConfigCluster& item) { return cluster_path(item); };
   std::ranges::sort(items, {}, get_name);
-  co_return paginate_by_name(items, page, get_name, [&](const Cluster& item) {
+  co_return paginate_by_name(items, page, get_name, [&](const ConfigCluster& item) {
     return ctx.caller->has_permission_anywhere(Permission::read, item.environment, item.application);
   });
 }
 
-Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster,
+Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster,
                                              std::optional<std::string> description) {
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_put, cluster_path(cluster),
                     cluster.environment, cluster.application));
@@ -564,18 +564,18 @@ Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const Req
   payload.set_application(cluster.application);
   payload.set_name(cluster.name);
   if (description) payload.set_description(*description);
-  const Cluster fallback{.environment = cluster.environment,
+  const ConfigCluster fallback{.environment = cluster.environment,
                          .application = cluster.application,
                          .name = cluster.name,
                          .description = payload.description(),
                          .created_at = services.clock.wall_time()};
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   const auto stored = co_await find_cluster(services, ctx, cluster);
-  co_return PutResult<Cluster>{
+  co_return PutResult<ConfigCluster>{
       .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
 }
 
-Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster) {
+Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster) {
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_delete, cluster_path(cluster),
                     cluster.environment, cluster.application));
   CO_TRYV(validate_cluster_name(cluster, services.limits));

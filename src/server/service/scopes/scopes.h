@@ -17,11 +17,11 @@
 
 namespace cc::service {
 
-using contract::ClusterRef;
+using contract::ConfigClusterRef;
 using contract::PutApplicationRequest;
 
 // Checks the approvals, freeze times and steps, and looks up the offsets of time zones.
-Result<> validate_and_resolve_rules(ServiceContext& services, EnvironmentUpdate& change);
+Result<> validate_and_resolve_environment_rules(ServiceContext& services, EnvironmentUpdate& update);
 
 // Sorted by `sort_order`, then by name.
 Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx,
@@ -30,7 +30,7 @@ Task<Result<Page<Environment>>> list_environments(ServiceContext& services, cons
 Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx);
 Task<Result<Environment>> read_environment(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx,
-                                                     EnvironmentUpdate change);
+                                                     EnvironmentUpdate update);
 struct CopyEnvironmentResult : contract::CopyEnvironmentResponse {
   bool replayed = false;
 };
@@ -56,10 +56,10 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
                                                          contract::DeleteApplicationRequest request);
 
 // An empty `environment` or `application` matches all.
-Task<Result<Page<Cluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
+Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
                                           std::string application, PageRequest page);
-Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster,
+Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster,
                                              std::optional<std::string> description);
-Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster);
+Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster);
 
 }  // namespace cc::service

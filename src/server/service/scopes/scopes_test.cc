@@ -49,7 +49,7 @@ class ScopesTest : public testing::Test {
 TEST_F(ScopesTest, ACopyOfASecretNeedsThePermissionToRevealIt) {
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a.properties").value();
   ASSERT_TRUE(node.run(
-      publish(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = true})));
+      publish_config(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = true})));
   RequestContext ctx = user("vera", {.role = Role::viewer, .scope = {}});
   const auto copy_with = [&](Role role, const char* environment) {
     identity::Caller caller = *ctx.caller;
@@ -166,7 +166,7 @@ TEST_F(ScopesTest, RejectsDeletionOfInvalidNames) {
               Code::invalid_argument);
     EXPECT_EQ(node.run(delete_application(node.services(), node.admin_context(), {bad})).error().code,
               Code::invalid_argument);
-    for (const ClusterRef& name : {ClusterRef{bad, "a", "b"}, {"dev", bad, "b"}, {"dev", "a", bad}})
+    for (const ConfigClusterRef& name : {ConfigClusterRef{bad, "a", "b"}, {"dev", bad, "b"}, {"dev", "a", bad}})
       EXPECT_EQ(node.run(delete_cluster(node.services(), node.admin_context(), name)).error().code,
                 Code::invalid_argument);
   }

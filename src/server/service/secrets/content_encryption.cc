@@ -35,11 +35,11 @@ void enable_skip_unchanged(const ServiceContext& services, const RequestContext&
   for (log::PublishConfigs::Item& item : *command.mutable_configs()) {
     const log::ConfigAddress& key = item.address();
     const ConfigAddress config{key.environment(), key.application(), key.cluster(), key.name()};
-    if (!can_skip_unchanged(services, ctx, config)) {
+    if (!can_skip_unchanged_publish(services, ctx, config)) {
       item.set_force_release(true);
     } else if (item.same_content_revision() != 0 && is_secret(services, config)) {  // the response confirms a guess
       const std::string text = config.to_string();
-      try_reveal_secret(ctx, text, services.view.find_packed(text)->number());
+      authorize_secret_reveal(ctx, text, services.view.find_packed(text)->number());
     }
   }
   command.set_skip_unchanged(true);
@@ -47,7 +47,7 @@ void enable_skip_unchanged(const ServiceContext& services, const RequestContext&
 
 void mark_same_as_published(const ReleasePtr& published, const ContentCheckResult& check_result,
                             log::PublishConfigs::Item& out) {
-  if (published && published->secret && !published->deleted && published->sha256 == check_result.sha256)
+  if (published && published->is_secret && !published->deleted && published->sha256 == check_result.sha256)
     out.set_same_content_revision(published->revision);
 }
 
@@ -61,30 +61,30 @@ void set_command_content(const encryption::Keyring* keyring, const ConfigAddress
   out.set_md5(std::move(md5));
 }
 
-Result<std::string> reencrypt_known_values(const encryption::Keyring& keyring, const RequestContext& ctx,
-                                           const Release& previous_release, Format format, std::string content,
+Result<std::string> reencrypt_previously_encrypted_values(const encryption::Keyring& keyring, const RequestContext& ctx,
+                                           const Release& previous_release, ConfigFormat format, std::string content,
                                            encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
   if (!previous_release.revealed_copy) return content;
   const encryption::Document old{.format = previous_release.format,
                                  .content = previous_release.content.unchecked_bytes()};
   const encryption::Document updated{.format = format, .content = content};
-  if (try_reveal_secret(ctx, previous_release.address_text, previous_release.number))
-    return encryption::restore_encrypted_values(keyring, previous_release.address, old, updated, plaintext_policy,
+  if (authorize_secret_reveal(ctx, previous_release.address_text, previous_release.number))
+    return encryption::reencrypt_revealed_values(keyring, previous_release.address, old, updated, plaintext_policy,
                                                 deadline);
   // The caller sees no key of a secret config, and the error would name one.
-  if (plaintext_policy == encryption::PlaintextPolicy::reject && !previous_release.secret)
+  if (plaintext_policy == encryption::PlaintextPolicy::reject && !previous_release.is_secret)
     TRYV(encryption::check_no_plaintext_downgrade(previous_release.address, old, updated, deadline));
   return content;
 }
 
 Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx,
-                                              const ReleasePtr& published, const ConfigAddress& address, Format format,
+                                              const ReleasePtr& published, const ConfigAddress& address, ConfigFormat format,
                                               std::string content, encryption::PlaintextPolicy plaintext_policy,
                                               const Deadline& deadline) {
   if (keyring == nullptr) return content;
   if (published) {
     TRY(content,
-        reencrypt_known_values(*keyring, ctx, *published, format, std::move(content), plaintext_policy, deadline));
+        reencrypt_previously_encrypted_values(*keyring, ctx, *published, format, std::move(content), plaintext_policy, deadline));
     TRYV(check_deadline(deadline));
   }
   if (encryption::has_encrypted_values(content))
@@ -93,11 +93,11 @@ Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring
 }
 
 Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx,
-                                                           const ContentPolicy& policy, std::string_view name,
-                                                           Format format, std::string& content,
+                                                           const ContentPolicy& policy, std::string_view display_name,
+                                                           ConfigFormat format, std::string& content,
                                                            encryption::PlaintextPolicy plaintext_policy) {
   const ConfigAddress& address = policy.address;
-  CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, format, content, name));
+  CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, format, content, display_name));
   const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
   if (services.keyring) check_result.base_revision = latest != nullptr ? latest->revision() : 0;
   if (!services.keyring ||
@@ -110,37 +110,37 @@ Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& servi
   };
   // Both contents are parsed, and several times.
   const bool is_slow =
-      needs_worker_thread(content) || (published && needs_worker_thread(published->content.unchecked_bytes()));
+      should_parse_on_worker(content) || (published && should_parse_on_worker(published->content.unchecked_bytes()));
   Result<std::string> encrypted =
       co_await run_on_worker(services, ctx, is_slow ? WorkKind::parse : WorkKind::validate, encrypt);
-  if (!encrypted) co_return fail(std::move(encrypted).error().with_context(name));
+  if (!encrypted) co_return fail(std::move(encrypted).error().with_context(display_name));
   check_result.md5 = md5_hex(*encrypted);
   check_result.sha256 = sha256_hex(*encrypted);
   content = *std::move(encrypted);
   co_return check_result;
 }
 
-Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored,
+Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
                            bool is_config_secret) {
-  stored.secret = stored.secret || is_config_secret;
-  if (stored.secret) mark_response_private(ctx);
-  if (!stored.secret || ctx.caller->matches_actor(stored.author) || try_reveal_secret(ctx, stored.address, 0))
-    return encryption::decrypt_draft(keyring, std::move(stored));
-  mask_draft(stored);
-  return stored;
+  stored_draft.secret = stored_draft.secret || is_config_secret;
+  if (stored_draft.secret) mark_response_private(ctx);
+  if (!stored_draft.secret || ctx.caller->matches_actor(stored_draft.author) || authorize_secret_reveal(ctx, stored_draft.address, 0))
+    return encryption::decrypt_draft(keyring, std::move(stored_draft));
+  mask_draft(stored_draft);
+  return stored_draft;
 }
 
-Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored,
+Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
                                            bool is_config_secret) {
-  if ((stored.secret || is_config_secret) && !ctx.caller->matches_actor(stored.author))
-    begin_secret_validation(ctx, stored.address, 0);
-  return encryption::decrypt_draft(keyring, std::move(stored));
+  if ((stored_draft.secret || is_config_secret) && !ctx.caller->matches_actor(stored_draft.author))
+    begin_secret_validation(ctx, stored_draft.address, 0);
+  return encryption::decrypt_draft(keyring, std::move(stored_draft));
 }
 
 std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx,
-                                       const StoredText& stored) {
+                                       const MaybeEncryptedText& stored) {
   if (stored.is_secret) {
-    if (!ctx.caller->matches_actor(stored.author) && !try_reveal_secret(ctx, stored.address, stored.release_number))
+    if (!ctx.caller->matches_actor(stored.author) && !authorize_secret_reveal(ctx, stored.address, stored.release_number))
       return std::nullopt;
     mark_response_private(ctx);
   }
@@ -164,14 +164,14 @@ std::optional<std::string> decrypt_without_access_check(const encryption::Keyrin
   return decrypted ? std::optional(std::move(decrypted->content)) : std::nullopt;
 }
 
-void decrypt_credentials(const encryption::Keyring& keyring, state::IdentityData& identity) {
+void decrypt_credentials(const encryption::Keyring& keyring, state::IdentityData& identity_data) {
   const auto decrypt = [&](const std::string& scope, std::string& bytes) {
     const bool has_key = !bytes.empty() && keyring.has_data_key(scope.substr(0, scope.find('/')));
     bytes = has_key ? keyring.decrypt(scope, bytes).value_or(encryption::DecryptedContent{}).content : "";
   };
-  for (User& user : identity.users)
+  for (User& user : identity_data.users)
     decrypt(password_encryption_context(user.name), user.password_hash);
-  for (AccessKey& key : identity.access_keys)
+  for (AccessKey& key : identity_data.access_keys)
     decrypt(access_key_encryption_context(key.id, key.environment, key.role == Role::viewer), key.token);
 }
 

@@ -25,7 +25,7 @@ void set_command_content(const encryption::Keyring* keyring, const ConfigAddress
                          std::string md5, log::SaveDraft& out);
 // Adds the warnings to the history, except for secret configs.
 void set_command_warnings(bool is_secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::Item& out);
-// Lets the state skip configs whose content is already published, where can_skip_unchanged() allows it. Call it after
+// Lets the state skip configs whose content is already published, where can_skip_unchanged_publish() allows it. Call it after
 // adding all configs to `command`.
 void enable_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, log::PublishConfigs& command);
 // Marks secret content as unchanged if it equals the published one, because the state can only compare ciphertext.
@@ -33,39 +33,39 @@ void enable_skip_unchanged(const ServiceContext& services, const RequestContext&
 void mark_same_as_published(const ReleasePtr& published, const ContentCheckResult& check_result,
                             log::PublishConfigs::Item& out);
 
-constexpr encryption::PlaintextPolicy to_plaintext_policy(bool force) {
-  return force ? encryption::PlaintextPolicy::allow : encryption::PlaintextPolicy::reject;
+constexpr encryption::PlaintextPolicy to_plaintext_policy(bool allow_plaintext) {
+  return allow_plaintext ? encryption::PlaintextPolicy::allow : encryption::PlaintextPolicy::reject;
 }
 // Re-encrypts the values in `content` that were encrypted in `previous_release`, if the caller may see them. Other
 // callers only have the ciphertext, which is kept. In either case, PlaintextPolicy::reject fails with invalid_argument
 // if plaintext replaces an encrypted value. `content` must pass validate_syntax(). Blocks.
-Result<std::string> reencrypt_known_values(const encryption::Keyring& keyring, const RequestContext& ctx,
-                                           const Release& previous_release, Format format, std::string content,
+Result<std::string> reencrypt_previously_encrypted_values(const encryption::Keyring& keyring, const RequestContext& ctx,
+                                           const Release& previous_release, ConfigFormat format, std::string content,
                                            encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline);
-// Calls reencrypt_known_values() with `published`, unless that is null, and validates the encrypted values in the
+// Calls reencrypt_previously_encrypted_values() with `published`, unless that is null, and validates the encrypted values in the
 // result. Blocks.
 Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx,
-                                              const ReleasePtr& published, const ConfigAddress& address, Format format,
+                                              const ReleasePtr& published, const ConfigAddress& address, ConfigFormat format,
                                               std::string content, encryption::PlaintextPolicy plaintext_policy,
                                               const Deadline& deadline);
 // Checks `content`, then updates it with preserve_encrypted_values() on a worker. The returned checksums describe the
-// updated content. `name` prefixes error messages.
+// updated content. `display_name` prefixes error messages.
 Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx,
-                                                           const ContentPolicy& policy, std::string_view name,
-                                                           Format format, std::string& content,
+                                                           const ContentPolicy& policy, std::string_view display_name,
+                                                           ConfigFormat format, std::string& content,
                                                            encryption::PlaintextPolicy plaintext_policy);
 
 // Drafts, proposed contents and comments on secrets are stored encrypted. The functions below are their equivalents of
-// reveal_content() and read_for_validation(). Authors may always see their own text.
+// reveal_content() and read_content_for_validation(). Authors may always see their own text.
 
 // Decrypts the draft, or masks it if it is hidden from the caller. Also sets Draft::secret if the config is secret.
-Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored,
+Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
                            bool is_config_secret);
 // Decrypts the draft even if it is hidden from the caller. Call end_secret_validation() afterwards.
-Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored,
+Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
                                            bool is_config_secret);
 
-struct StoredText {
+struct MaybeEncryptedText {
   std::string_view address, content;
   bool is_secret;
   std::string_view author{};
@@ -73,7 +73,7 @@ struct StoredText {
 };
 // Returns nullopt if the text is hidden from the caller or cannot be decrypted. The latter also fails the request.
 std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx,
-                                       const StoredText& stored);
+                                       const MaybeEncryptedText& stored);
 // Returns false on an observer that has no data key for this config. Lists use it to skip such contents instead of
 // failing.
 bool can_decrypt(const encryption::Keyring* keyring, std::string_view address);
@@ -83,6 +83,6 @@ std::optional<std::string> decrypt_without_access_check(const encryption::Keyrin
                                                         std::string_view content);
 
 // Decrypts the hashes of passwords and the access keys. Those that the keyring cannot decrypt become empty.
-void decrypt_credentials(const encryption::Keyring& keyring, state::IdentityData& identity);
+void decrypt_credentials(const encryption::Keyring& keyring, state::IdentityData& identity_data);
 
 }  // namespace cc::service

@@ -21,13 +21,13 @@ std::vector<contract::ObserverKeyStatus> list_observer_keys(const ServiceContext
                                                             const encryption::Keyring& keyring) {
   const std::string voter_key = encryption::derive_public_key(services.encryption_key);
   std::vector<contract::ObserverKeyStatus> result;
-  for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
+  for (const consensus::Status::MemberStatus& server : services.raft_cluster->status().members) {
     if (server.type != consensus::MemberType::observer) continue;
     contract::ObserverKeyStatus& entry = result.emplace_back();
     entry.node = server.id;
     entry.has_voter_key = server.encryption_public_key == voter_key;
     const auto observer =
-        std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
+        std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverKeyGrant::node_id);
     if (observer != keyring.observer_grants().end()) entry.environments = observer->environments;
   }
   return result;
@@ -39,7 +39,7 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
   const state::Queries queries = services.queries.with_deadline(deadline);
   TRY(const state::StoredKeyring stored, queries.get_keyring());
   // A key that is not in the keyring is listed, too: what needs it is lost.
-  const std::string_view ids = keyring_key_ids(stored.wrapped_keyring);
+  const std::string_view ids = extract_packed_key_ids(stored.wrapped_keyring);
   contract::EncryptionStatus status;
   const auto find_or_add_usage = [&](std::string_view id) -> contract::EncryptionKeyUsage& {
     const std::string hex = to_hex(id);
@@ -48,8 +48,8 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
     const char* const state = ids.ends_with(id) ? "current" : has_key_id(ids, id) ? "old" : "missing";
     return status.key_usage.emplace_back(contract::EncryptionKeyUsage{.id = hex, .state = state});
   };
-  for (std::size_t offset = ids.size(); offset > 0; offset -= kKeyIdBytes)
-    find_or_add_usage(ids.substr(offset - kKeyIdBytes, kKeyIdBytes));
+  for (std::size_t offset = ids.size(); offset > 0; offset -= kEncryptionKeyIdBytes)
+    find_or_add_usage(ids.substr(offset - kEncryptionKeyIdBytes, kEncryptionKeyIdBytes));
   TRYV(queries.for_each_encrypted_item([&](const EncryptedItem& item) {
     const bool is_content = item.kind <= EncryptedItem::Kind::quote;
     for (const std::string& id : keyring.required_key_ids(item)) {
@@ -67,10 +67,10 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
     if (const auto counted = services.archive->for_each_encrypted_item(count, false, deadline); !counted)
       status.archive_error = counted.error().message;
   }
-  status.key_count = ids.size() / kKeyIdBytes;
+  status.key_count = ids.size() / kEncryptionKeyIdBytes;
   status.uses_current_key = encryption::is_wrapped_only_by(stored.wrapped_keyring, services.encryption_key);
   status.old_keys_retired =
-      status.key_count == 1 && keyring.key_count() == 1 && !(services.has_retired_keys && services.has_retired_keys());
+      status.key_count == 1 && keyring.key_count() == 1 && !(services.has_retired_encryption_keys && services.has_retired_encryption_keys());
   return status;
 }
 
@@ -92,10 +92,10 @@ Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContex
 std::vector<std::string> nodes_with_other_key(const ServiceContext& services, const encryption::Keyring& keyring) {
   const std::string local_key = encryption::derive_public_key(services.encryption_key);
   std::vector<std::string> nodes;
-  for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
+  for (const consensus::Status::MemberStatus& server : services.raft_cluster->status().members) {
     const bool has_part =
         server.type == consensus::MemberType::observer &&
-        std::ranges::count(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id) != 0;
+        std::ranges::count(keyring.observer_grants(), server.id.text(), &encryption::ObserverKeyGrant::node_id) != 0;
     if (!has_part && server.encryption_public_key != local_key) nodes.push_back(server.id.text());
   }
   return nodes;
@@ -116,13 +116,13 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
                                                                           const RequestContext& ctx) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::encryption_rotate, ""));
   CO_TRY(const state::StoredKeyring stored,
-         co_await query_state(services, ctx, WorkKind::query,
+         co_await query_state(services, ctx, WorkKind::sql_query,
                               [](const state::Queries& queries) { return queries.get_keyring(); }));
   const encryption::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return fail(encryption_not_ready_error());
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // A keyring older than the stored one would lose a key. With a newer one, the state rejects the command.
-  if (!keyring_key_ids(stored.wrapped_keyring).ends_with(keyring->latest_key_id()))
+  if (!extract_packed_key_ids(stored.wrapped_keyring).ends_with(keyring->latest_key_id()))
     co_return fail(errors::KeyringChangedMeanwhile{});
   if (keyring->key_count() >= encryption::Keyring::kMaxKeys)
     co_return fail(errors::TooManyOldKeys{.count = keyring->key_count()});
@@ -141,8 +141,8 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
                                                   .replayed = outcome.is_duplicate()};
 }
 
-std::string encrypt_credential(const ServiceContext& services, std::string_view scope, std::string_view plaintext) {
-  return services.keyring ? services.keyring->encrypt(scope, plaintext) : std::string(plaintext);
+std::string encrypt_credential(const ServiceContext& services, std::string_view encryption_context, std::string_view plaintext) {
+  return services.keyring ? services.keyring->encrypt(encryption_context, plaintext) : std::string(plaintext);
 }
 
 }  // namespace cc::service

@@ -56,19 +56,19 @@ bool try_reveal_in_scope(const RequestContext& ctx, const ConfigAddressParts& sc
   if (!ctx.caller->has_permission(Permission::reveal, scope.environment, scope.application)) return false;
   SecretAccessLog* const access_log = get_or_create_access_log(ctx);
   if (access_log == nullptr || !is_audited_caller(*ctx.caller)) return true;
-  SecretReveal reveal{.target = std::string(target), .release_number = release_number};
+  SecretReveal reveal{.audit_target = std::string(target), .release_number = release_number};
   if (access_log->is_closed) return access_log->revealed.contains(reveal);
   if (access_log->revealed.insert(reveal).second) access_log->unrecorded.push_back(std::move(reveal));
   return true;
 }
 
 bool needs_reveal(const Release& release) {
-  return release.requires_reveal() && !is_masked(release);
+  return release.requires_reveal_permission() && !is_content_masked(release);
 }
 
 bool fail_if_undecryptable(const RequestContext& ctx, const Release& release) {
   if (!is_encrypted(release.content.unchecked_bytes())) return false;
-  set_decryption_error(ctx, encryption::secret_not_served_error(release.address_text));
+  set_decryption_error(ctx, encryption::missing_data_key_error(release.address_text));
   return true;
 }
 
@@ -85,18 +85,18 @@ bool was_revealed(const std::any* any, const Release& release) {
 
 }  // namespace
 
-bool is_masked(const Release& release) {
-  return release.secret && !release.deleted && release.sha256.empty() &&
+bool is_content_masked(const Release& release) {
+  return release.is_secret && !release.deleted && release.sha256.empty() &&
          release.content.unchecked_bytes() == kSecretMask;
 }
 
 Result<> check_decryptable(const Release& release) {
   if (!is_encrypted(release.content.unchecked_bytes())) return {};
-  return fail(encryption::secret_not_served_error(release.address_text));
+  return fail(encryption::missing_data_key_error(release.address_text));
 }
 
 bool is_hidden_from_caller(const RequestContext& ctx, const Release& release) {
-  return release.requires_reveal() &&
+  return release.requires_reveal_permission() &&
          !ctx.caller->has_permission(Permission::reveal, release.address.environment, release.address.application);
 }
 
@@ -104,7 +104,7 @@ const std::string& reveal_content(const RequestContext& ctx, const Release& rele
   if (!needs_reveal(release)) return release.content.unchecked_bytes();
   if (fail_if_undecryptable(ctx, release)) return mask_text();
   const bool can_record = ctx.secret_accesses != nullptr || !is_audited_caller(*ctx.caller);
-  if (can_record && try_reveal_secret(ctx, release.address_text, release.number))
+  if (can_record && authorize_secret_reveal(ctx, release.address_text, release.number))
     return release.content.unchecked_bytes();
   if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->denied = release.address_text;
   return mask_text();
@@ -114,31 +114,31 @@ const std::string& content_if_revealed(const std::any& secret_accesses, const Re
   return was_revealed(&secret_accesses, release) ? release.content.unchecked_bytes() : mask_text();
 }
 
-const std::string& content_if_public(const Release& release) {
-  return release.requires_reveal() ? mask_text() : release.content.unchecked_bytes();
+const std::string& content_unless_secret(const Release& release) {
+  return release.requires_reveal_permission() ? mask_text() : release.content.unchecked_bytes();
 }
 
 bool has_blank_content(const Release& release) {
   return is_blank_text(release.content.unchecked_bytes());
 }
 
-const std::string& read_for_validation(const RequestContext& ctx, const Release& release) {
+const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release) {
   if (fail_if_undecryptable(ctx, release)) return mask_text();
   if (needs_reveal(release)) begin_secret_validation(ctx, release.address_text, release.number);
   return release.content.unchecked_bytes();
 }
 
-const std::string& read_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy) {
+const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy) {
   if (fail_if_undecryptable(ctx, release)) return mask_text();
   if (needs_reveal(release)) {
     policy.is_secret = true;
-    if (!try_reveal_secret(ctx, release.address_text, release.number)) policy.redact_errors = true;
+    if (!authorize_secret_reveal(ctx, release.address_text, release.number)) policy.redact_errors = true;
   }
   return release.content.unchecked_bytes();
 }
 
 void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
-  if (try_reveal_secret(ctx, address, release_number)) return;
+  if (authorize_secret_reveal(ctx, address, release_number)) return;
   if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->validating = address;
 }
 
@@ -151,11 +151,11 @@ bool is_validating_hidden_content(const RequestContext& ctx) {
   return access_log != nullptr && !access_log->validating.empty();
 }
 
-bool try_reveal_secret(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
+bool authorize_secret_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
   return try_reveal_in_scope(ctx, split_config_address(address), address, release_number);
 }
 
-bool try_reveal_values(const RequestContext& ctx, std::string_view environment, std::string_view application) {
+bool authorize_value_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application) {
   return try_reveal_in_scope(ctx, {.environment = environment, .application = application, .cluster = {}, .name = {}},
                              fmt::format("{}/{}", environment, application), 0);
 }
@@ -169,29 +169,29 @@ void set_decryption_error(const RequestContext& ctx, Error error) {
     access_log->decryption_error = std::move(error);
 }
 
-std::vector<std::string> list_unpublished_reveals(const RequestContext& ctx) {
+std::vector<std::string> list_revealed_unpublished_addresses(const RequestContext& ctx) {
   std::vector<std::string> configs;
   if (const SecretAccessLog* const access_log = find_access_log(ctx)) {
     for (const SecretReveal& entry : access_log->revealed) {
-      if (entry.release_number == 0) configs.push_back(entry.target);
+      if (entry.release_number == 0) configs.push_back(entry.audit_target);
     }
   }
   return configs;
 }
 
-Task<Result<>> flush_secret_audit(ServiceContext& services, const RequestContext& ctx) {
+Task<Result<>> flush_reveal_audit(ServiceContext& services, const RequestContext& ctx) {
   SecretAccessLog* const access_log = find_access_log(ctx);
   if (access_log == nullptr) co_return Result<>{};
   if (access_log->decryption_error) co_return fail(Error(*access_log->decryption_error));
   if (!access_log->denied.empty()) co_return fail(errors::SecretNotOpened{.key = access_log->denied});
   if (access_log->unrecorded.empty()) co_return Result<>{};
-  // Keep the entries after a failure. If a handler ignores the error, finish_secret_audit() still sees them.
-  CO_TRYV(co_await record_reveals(services, ctx, access_log->unrecorded));
+  // Keep the entries after a failure. If a handler ignores the error, finalize_reveal_audit() still sees them.
+  CO_TRYV(co_await audit_secret_reveals(services, ctx, access_log->unrecorded));
   access_log->unrecorded.clear();
   co_return Result<>{};
 }
 
-Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
+Task<Result<>> finalize_reveal_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
                                    bool is_validation_error) {
   if (sent_release != nullptr) CO_TRYV(check_decryptable(*sent_release));
   if (sent_release != nullptr && !was_revealed(ctx.secret_accesses, *sent_release))
@@ -200,7 +200,7 @@ Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx,
   if (access_log == nullptr) co_return Result<>{};
   access_log->is_closed = true;
   ctx.caller = access_log->caller;
-  CO_TRYV(co_await flush_secret_audit(services, ctx));
+  CO_TRYV(co_await flush_reveal_audit(services, ctx));
   if (is_validation_error && !access_log->validating.empty())
     co_return fail(Error(errors::HiddenContentRefused{}).with_context(access_log->validating));
   co_return Result<>{};

@@ -15,7 +15,7 @@ namespace cc::service {
 namespace {
 
 ReleasePtr masked_copy(ReleasePtr release) {
-  if (!release || !release->secret || release->deleted) return release;
+  if (!release || !release->is_secret || release->deleted) return release;
   // Not a copy of the whole release, which has the content in several forms.
   auto masked = std::make_shared<Release>();
   static_cast<ReleaseInfo&>(*masked) = static_cast<const ReleaseInfo&>(*release);
@@ -34,41 +34,41 @@ ReleasePtr masked_copy(ReleasePtr release) {
 }
 
 bool can_see_checksums(const identity::Caller& caller, const ConfigAddress& address) {
-  return caller.kind != identity::Caller::Kind::user && can_reveal(caller, address);
+  return caller.kind != identity::Caller::Kind::user && can_reveal_secret(caller, address);
 }
 
 }  // namespace
 
-bool can_reveal(const identity::Caller& caller, const ConfigAddress& address) {
+bool can_reveal_secret(const identity::Caller& caller, const ConfigAddress& address) {
   return caller.has_permission(Permission::reveal, address.environment, address.application);
 }
 
-bool try_reveal_metadata(const RequestContext& ctx, const ConfigAddress& address) {
+bool authorize_metadata_reveal(const RequestContext& ctx, const ConfigAddress& address) {
   if (!can_see_checksums(*ctx.caller, address)) return false;
   mark_response_private(ctx);
   return true;
 }
 
 ReleasePtr redact_for_listing(const identity::Caller& caller, ReleasePtr release) {
-  if (!release->secret && !release->revealed_copy) return release;
+  if (!release->is_secret && !release->revealed_copy) return release;
   if (!can_see_checksums(caller, release->address)) return masked_copy(std::move(release));
   return decrypt_values_if_permitted(caller, std::move(release));
 }
 
 bool exposes_secret(const ReleasePtr& release) {
-  return release->requires_reveal() && !is_masked(*release);
+  return release->requires_reveal_permission() && !is_content_masked(*release);
 }
 
-ReleasePtr mask_unless_permitted(const identity::Caller& caller, ReleasePtr release) {
-  if (!release || !release->secret || can_reveal(caller, release->address)) return release;
+ReleasePtr mask_secrets_unless_permitted(const identity::Caller& caller, ReleasePtr release) {
+  if (!release || !release->is_secret || can_reveal_secret(caller, release->address)) return release;
   return masked_copy(std::move(release));
 }
 
 ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePtr release) {
-  return release && release->revealed_copy && can_reveal(caller, release->address) ? release->revealed_copy : release;
+  return release && release->revealed_copy && can_reveal_secret(caller, release->address) ? release->revealed_copy : release;
 }
 
-ReleasePtr with_encrypted_values(ReleasePtr release) {
+ReleasePtr without_decrypted_values(ReleasePtr release) {
   if (!release || !release->revealed_copy) return release;
   auto encrypted = std::make_shared<Release>(*release);
   encrypted->revealed_copy = nullptr;
@@ -76,45 +76,45 @@ ReleasePtr with_encrypted_values(ReleasePtr release) {
 }
 
 ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release) {
-  if (!release || release->deleted || release->secret || !is_secret(services, release->address)) return release;
+  if (!release || release->deleted || release->is_secret || !is_secret(services, release->address)) return release;
   auto secret = std::make_shared<Release>(*release);
-  secret->secret = true;
+  secret->is_secret = true;
   return secret;
 }
 
-Result<ReleasePtr> reveal_or_mask(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
+Result<ReleasePtr> reveal_or_mask_secrets(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
   release = inherit_secret_flag(services, std::move(release));
-  if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
-  if (release->secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
-    return reveal_or_deny(services, ctx, std::move(release));
-  if (can_reveal(*ctx.caller, release->address))
+  if (!release || !(release->is_secret || release->revealed_copy) || release->deleted) return release;
+  if (release->is_secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
+    return reveal_secrets_or_deny(services, ctx, std::move(release));
+  if (can_reveal_secret(*ctx.caller, release->address))
     TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
-  if (!try_reveal_secret(ctx, release->address_text, release->number)) return masked_copy(std::move(release));
+  if (!authorize_secret_reveal(ctx, release->address_text, release->number)) return masked_copy(std::move(release));
   return release->revealed_copy ? release->revealed_copy : release;
 }
 
-Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
-  if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
-  if (release->secret) TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
+Result<ReleasePtr> reveal_secrets_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
+  if (!release || !(release->is_secret || release->revealed_copy) || release->deleted) return release;
+  if (release->is_secret) TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
   TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
-  return try_reveal_secret(ctx, release->address_text, release->number) && release->revealed_copy
+  return authorize_secret_reveal(ctx, release->address_text, release->number) && release->revealed_copy
              ? release->revealed_copy
              : release;
 }
 
 bool is_secret(const ServiceContext& services, const ConfigAddress& address) {
   const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
-  return latest != nullptr && latest->secret();
+  return latest != nullptr && latest->is_secret();
 }
 
 Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                      std::optional<bool> secret) {
-  if (secret.value_or(true) || !is_secret(services, address)) return {};
+                                      std::optional<bool> new_secret_flag) {
+  if (new_secret_flag.value_or(true) || !is_secret(services, address)) return {};
   return authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address);
 }
 
-bool can_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
-  return !is_secret(services, address) || can_reveal(*ctx.caller, address);
+bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+  return !is_secret(services, address) || can_reveal_secret(*ctx.caller, address);
 }
 
 bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft) {
@@ -124,7 +124,7 @@ bool is_secret(const ServiceContext& services, const ConfigAddress& address, con
 bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                      const Draft& draft) {
   return !ctx.caller->matches_actor(draft.author) && is_secret(services, address, draft) &&
-         !can_reveal(*ctx.caller, address);
+         !can_reveal_secret(*ctx.caller, address);
 }
 
 void mask_draft(Draft& draft) {
@@ -133,23 +133,23 @@ void mask_draft(Draft& draft) {
   draft.md5.clear();
 }
 
-void hide_checksums(const ServiceContext& services, const RequestContext& ctx, ReleaseInfo& info) {
+void redact_secret_checksums(const ServiceContext& services, const RequestContext& ctx, ReleaseInfo& info) {
   const view::PackedRelease* const latest = services.view.find_packed(info.address_text);
-  if (latest != nullptr && latest->secret()) info.secret = true;
-  if (!info.secret || info.deleted) return;
+  if (latest != nullptr && latest->is_secret()) info.is_secret = true;
+  if (!info.is_secret || info.deleted) return;
   info.warnings_json.clear();
   const ReleasePtr published = services.view.find(info.address_text);
   const bool is_visible = published && published->revision == info.revision && published->number == info.number &&
-                          try_reveal_metadata(ctx, published->address);
+                          authorize_metadata_reveal(ctx, published->address);
   info.size_bytes = is_visible ? published->content.size() : 0;
   info.md5 = is_visible ? published->md5 : "";
   info.sha256 = is_visible ? published->sha256 : "";
 }
 
-Result<> check_not_masked(std::string_view content, std::string_view name) {
+Result<> check_not_masked(std::string_view content, std::string_view config_name) {
   const auto lines = split(content, '\n');
   if (std::ranges::none_of(lines, [](std::string_view line) { return trim(line) == kSecretMask; })) return {};
-  return fail(errors::SecretContentIsMasked{.name = name, .mask = kSecretMask});
+  return fail(errors::SecretContentIsMasked{.name = config_name, .mask = kSecretMask});
 }
 
 }  // namespace cc::service

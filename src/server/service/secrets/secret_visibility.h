@@ -17,40 +17,40 @@ namespace cc::service {
 inline constexpr std::string_view kMaskedEtagSuffix = "-masked";
 
 // Only checks the permission, to choose the form of a response. Does not record a reveal.
-bool can_reveal(const identity::Caller& caller, const ConfigAddress& address);
+bool can_reveal_secret(const identity::Caller& caller, const ConfigAddress& address);
 // Returns true if lists and events may include the checksums, sizes and changed keys of a secret, and then marks the
 // response private. Always false for users, because each view of a list would need an audit record.
-bool try_reveal_metadata(const RequestContext& ctx, const ConfigAddress& address);
+bool authorize_metadata_reveal(const RequestContext& ctx, const ConfigAddress& address);
 // Returns the release to describe in an event that carries no content. If exposes_secret() holds for the result, call
 // mark_response_private().
 ReleasePtr redact_for_listing(const identity::Caller& caller, ReleasePtr release);
 bool exposes_secret(const ReleasePtr& release);
 
 // Returns the release, or a masked copy if the caller may not see it. Null and tombstones are returned unchanged.
-ReleasePtr mask_unless_permitted(const identity::Caller& caller, ReleasePtr release);
+ReleasePtr mask_secrets_unless_permitted(const identity::Caller& caller, ReleasePtr release);
 
 // Decrypts encrypted values, if the caller may see them.
 ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePtr release);
 // Returns the release without its decrypted copy, so that later steps leave its values encrypted.
-ReleasePtr with_encrypted_values(ReleasePtr release);
+ReleasePtr without_decrypted_values(ReleasePtr release);
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
 ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release);
 
-// Combines mask_unless_permitted() and decrypt_values_if_permitted() for a response with content, and records the
+// Combines mask_secrets_unless_permitted() and decrypt_values_if_permitted() for a response with content, and records the
 // reveal. Fails with unauthenticated if an anonymous caller reads a secret config.
-Result<ReleasePtr> reveal_or_mask(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
-// Like reveal_or_mask(), but fails instead of masking. Used for protocols whose clients would take kSecretMask for the
+Result<ReleasePtr> reveal_or_mask_secrets(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
+// Like reveal_or_mask_secrets(), but fails instead of masking. Used for protocols whose clients would take kSecretMask for the
 // content.
-Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
+Result<ReleasePtr> reveal_secrets_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
 
 // Returns true if the config is secret, or was secret when it was deleted.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address);
 // Requires the permission `reveal` to clear a config's secret flag, because that makes its drafts visible.
 Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                      std::optional<bool> secret);
+                                      std::optional<bool> new_secret_flag);
 // Returns true if publishing unchanged content may be skipped. It must not be for a caller who may not see the content,
 // because the result would confirm a guess.
-bool can_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
+bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
 // Returns true if the draft belongs to a secret config, or makes its config secret.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft);
 // A draft is never hidden from its author.
@@ -59,11 +59,11 @@ bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, 
 void mask_draft(Draft& draft);
 
 // Clears the size and checksums of a secret release in a list. Keeps those of the published release if
-// try_reveal_metadata() allows it.
-void hide_checksums(const ServiceContext& services, const RequestContext& ctx, ReleaseInfo& info);
+// authorize_metadata_reveal() allows it.
+void redact_secret_checksums(const ServiceContext& services, const RequestContext& ctx, ReleaseInfo& info);
 
 // Fails with invalid_argument if a line of secret content is kSecretMask, which means that someone edited a masked
 // response.
-Result<> check_not_masked(std::string_view content, std::string_view name);
+Result<> check_not_masked(std::string_view content, std::string_view config_name);
 
 }  // namespace cc::service

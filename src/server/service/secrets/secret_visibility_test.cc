@@ -24,7 +24,7 @@ class SecretVisibilityTest : public testing::Test {
     EXPECT_TRUE(publish_as(node.admin_context(), "a=1\n"));
   }
   Result<PublishResult> publish_as(const RequestContext& ctx, const std::string& content) {
-    return node.run(publish(node.services(), ctx, {.address = kSecretAddress, .content = content, .secret = true}));
+    return node.run(publish_config(node.services(), ctx, {.address = kSecretAddress, .content = content, .secret = true}));
   }
   RequestContext as(const std::string& user) { return node.make_context(node.make_bearer_token(user)); }
   std::string read_as(const std::string& user) {
@@ -33,7 +33,7 @@ class SecretVisibilityTest : public testing::Test {
 
   const ReleasePtr& secret() { return secret_ = secret_ ? secret_ : node.view().find(kSecretAddress.to_string()); }
   Result<> close(const RequestContext& ctx, bool is_invalid = false) {
-    return node.run(finish_secret_audit(node.services(), ctx, nullptr, is_invalid));
+    return node.run(finalize_reveal_audit(node.services(), ctx, nullptr, is_invalid));
   }
 
   TestNode node;
@@ -72,7 +72,7 @@ TEST_F(SecretVisibilityTest, RefusesTheAnswerAndTheChangesOfARequestThatOpensAHi
 TEST_F(SecretVisibilityTest, SendsNoSecretThatWasNotOpened) {
   const RequestContext ctx = as("ada");
   EXPECT_EQ(content_if_revealed(*ctx.secret_accesses, *secret()), kSecretMask);
-  EXPECT_FALSE(node.run(finish_secret_audit(node.services(), ctx, secret().get(), false)));
+  EXPECT_FALSE(node.run(finalize_reveal_audit(node.services(), ctx, secret().get(), false)));
 }
 
 TEST_F(SecretVisibilityTest, OpensNothingWhereNoRecordCanFollow) {
@@ -86,7 +86,7 @@ TEST_F(SecretVisibilityTest, OpensNothingWhereNoRecordCanFollow) {
 
 TEST_F(SecretVisibilityTest, ReplacesTheErrorOfACheckOfAHiddenContent) {
   const RequestContext ctx = as("paul");
-  EXPECT_EQ(read_for_validation(ctx, *secret()), "a=1\n");
+  EXPECT_EQ(read_content_for_validation(ctx, *secret()), "a=1\n");
   EXPECT_EQ(close(ctx, true).error().code, Code::invalid_argument);
   EXPECT_TRUE(close(ctx, false));
   end_secret_validation(ctx);
@@ -95,7 +95,7 @@ TEST_F(SecretVisibilityTest, ReplacesTheErrorOfACheckOfAHiddenContent) {
 
 TEST_F(SecretVisibilityTest, RemovesTheChecksumsOfAMaskedRelease) {
   const ReleasePtr masked = read_config(node.services(), as("vera"), kSecretAddress).value();
-  EXPECT_TRUE(is_masked(*masked));
+  EXPECT_TRUE(is_content_masked(*masked));
   EXPECT_EQ(masked->md5 + masked->sha256, "");
 }
 
@@ -113,7 +113,7 @@ TEST_F(SecretVisibilityTest, RecognisesARepeatedPublishWithoutAccess) {
   const RequestContext ctx = as("paul");
   for (const bool repeated : {false, true}) {
     const auto published =
-        node.run(publish(node.services(), ctx, {.address = address, .content = "a=1\n", .secret = true}));
+        node.run(publish_config(node.services(), ctx, {.address = address, .content = "a=1\n", .secret = true}));
     ASSERT_TRUE(published) << published.error().message;
     EXPECT_EQ(published->replayed, repeated);
   }
@@ -142,7 +142,7 @@ TEST_F(SecretVisibilityTest, KeepsADraftSecretWhenItsConfigIsNoLongerSecret) {
   ASSERT_TRUE(node.run(save_draft(
       node.services(), node.admin_context(),
       {.address = kSecretAddress, .content = "a=5\n", .format = {}, .expected_revision = {}, .base_release = {}})));
-  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                {.address = kSecretAddress, .content = "b=1\n", .secret = false})));
   EXPECT_EQ(read_as("paul"), "b=1\n");
   EXPECT_EQ(node.run(read_draft(node.services(), as("paul"), kSecretAddress)).value().content, kSecretMask);
@@ -150,7 +150,7 @@ TEST_F(SecretVisibilityTest, KeepsADraftSecretWhenItsConfigIsNoLongerSecret) {
 
 TEST_F(SecretVisibilityTest, LetsOnlyUsersWithAccessMakeASecretConfigPublic) {
   const auto publish_openly = [&](const RequestContext& ctx) {
-    return node.run(publish(node.services(), ctx, {.address = kSecretAddress, .content = "a=3\n", .secret = false}));
+    return node.run(publish_config(node.services(), ctx, {.address = kSecretAddress, .content = "a=3\n", .secret = false}));
   };
   const auto publish_draft_openly = [&](const RequestContext& ctx) {
     return node.run(publish_draft(node.services(), ctx, {.address = kSecretAddress, .secret = false}));
@@ -184,7 +184,7 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
   const ConfigAddress address{"dev", "shop", "default", "was-open.properties"};
   const auto publish_one = [&](std::optional<bool> secret) {
     return node.run(
-        publish(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = secret}));
+        publish_config(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = secret}));
   };
   const auto first_for = [&](const std::string& user) {
     return node.run(read_release(node.services(), as(user), address, 1)).value().value->content.unchecked_bytes();
@@ -200,7 +200,7 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
             "***\n");
   for (const ReleaseInfo& info :
        node.run(list_releases(node.services(), as("vera"), address, {})).value().value.items) {
-    EXPECT_TRUE(info.secret);
+    EXPECT_TRUE(info.is_secret);
     EXPECT_EQ(info.size_bytes, 0u);
     EXPECT_EQ(info.md5 + info.sha256, "");
   }
@@ -209,11 +209,11 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
 TEST_F(SecretVisibilityTest, HidesVersionsFromWhenTheConfigWasSecretInComparisons) {
   const std::string key = kSecretAddress.to_string();
   const CompareSide then{.scope = key, .as_of = node.view().find(key)->revision}, now{.scope = key};
-  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                {.address = kSecretAddress, .content = "a=2\n", .secret = false})));
   const CompareResponse seen = node.run(compare_scopes(node.services(), as("vera"), {then, now})).value();
   ASSERT_EQ(seen.configs.size(), 1u);
-  EXPECT_EQ(seen.configs.front().kind, contract::DiffKind::hidden);
+  EXPECT_EQ(seen.configs.front().kind, contract::ConfigDiffKind::hidden);
   EXPECT_TRUE(seen.configs.front().keys.empty());
   const CompareResponse by_admin = node.run(compare_scopes(node.services(), as("ada"), {then, now})).value();
   ASSERT_EQ(by_admin.configs.front().keys.size(), 1u);
@@ -238,7 +238,7 @@ TEST_F(SecretVisibilityTest, KeepsChecksumsOfSecretsAndDraftsOutOfTheAuditLog) {
     ASSERT_TRUE(node.run(publish_draft(node.services(), node.admin_context(), {.address = address})));
     EXPECT_THAT(records(name), testing::HasSubstr("md5"));
   }
-  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                {.address = ConfigAddress::parse(secret).value(), .content = "a=1\n", .secret = true})));
   EXPECT_THAT(records(open), testing::HasSubstr("md5"));
   for (const char* sum : {"md5", "sha256", "size"})

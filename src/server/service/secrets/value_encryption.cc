@@ -30,7 +30,7 @@ Result<std::string> encrypt_value(ServiceContext& services, const RequestContext
         authorize(services, ctx, Permission::edit_draft, AuditAction::value_encrypt, target, environment, application));
   if (value.empty()) return fail(errors::EncryptValueEmpty{});
   if (value.size() > kMaxValueBytes) {
-    return fail(errors::EncryptValueTooLarge{.limit = format_size(kMaxValueBytes)},
+    return fail(errors::EncryptValueTooLarge{.limit = format_byte_size(kMaxValueBytes)},
                 boost::json::serialize(boost::json::object{{"limit_bytes", kMaxValueBytes}}));
   }
   const auto is_control = [](char c) {
@@ -39,7 +39,7 @@ Result<std::string> encrypt_value(ServiceContext& services, const RequestContext
   if (find_invalid_utf8(value) != std::string_view::npos || std::ranges::any_of(value, is_control))
     return fail(errors::EncryptValueForbiddenCharacters{});
   if (!services.keyring) return fail(encryption_not_ready_error());
-  if (!services.keyring->has_data_key(environment)) return fail(encryption::secret_not_served_error(target));
+  if (!services.keyring->has_data_key(environment)) return fail(encryption::missing_data_key_error(target));
   return encryption::encrypt_value(*services.keyring, {.environment = environment, .application = application}, value);
 }
 
@@ -50,13 +50,13 @@ Result<std::string> decrypt_value(ServiceContext& services, const RequestContext
   TRYV(validate_name(application, "application", services.limits.max_name_bytes));
   TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, target, environment, application));
   if (!services.keyring) return fail(encryption_not_ready_error());
-  if (!services.keyring->has_data_key(environment)) return fail(encryption::secret_not_served_error(target));
+  if (!services.keyring->has_data_key(environment)) return fail(encryption::missing_data_key_error(target));
   const ConfigAddress scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
   const bool is_too_long = ciphertext.size() > 2 * kMaxValueBytes;
-  std::string value = is_too_long ? "" : encryption::decrypt_values(*services.keyring, scope, Format::text, ciphertext);
+  std::string value = is_too_long ? "" : encryption::decrypt_values(*services.keyring, scope, ConfigFormat::text, ciphertext);
   if (value.empty() || value == ciphertext || find_invalid_utf8(value) != std::string_view::npos)
     return fail(errors::DecryptValueForeign{.scope = target});
-  if (!try_reveal_values(ctx, environment, application)) return fail(errors::SecretNotOpened{.key = target});
+  if (!authorize_value_reveal(ctx, environment, application)) return fail(errors::SecretNotOpened{.key = target});
   // No application reads its configs in this way, so access keys get a record, too.
   if (ctx.caller->kind != identity::Caller::Kind::user)
     record_audit(services, ctx, ctx.caller->name, AuditAction::config_reveal, target);

@@ -20,7 +20,7 @@
 namespace cc::service {
 namespace {
 
-Scope subscription_scope(const Subscription& subscription) {
+AccessScope subscription_scope(const Subscription& subscription) {
   return {.environment = subscription.environment, .application = subscription.application, .team = {}};
 }
 
@@ -47,7 +47,7 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
           .receiver_type = std::string(to_string(subscription.receiver_type)),
           .language = std::string(to_string(subscription.language)),
           .include_values = subscription.include_values,
-          .address = receiver ? notifications::redact_receiver_address(receiver->receiver_type, receiver->address)
+          .address = receiver ? notifications::redact_receiver_endpoint(receiver->receiver_type, receiver->endpoint)
                               : std::string(),
           .is_signed = !subscription.secret.empty(),
           .created_by = subscription.created_by,
@@ -58,7 +58,7 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
 
 Task<Result<std::optional<Subscription>>> find_subscription(ServiceContext& services, const RequestContext& ctx,
                                                             const std::string& name) {
-  CO_TRY(auto subscriptions, co_await query_state(services, ctx, WorkKind::query, [](const state::Queries& queries) {
+  CO_TRY(auto subscriptions, co_await query_state(services, ctx, WorkKind::sql_query, [](const state::Queries& queries) {
            return queries.list_subscriptions();
          }));
   const auto found = std::ranges::find(subscriptions, name, &Subscription::name);
@@ -69,7 +69,7 @@ Task<Result<std::optional<Subscription>>> find_subscription(ServiceContext& serv
 // A subscription that the caller may manage. The error does not show whether another one exists.
 Task<Result<Subscription>> require_subscription(ServiceContext& services, const RequestContext& ctx,
                                                 const std::string& name, AuditAction action) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, action));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::manage_applications, action));
   CO_TRY(auto found, co_await find_subscription(services, ctx, name));
   if (!found) co_return fail(errors::UnknownSubscription{.name = name});
   CO_TRYV(mask_denial_as_not_found(authorize_subscription(services, ctx, *found, action),
@@ -88,7 +88,7 @@ Result<> validate_subscription(const ServiceContext& services, const Subscriptio
     TRYV(validate_name(subscription.environment, "environment", services.limits.max_name_bytes));
   if (!subscription.application.empty())
     TRYV(validate_name(subscription.application, "application", services.limits.max_name_bytes));
-  return notifications::validate_events(subscription.events);
+  return notifications::validate_event_types(subscription.events);
 }
 
 // The new subscription, with the decrypted receiver. `before`: the existing one, if any.
@@ -105,7 +105,7 @@ Result<SubscriptionPlan> plan_subscription(const ServiceContext& services,
   Subscription& subscription = plan.subscription;
   subscription.environment = change.environment.value_or(subscription.environment);
   subscription.application = change.application.value_or(subscription.application);
-  subscription.events = change.events.value_or(before ? subscription.events : notifications::default_events());
+  subscription.events = change.events.value_or(before ? subscription.events : notifications::default_event_types());
   subscription.receiver_type = change.receiver_type.value_or(subscription.receiver_type);
   subscription.language = change.language.value_or(subscription.language);
   subscription.include_values = change.include_values.value_or(subscription.include_values);
@@ -118,7 +118,7 @@ Result<SubscriptionPlan> plan_subscription(const ServiceContext& services,
   if (other_form) plan.receiver.secret.clear();
   plan.receiver.receiver_type = subscription.receiver_type;
   plan.receiver.language = subscription.language;
-  plan.receiver.address = change.address.value_or(plan.receiver.address);
+  plan.receiver.endpoint = change.address.value_or(plan.receiver.endpoint);
   plan.receiver.secret = change.secret.value_or(plan.receiver.secret);
   if (subscription.receiver_type == ReceiverType::webhook && plan.receiver.secret.empty()) {
     plan.receiver.secret = notifications::generate_webhook_secret();
@@ -139,7 +139,7 @@ log::Command make_subscription_command(const encryption::Keyring& keyring, const
   payload.set_receiver_type(std::string(to_string(subscription.receiver_type)));
   payload.set_language(std::string(to_string(subscription.language)));
   payload.set_include_values(subscription.include_values);
-  payload.set_url(notifications::encrypt_receiver_address(keyring, subscription.name, plan.receiver.address));
+  payload.set_url(notifications::encrypt_receiver_endpoint(keyring, subscription.name, plan.receiver.endpoint));
   if (!plan.receiver.secret.empty())
     payload.set_secret(notifications::encrypt_receiver_secret(keyring, subscription.name, plan.receiver.secret));
   payload.set_expected_revision(subscription.revision);
@@ -150,7 +150,7 @@ log::Command make_subscription_command(const encryption::Keyring& keyring, const
 // next attempt.
 Task<> retry_failing_delivery(ServiceContext& services, RequestContext ctx, const Subscription& subscription) {
   if (subscription.failure.attempt_count == 0) co_return;
-  const auto waiting = co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  const auto waiting = co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
     return queries.list_deliveries(subscription.name, NotificationDelivery::State::waiting, {.limit = 1, .cursor = {}});
   });
   if (!waiting || waiting->items.empty() ||
@@ -166,9 +166,9 @@ Task<> retry_failing_delivery(ServiceContext& services, RequestContext ctx, cons
 
 Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services,
                                                                       const RequestContext& ctx, PageRequest page) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_list));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::manage_applications, AuditAction::subscription_list));
   CO_TRY(const auto subscriptions,
-         co_await query_state(services, ctx, WorkKind::query,
+         co_await query_state(services, ctx, WorkKind::sql_query,
                               [](const state::Queries& queries) { return queries.list_subscriptions(); }));
   CO_TRY(
       auto found,
@@ -190,7 +190,7 @@ Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& s
 Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services,
                                                                             const RequestContext& ctx,
                                                                             contract::PutSubscriptionRequest request) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_put));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::manage_applications, AuditAction::subscription_put));
   if (!services.keyring) co_return fail(encryption_not_ready_error());
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -222,7 +222,7 @@ Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(Serv
 }
 
 Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const RequestContext& ctx, std::string name) {
-  CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_delete));
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::manage_applications, AuditAction::subscription_delete));
   log::Command command;
   command.mutable_delete_subscription()->set_name(name);
   RequestContext dry = ctx;
@@ -262,26 +262,26 @@ Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContex
                                               .response = attempt.response_excerpt};
   };
   CO_TRY(const contract::TestSubscriptionResponse tested,
-         co_await run_on_worker(services, ctx, WorkKind::outbound, send_test));
+         co_await run_on_worker(services, ctx, WorkKind::outbound_request, send_test));
   if (tested.accepted) co_await retry_failing_delivery(services, ctx, found);
   co_return tested;
 }
 
 Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx,
-                                                         std::string name,
+                                                         std::string subscription_name,
                                                          std::optional<NotificationDelivery::State> state,
                                                          PageRequest page) {
-  CO_TRYV(co_await require_subscription(services, ctx, name, AuditAction::subscription_read));
-  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-    return queries.list_deliveries(name, state, page);
+  CO_TRYV(co_await require_subscription(services, ctx, subscription_name, AuditAction::subscription_read));
+  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+    return queries.list_deliveries(subscription_name, state, page);
   });
 }
 
-Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
+Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string subscription_name,
                                             std::vector<std::uint64_t> delivery_ids) {
-  CO_TRYV(co_await require_subscription(services, ctx, name, AuditAction::subscription_retry));
+  CO_TRYV(co_await require_subscription(services, ctx, subscription_name, AuditAction::subscription_retry));
   log::Command command;
-  command.mutable_retry_deliveries()->set_name(name);
+  command.mutable_retry_deliveries()->set_name(subscription_name);
   for (const std::uint64_t id : delivery_ids)
     command.mutable_retry_deliveries()->add_deliveries(id);
   co_return co_await commit_command(services, ctx, std::move(command));

@@ -37,12 +37,12 @@ Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContex
 
 // Lists a subscription's deliveries, latest first.
 Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx,
-                                                         std::string name,
+                                                         std::string subscription_name,
                                                          std::optional<NotificationDelivery::State> state,
                                                          PageRequest page);
 // Schedules a retry of `delivery_ids`. If that is empty, retries all failed deliveries and the one that is currently
 // failing.
-Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
+Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string subscription_name,
                                             std::vector<std::uint64_t> delivery_ids);
 
 }  // namespace cc::service

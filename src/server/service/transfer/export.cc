@@ -22,11 +22,11 @@ namespace {
 Result<> mask_hidden_releases(const encryption::Keyring* keyring, const RequestContext& ctx,
                               std::vector<view::PackedReleasePtr>& releases) {
   if (ctx.caller->kind == identity::Caller::Kind::anonymous)
-    std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->secret(); });
+    std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
   for (view::PackedReleasePtr& release : releases) {
-    if (!release->secret()) continue;
-    if (!try_reveal_secret(ctx, release->address(), release->number())) {
-      release = view::PackedRelease::pack(mask_unless_permitted(*ctx.caller, release->unpack()));
+    if (!release->is_secret()) continue;
+    if (!authorize_secret_reveal(ctx, release->address(), release->number())) {
+      release = view::PackedRelease::pack(mask_secrets_unless_permitted(*ctx.caller, release->unpack()));
     } else if (!can_decrypt(keyring, release->address())) {
       TRYV(check_decryptable(*release->unpack()));
     }
@@ -41,20 +41,20 @@ Result<> check_export_size(const SizeLimits& limits, const std::vector<view::Pac
     total += release->content_size();
   if (total <= limits.max_transfer_bytes) return {};
   return fail(
-      errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.max_transfer_bytes)},
+      errors::ExportTooLarge{.size = format_byte_size(total), .limit = format_byte_size(limits.max_transfer_bytes)},
       boost::json::serialize(boost::json::object{{"size_bytes", total}, {"limit_bytes", limits.max_transfer_bytes}}));
 }
 
 }  // namespace
 
-ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix,
+ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string address_prefix,
                            const std::string& cluster_id)
     : secret_accesses_(std::move(secret_accesses)),
       releases_(std::move(releases)),
-      prefix_(std::move(prefix)),
+      prefix_(std::move(address_prefix)),
       manifest_{.origin = {.cluster_id = cluster_id, .scope = prefix_.substr(0, prefix_.size() - 1)}, .configs = {}} {}
 
-std::uint64_t ExportStream::max_config_bytes() const {
+std::uint64_t ExportStream::largest_config_bytes() const {
   std::uint64_t max = 0;
   for (const view::PackedReleasePtr& release : releases_)
     max = std::max(max, release->content_size());
@@ -65,9 +65,9 @@ Result<> ExportStream::add(const Release& release) {
   const std::string name = release.address_text.substr(prefix_.size());
   TRYV(zip_.add(name, content_if_revealed(secret_accesses_, release)));
   manifest_.configs.emplace(name, ManifestEntry{.format = release.format,
-                                                .secret = release.secret,
+                                                .secret = release.is_secret,
                                                 .revision = release.revision,
-                                                .md5 = is_masked(release) ? md5_hex(kSecretMask) : release.md5,
+                                                .md5 = is_content_masked(release) ? md5_hex(kSecretMask) : release.md5,
                                                 .declared_type = release.declared_type,
                                                 .encrypted_data_key = release.encrypted_data_key});
   return {};
@@ -81,7 +81,7 @@ Result<std::string> ExportStream::next_chunk(std::size_t min_bytes) {
     bytes += zip_.take_output();
     if (bytes.size() >= min_bytes) return bytes;
   }
-  if (!releases_.empty()) TRYV(zip_.add(std::string(kManifestFile), serialize_manifest(manifest_)));
+  if (!releases_.empty()) TRYV(zip_.add(std::string(kExportManifestFileName), serialize_manifest(manifest_)));
   TRY(const std::string rest, zip_.finish());
   finished_ = true;
   return bytes + rest;
@@ -89,15 +89,15 @@ Result<std::string> ExportStream::next_chunk(std::size_t min_bytes) {
 
 Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx,
                                              const std::string& environment, const std::string& application) {
-  const std::string prefix = transfer_prefix(environment, application);
+  const std::string prefix = import_export_address_prefix(environment, application);
   CO_TRYV(validate_name(environment, "environment"));
   if (!application.empty()) CO_TRYV(validate_name(application, "application"));
   std::vector<view::PackedReleasePtr> releases = list_readable_configs(services.view, *ctx.caller, prefix);
   CO_TRYV(mask_hidden_releases(services.keyring.get(), ctx, releases));
   if (releases.empty()) {
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_export, prefix, environment, application));
-    CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-      return check_transfer_scope_exists(queries, environment, application);
+    CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+      return check_import_export_scope_exists(queries, environment, application);
     }));
   }
   CO_TRYV(check_export_size(services.limits, releases));
@@ -105,7 +105,7 @@ Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const Req
                                            std::move(releases), prefix, services.cluster_id);
 }
 
-Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream,
+Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::QuotaOwner owner, ExportStream& stream,
                                             std::size_t min_bytes) {
   Result<std::string> chunk;
   co_await services.workers.run(WorkKind::scan, std::move(owner), [&] {

@@ -47,7 +47,7 @@ struct ImportFile {
   ConfigAddress address;
   std::string name;  // in the zip
   std::string content{};
-  Format format = Format::text;
+  ConfigFormat format = ConfigFormat::text;
   bool secret = false;  // as marked in the manifest; see is_secret()
   ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
   // 0 if the config did not exist at the time of the export. Unset if unknown or exported from another scope. In a
@@ -60,7 +60,7 @@ struct ImportFile {
   log::PublishConfigs::Item history{};  // only `origin` and `history` are set
 
   bool exists() const { return published && !published->deleted; }
-  bool is_secret() const { return secret || (published && published->secret); }
+  bool is_secret() const { return secret || (published && published->is_secret); }
   Revision revision() const { return exists() ? published->revision : 0; }
   std::span<const ReleasePtr> gray_contents() const {
     if (!published || !published->gray_releases) return {};
@@ -75,7 +75,7 @@ struct ImportFile {
   bool is_unchanged() const {
     if (removed) return !exists();
     return exists() && published->format == format && published->sha256 == check_result.sha256 &&
-           (published->secret || !secret) && has_same_declarations();
+           (published->is_secret || !secret) && has_same_declarations();
   }
 };
 
@@ -141,7 +141,7 @@ void add_removed(const ServiceContext& services, const std::string& prefix, cons
 std::vector<PublishedConfig> take_masked(std::vector<ImportFile>& files) {
   std::vector<PublishedConfig> masked;
   std::erase_if(files, [&](const ImportFile& file) {
-    if (file.removed || !file.exists() || !file.published->secret || trim(file.content) != kSecretMask) return false;
+    if (file.removed || !file.exists() || !file.published->is_secret || trim(file.content) != kSecretMask) return false;
     masked.push_back({.address = file.address.to_string(),
                       .release_number = file.published->number,
                       .revision = file.published->revision,
@@ -183,7 +183,7 @@ Error newer_change_error(const ImportFile& file) {
 }
 
 bool is_hidden_from(const identity::Caller& caller, const ImportFile& file) {
-  return file.is_secret() && !can_reveal(caller, file.address);
+  return file.is_secret() && !can_reveal_secret(caller, file.address);
 }
 
 // Whether the config already is as in the import. Always false for hidden content, because the caller could verify a
@@ -308,7 +308,7 @@ Result<> check_data_loss(const identity::Caller& caller, bool is_migration, cons
         blank.add(file.name, errors::ImportBlankReplacesHidden{.version = release_number});
       } else {
         blank.add(file.name, errors::ImportBlankReplacesSize{.version = release_number,
-                                                             .size = format_size(file.published->content.size())});
+                                                             .size = format_byte_size(file.published->content.size())});
       }
     }
   }
@@ -321,11 +321,11 @@ Result<> check_data_loss(const identity::Caller& caller, bool is_migration, cons
 void treat_jsonc_as_text(std::vector<ImportFile>& files, const ExportManifest& manifest,
                          std::vector<std::string>& keys) {
   for (ImportFile& file : files) {
-    if (file.removed || file.format != Format::json || file.exists() || manifest.find(file.name) != nullptr ||
+    if (file.removed || file.format != ConfigFormat::json || file.exists() || manifest.find(file.name) != nullptr ||
         !is_json_with_comments(file.content)) {
       continue;
     }
-    file.format = Format::text;
+    file.format = ConfigFormat::text;
     keys.push_back(file.address.to_string());
   }
 }
@@ -424,7 +424,7 @@ Result<> authorize_import(ServiceContext& services, const RequestContext& ctx, c
   }
   for (const std::string& application : applications) {
     TRYV(authorize(services, ctx, import_permission(ctx, Permission::publish), AuditAction::config_import,
-                   transfer_prefix(params.environment, application), params.environment, application));
+                   import_export_address_prefix(params.environment, application), params.environment, application));
   }
   return {};
 }
@@ -502,12 +502,12 @@ Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx,
     const Permission needed = file.removed ? Permission::remove : Permission::publish;
     if (ctx.caller->has_permission(needed, file.address)) continue;
     const auto allowed = ctx.caller->require_permission(needed, file.address.environment, file.address.application);
-    result.rejection = allowed.error();
+    result.dry_run_rejection = allowed.error();
     co_return;
   }
   const auto outcome = co_await propose(services, ctx, make_import_command(services, ctx, params, files));
   if (!outcome) {
-    result.rejection = outcome.error();
+    result.dry_run_rejection = outcome.error();
     co_return;
   }
   result.rollout = to_rollout_status(*outcome);
@@ -522,10 +522,10 @@ Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx,
 Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& original_ctx,
                                           ImportParams params) {
   RequestContext ctx = original_ctx;
-  if (!ctx.pipeline && ctx.caller->kind == identity::Caller::Kind::access_key) ctx.pipeline.emplace();
-  if (ctx.pipeline && params.force) ctx.pipeline->force = true;
-  if (params.migration) ctx.pipeline.reset();  // it has its own comparison
-  const std::string prefix = transfer_prefix(params.environment, params.application);
+  if (!ctx.ci_pipeline_run && ctx.caller->kind == identity::Caller::Kind::access_key) ctx.ci_pipeline_run.emplace();
+  if (ctx.ci_pipeline_run && params.force) ctx.ci_pipeline_run->force = true;
+  if (params.migration) ctx.ci_pipeline_run.reset();  // it has its own comparison
+  const std::string prefix = import_export_address_prefix(params.environment, params.application);
   CO_TRYV(validate_name(params.environment, "environment"));
   if (!params.application.empty()) CO_TRYV(validate_name(params.application, "application"));
   // Checked before unpacking: without the permission, nothing in the zip is read.
@@ -535,11 +535,11 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
         authorize(services, ctx, needed, AuditAction::config_import, prefix, params.environment, params.application));
   CO_TRYV(validate_text_field(services.limits, params.comment, "comment"));
 
-  CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.import_queue_usage, kMaxConcurrentImports, ctx.owner()));
+  CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.import_queue_usage, kMaxConcurrentImports, ctx.quota_owner()));
   const ImportTarget target{.environment = params.environment,
                             .application = params.application,
                             .cluster = {},
-                            .shared_application = services.user_directory->policy().shared_application,
+                            .shared_application = services.user_directory->auth_policy().shared_application,
                             .load_mappings = [mappings = services.mappings] { return *mappings; }};
   ImportErrors file_errors;
   ExportManifest manifest;
@@ -550,12 +550,12 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
         TRY(auto entries, unpack(services.limits, params.zip));
         // A retry may pack the same files again, with other times and in another order.
         for (const ZipEntry& entry : entries) {
-          ctx.fingerprint += keyed_hash64(services.jwt_secret + entry.name, entry.content);
+          ctx.request_fingerprint += keyed_hash64(services.jwt_secret + entry.name, entry.content);
           if (!services.previous_jwt_secret.empty())
-            ctx.previous_fingerprint += keyed_hash64(services.previous_jwt_secret + entry.name, entry.content);
+            ctx.previous_request_fingerprint += keyed_hash64(services.previous_jwt_secret + entry.name, entry.content);
         }
         TRY(manifest, extract_manifest(entries));
-        result.ignored_files = remove_system_files(entries, manifest);
+        result.ignored_files = remove_os_metadata_files(entries, manifest);
         TRYV(convert_third_party_export(entries, manifest, target));
         return to_import_files(std::move(entries), prefix, file_errors);
       }));
@@ -566,8 +566,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   if (files.empty()) co_return fail(errors::ImportWithoutFiles{});
   CO_TRYV(authorize_import(services, ctx, params, files));
   const ExportOrigin local_origin{.cluster_id = services.cluster_id, .scope = prefix.substr(0, prefix.size() - 1)};
-  result.revisions_compared = !local_origin.cluster_id.empty() && manifest.origin == local_origin;
-  if (result.revisions_compared &&
+  result.was_checked_for_conflicts = !local_origin.cluster_id.empty() && manifest.origin == local_origin;
+  if (result.was_checked_for_conflicts &&
       max_manifest_revision(manifest) > services.view.revision()) {  // the export came from another node
     CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline,
                                        {.min_revision = max_manifest_revision(manifest)}));
@@ -585,22 +585,22 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
     if (listed != nullptr) {
       file.declared_type = listed->declared_type;
       file.encrypted_data_key = listed->encrypted_data_key;
-      if (listed->declared_type == kApolloDeclaredType) file.policy.is_from_apollo = true;
+      if (listed->declared_type == kApolloNamespaceConfigType) file.policy.is_from_apollo = true;
     }
     if (file.removed) result.deleted_addresses.push_back(file.address.to_string());
     if (params.migration) file.exported_revision = file.revision();
-    if (result.revisions_compared) file.exported_revision = listed != nullptr ? listed->revision : 0;
+    if (result.was_checked_for_conflicts) file.exported_revision = listed != nullptr ? listed->revision : 0;
   }
   const std::vector<PublishedConfig> masked = take_masked(files);
   // The response shows whether a file matches the secret, which counts as revealing it.
   for (const ImportFile& file : files) {
-    if (!file.removed && file.exists() && file.published->secret)
-      try_reveal_secret(ctx, file.published->address_text, file.published->number);
+    if (!file.removed && file.exists() && file.published->is_secret)
+      authorize_secret_reveal(ctx, file.published->address_text, file.published->number);
   }
   const auto add_masked = [&] { result.published.insert(result.published.end(), masked.begin(), masked.end()); };
   std::vector<state::ImportedRelease> earlier;
   if (params.migration && !params.force) {
-    CO_TRY(earlier, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    CO_TRY(earlier, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
              return queries.list_imported_releases(prefix);
            }));
   }
@@ -609,7 +609,7 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
       services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         if (params.migration && !params.force)
           overwrites = skip_locally_changed(keyring.get(), ctx, params, earlier, files, result);
-        result.other_sources = find_sibling_sources(*ctx.caller, params.source, earlier);
+        result.other_migration_sources = find_sibling_sources(*ctx.caller, params.source, earlier);
         if (!overwrites && !ctx.dry_run) return overwrites;
         treat_jsonc_as_text(files, manifest, result.imported_as_text);
         TRYV(validate_import_files(services.limits, keyring.get(), ctx, params.force, files, file_errors, deadline));
@@ -620,13 +620,13 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
       }));
   if (!losses && (ctx.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
   if (ctx.dry_run) {
-    CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-      return check_transfer_scope_exists(queries, params.environment, "");
+    CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+      return check_import_export_scope_exists(queries, params.environment, "");
     }));
     static_cast<PublishResult&>(result) = preview_import(services, *ctx.caller, files);
     add_masked();
     co_await preview_import_rules(services, ctx, params, files, result);
-    if (!overwrites) result.rejection = std::move(overwrites).error();
+    if (!overwrites) result.dry_run_rejection = std::move(overwrites).error();
     co_return result;
   }
   WarningsByAddress warnings;

@@ -25,18 +25,18 @@ struct ImportResult : PublishResult {
   // Configs that a migration skipped because they have only changed locally.
   std::vector<std::string>
       skipped_addresses;
-  bool revisions_compared = false;  // whether the revisions of the export were compared
+  bool was_checked_for_conflicts = false;  // whether the revisions of the export were compared
   // In a dry run, why the caller's permissions or the environment's rules would reject the import. A user who may only
   // edit drafts, or needs approvals, can open a change request with the result.
-  std::optional<Error> rejection{};
+  std::optional<Error> dry_run_rejection{};
   std::map<std::string, std::vector<contract::PlaintextSecret>> plaintext_secrets{};  // by config address
   // See contract::ImportResponse for the remaining fields.
   std::vector<contract::ImportConflict> conflicts{};
-  std::set<std::string> other_sources{};
+  std::set<std::string> other_migration_sources{};
   std::uint64_t imported_history_count = 0, omitted_history_count = 0;
 };
 
-// Imports all files, and the removals in kManifestFile, in one atomic commit. A dry run only reports what would change.
+// Imports all files, and the removals in kExportManifestFileName, in one atomic commit. A dry run only reports what would change.
 // A file's format comes from the manifest, the published config or its name, in that order. It is secret if the
 // manifest or the published config says so. Unchanged configs, and secret ones whose file is just kSecretMask, are left
 // alone.

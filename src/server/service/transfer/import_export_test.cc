@@ -55,7 +55,7 @@ std::string make_single_file_zip(const std::string& name, const std::string& con
 Files unzipped(const std::string& zip) {
   Files files;
   for (auto& entry : read_zip(zip, 1 << 20).value()) {
-    if (entry.name != kManifestFile) files.emplace(entry.name, entry.content);
+    if (entry.name != kExportManifestFileName) files.emplace(entry.name, entry.content);
   }
   return files;
 }
@@ -111,7 +111,7 @@ class Transfer : public testing::Test {
   void publish_as(const std::string& user, const std::string& name, const std::string& content,
                   const std::string& comment = "") {
     ASSERT_TRUE(
-        node.run(publish(node.services(), node.make_context(node.make_bearer_token(user)),
+        node.run(publish_config(node.services(), node.make_context(node.make_bearer_token(user)),
                          {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
   }
   std::string published_content(const std::string& key) {
@@ -147,12 +147,12 @@ TEST_F(Transfer, CopiesAnEnvironmentToAnother) {
 }
 
 TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
-  const std::map<std::string, Format> formats = {{"default/settings", Format::json},
-                                                 {"default/notes.yaml", Format::text},
-                                                 {"default/.env", Format::properties},
-                                                 {"default/plain.txt", Format::text}};
+  const std::map<std::string, ConfigFormat> formats = {{"default/settings", ConfigFormat::json},
+                                                 {"default/notes.yaml", ConfigFormat::text},
+                                                 {"default/.env", ConfigFormat::properties},
+                                                 {"default/plain.txt", ConfigFormat::text}};
   for (const auto& [name, format] : formats) {
-    ASSERT_TRUE(node.run(publish(
+    ASSERT_TRUE(node.run(publish_config(
         node.services(), node.admin_context(),
         {.address = {"dev", "shop", "default", name.substr(name.find('/') + 1)}, .content = "{}", .format = format})));
   }
@@ -170,18 +170,18 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
 TEST_F(Transfer, KeepsConfigsSecret) {
   const ConfigAddress secret{"dev", "shop", "default", "passwords.json"}, open{"dev", "shop", "default", "open.json"};
   ASSERT_TRUE(
-      node.run(publish(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
-  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = open, .content = "{}"})));
+      node.run(publish_config(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
+  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(), {.address = open, .content = "{}"})));
   const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   const ImportParams out{.environment = "prod", .application = "shop", .zip = *zip};
   ASSERT_TRUE(node.run(import_configs(node.services(), node.admin_context(), out)));
-  EXPECT_TRUE(node.view().find("prod/shop/default/passwords.json")->secret);
-  EXPECT_FALSE(node.view().find("prod/shop/default/open.json")->secret);
+  EXPECT_TRUE(node.view().find("prod/shop/default/passwords.json")->is_secret);
+  EXPECT_FALSE(node.view().find("prod/shop/default/open.json")->is_secret);
 
   // A tree of files without a manifest.
   ASSERT_TRUE(import_as(node.admin_context(), {{"default/passwords.json", "[]"}}, false, "shop", "prod"));
-  EXPECT_TRUE(node.view().find("prod/shop/default/passwords.json")->secret);
+  EXPECT_TRUE(node.view().find("prod/shop/default/passwords.json")->is_secret);
 }
 
 TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
@@ -210,7 +210,7 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
 
   const auto elsewhere = import_zip(zip, false, "prod");
   ASSERT_TRUE(elsewhere) << "revisions of dev mean nothing there";
-  EXPECT_FALSE(elsewhere->revisions_compared);
+  EXPECT_FALSE(elsewhere->was_checked_for_conflicts);
   ASSERT_TRUE(import_zip(zip, true)) << "somebody insists";
   EXPECT_EQ(published_content("dev/shop/default/a.txt"), "mine");
 }
@@ -220,7 +220,7 @@ TEST_F(Transfer, ImportsAnEditedExportWithoutConflicts) {
   const std::string zip = edited(exported(), {{"default/a.txt", "a2"}, {"default/new.txt", "n"}});
   const auto done = import_zip(zip);
   ASSERT_TRUE(done) << done.error().message;
-  EXPECT_TRUE(done->revisions_compared);
+  EXPECT_TRUE(done->was_checked_for_conflicts);
   EXPECT_TRUE(import_zip(zip)) << "what is so already is no conflict";
 }
 
@@ -229,7 +229,7 @@ TEST_F(Transfer, DeletesConfigsThatTheListingMarksAsRemoved) {
   const Revision at = node.view().find("dev/shop/default/b.txt")->revision;
   const auto with = [&](Revision revision) {
     return import({{"default/a.txt", "a2"},
-                   {std::string(kManifestFile),
+                   {std::string(kExportManifestFileName),
                     serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
                                         .configs = {{"default/a.txt", {.revision = at}},
                                                     {"default/b.txt", {.revision = revision, .removed = true}}}})}});
@@ -253,7 +253,7 @@ TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
                           .configs = {{"default/b.txt", {.revision = node.view().revision(), .removed = true}}}});
   const RequestContext ctx = node.admin_context();
   for (const bool repeated : {false, true}) {
-    const auto done = import_as(ctx, {{"default/a.txt", "a1"}, {std::string(kManifestFile), listing}});
+    const auto done = import_as(ctx, {{"default/a.txt", "a1"}, {std::string(kExportManifestFileName), listing}});
     ASSERT_TRUE(done) << done.error().message;
     EXPECT_EQ(done->replayed, repeated);
     EXPECT_THAT(done->deleted_addresses, testing::ElementsAre("dev/shop/default/b.txt"));
@@ -264,12 +264,12 @@ TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
 TEST_F(Transfer, RecognisesARepeatedImportOfASecretByAUserWithoutAccess) {
   const ConfigAddress address{"dev", "shop", "default", "passwords.txt"};
   ASSERT_TRUE(
-      node.run(publish(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
+      node.run(publish_config(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
   node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
   const Revision exported_at = node.view().find(address.to_string())->revision;
   const std::string listing = serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
                                                   .configs = {{"default/passwords.txt", {.revision = exported_at}}}});
-  const Files files{{"default/passwords.txt", "new"}, {std::string(kManifestFile), listing}};
+  const Files files{{"default/passwords.txt", "new"}, {std::string(kExportManifestFileName), listing}};
   const RequestContext ctx = node.make_context(node.make_bearer_token("paul"));
   for (const bool repeated : {false, true}) {
     const auto done = import_as(ctx, files);
@@ -278,7 +278,7 @@ TEST_F(Transfer, RecognisesARepeatedImportOfASecretByAUserWithoutAccess) {
   }
   for (const char* content : {"new", "a guess"}) {
     const auto other = import_as(node.make_context(node.make_bearer_token("paul")),
-                                 {{"default/passwords.txt", content}, {std::string(kManifestFile), listing}});
+                                 {{"default/passwords.txt", content}, {std::string(kExportManifestFileName), listing}});
     ASSERT_FALSE(other) << content;
     EXPECT_EQ(other.error().code, Code::conflict);
   }
@@ -289,7 +289,7 @@ TEST_F(Transfer, DoesNotCompareRevisionsOfAnotherCluster) {
   ASSERT_TRUE(import({{"default/a.txt", "a1"}}));
   const std::string listing = serialize_manifest(
       {.origin = {.cluster_id = "another", .scope = "dev/shop"}, .configs = {{"default/a.txt", {.revision = 12345}}}});
-  EXPECT_TRUE(import({{"default/a.txt", "a2"}, {std::string(kManifestFile), listing}}));
+  EXPECT_TRUE(import({{"default/a.txt", "a2"}, {std::string(kExportManifestFileName), listing}}));
 }
 
 TEST_F(Transfer, ReportsAndSkipsFilesOfOperatingSystems) {
@@ -309,7 +309,7 @@ TEST_F(Transfer, ImportsJsonWithCommentsAsTextUnlessTheConfigIsJson) {
   const auto done = import({{"default/appsettings.json", with_comments}, {"default/a.yaml", "a: 1\n"}});
   ASSERT_TRUE(done) << done.error().message;
   EXPECT_THAT(done->imported_as_text, testing::ElementsAre("dev/shop/default/appsettings.json"));
-  EXPECT_EQ(node.view().find("dev/shop/default/appsettings.json")->format, Format::text);
+  EXPECT_EQ(node.view().find("dev/shop/default/appsettings.json")->format, ConfigFormat::text);
   publish_as("admin", "strict.json", "{}");
   EXPECT_FALSE(import({{"default/strict.json", with_comments}}));
 }

@@ -11,12 +11,12 @@
 namespace cc::service {
 
 // Returns the address prefix, such as "dev/" or "dev/shop/".
-inline std::string transfer_prefix(const std::string& environment, const std::string& application) {
+inline std::string import_export_address_prefix(const std::string& environment, const std::string& application) {
   return application.empty() ? environment + '/' : environment + '/' + application + '/';
 }
 
 // Fails with not_found if the environment or application does not exist. Blocks.
-inline Result<> check_transfer_scope_exists(const state::Queries& queries, const std::string& environment,
+inline Result<> check_import_export_scope_exists(const state::Queries& queries, const std::string& environment,
                                             const std::string& application) {
   TRY(const auto environments, queries.list_environments());
   if (std::ranges::none_of(environments, [&](const Environment& candidate) { return candidate.name == environment; })) {

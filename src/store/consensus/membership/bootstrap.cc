@@ -9,9 +9,9 @@
 namespace cc::consensus {
 
 std::vector<Peer> initial_peers(const Options& options) {
-  std::vector<Peer> initial_members = options.peers;
+  std::vector<Peer> initial_members = options.initial_peers;
   if (initial_members.empty() && !options.join_existing)
-    initial_members.push_back({.id = options.node_id, .address = options.address});
+    initial_members.push_back({.id = options.node_id, .address = options.advertise_address});
   std::ranges::sort(initial_members, {}, &Peer::id);
   return initial_members;
 }
@@ -35,7 +35,7 @@ std::vector<MemberId> member_ids(const MemberList& members) {
   std::vector<MemberId> ids;
   ids.reserve(members.items.size());
   for (const Member& member : members.items)
-    ids.push_back(member.id);
+    ids.push_back(member.member_id);
   return ids;
 }
 
@@ -47,19 +47,19 @@ BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self,
   for (const Peer& peer : initial_members) {
     const auto found = known_peers.find(peer.id);
     const MemberId id = peer.id == options.node_id ? self : found == known_peers.end() ? 0 : found->second.member_id;
-    out.members.items.push_back({.id = id, .address = peer.address, .node_id = peer.id});
+    out.members.items.push_back({.member_id = id, .address = peer.address, .node_id = peer.id});
   }
   for (const auto& [node, info] : known_peers)
     out.cluster_exists |= info.bootstrapped;
   const std::vector<MemberId> ids = member_ids(out.members);
   std::string missing;
   for (const Member& member : out.members.items) {
-    if (member.id == self) continue;
+    if (member.member_id == self) continue;
     const auto found = known_peers.find(member.node_id);
     std::string_view reason;
     if (found != known_peers.end()) {
       const NodeInfo& other = found->second;
-      reason = other.initial_members != names ? ", which has other raft.peers than this node"
+      reason = other.initial_members_text != names ? ", which has other raft.peers than this node"
                : other.restoring != options.restore_from_backup
                    ? ", which differs from this node in backup.restore_from"
                : other.initial_member_ids != ids ? ", which is not connected to all other nodes yet"
@@ -94,7 +94,7 @@ MemberList initial_members_from_backup(const Options& options, const Log::EntryI
     const std::string name =
         fmt::format("{} {} {} {}", last_entry.term, last_entry.index, format_members(initial_members), peer.id);
     members.items.push_back(
-        {.id = make_placeholder_member_id(hash64(name)), .address = peer.address, .node_id = peer.id});
+        {.member_id = make_placeholder_member_id(hash64(name)), .address = peer.address, .node_id = peer.id});
   }
   return members;
 }

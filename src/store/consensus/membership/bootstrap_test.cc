@@ -13,7 +13,7 @@ using testing::Not;
 
 const std::vector<Peer> kPeers = {
     {.id = 2, .address = "b:1"}, {.id = 1, .address = "a:1"}, {.id = 3, .address = "c:1"}};
-const Options kFirst{.node_id = 1, .address = "a:1", .peers = kPeers};
+const Options kFirst{.node_id = 1, .advertise_address = "a:1", .initial_peers = kPeers};
 const std::string kNames = "1@a:1,2@b:1,3@c:1";
 
 const std::vector<MemberId> kIds = {10, 20, 30};
@@ -21,7 +21,7 @@ const std::vector<MemberId> kIds = {10, 20, 30};
 NodeInfo fresh(int node, std::string initial_members = kNames, std::vector<MemberId> ids = kIds) {
   return {.node_id = node,
           .member_id = static_cast<MemberId>(10 * node),
-          .initial_members = std::move(initial_members),
+          .initial_members_text = std::move(initial_members),
           .initial_member_ids = std::move(ids)};
 }
 
@@ -63,7 +63,7 @@ TEST(Bootstrap, DoesNotHappenTwice) {
 }
 
 TEST(Bootstrap, DoesNotHappenOnAJoiningNode) {
-  const BootstrapStatus bootstrap = evaluate_bootstrap({.node_id = 4, .address = "d:1", .join_existing = true}, 40, {});
+  const BootstrapStatus bootstrap = evaluate_bootstrap({.node_id = 4, .advertise_address = "d:1", .join_existing = true}, 40, {});
   EXPECT_FALSE(bootstrap.can_bootstrap);
   EXPECT_TRUE(bootstrap.cluster_exists);
 }

@@ -21,7 +21,7 @@ constexpr Index kMaxPromotionLag = 1024;  // maximum number of missing entries o
 
 Result<> PeerDiscovery::bootstrap_or_join(RaftNode& raft) {
   const BootstrapStatus bootstrap = evaluate_bootstrap(options_, self_, known_peers_);
-  const bool immediately = options_.peers.size() > 1 && !options_.restore_from_backup;
+  const bool immediately = options_.initial_peers.size() > 1 && !options_.restore_from_backup;
   const bool is_new = bootstrap.can_bootstrap && (immediately || clock_.now() - started_at_ >= kBootstrapGracePeriod);
   can_restore_ = is_new && options_.restore_from_backup && bootstrap.members.items.front().node_id == options_.node_id;
   if (is_new && !options_.restore_from_backup) {
@@ -29,9 +29,9 @@ Result<> PeerDiscovery::bootstrap_or_join(RaftNode& raft) {
     kLog.info("forming a cluster", {{"nodes", bootstrap.members.items.size()}});
     return {};
   }
-  if (bootstrap.wait_reason != wait_reason_) {
-    wait_reason_ = bootstrap.wait_reason;
-    kLog.info("waiting", {{"for", wait_reason_}});
+  if (bootstrap.wait_reason != bootstrap_wait_reason_) {
+    bootstrap_wait_reason_ = bootstrap.wait_reason;
+    kLog.info("waiting", {{"for", bootstrap_wait_reason_}});
   }
   return {};
 }
@@ -53,18 +53,18 @@ void RaftNode::reconcile_voters() {
   if (has_pending_membership_change()) return;
   for (const Member& member : members_.items) {
     cc_progress progress{};
-    if (!cc_raft_progress(raft_.get(), member.id, &progress)) {
-      const cc_conf_change add_learner{.kind = CC_ADD_LEARNER, .id = member.id};
+    if (!cc_raft_progress(raft_.get(), member.member_id, &progress)) {
+      const cc_conf_change add_learner{.kind = CC_ADD_LEARNER, .id = member.member_id};
       pending_change_index_ = cc_raft_propose_conf_change(raft_.get(), &add_learner, 1, to_ffi_bytes(members_.encode()));
       return process_ready();
     }
     // A log longer than ours is not from this cluster: that node was restored on its own.
-    const bool caught_up = is_recently_active(member.id) && !progress.snapshot && progress.match <= status_.last &&
+    const bool caught_up = is_recently_active(member.member_id) && !progress.snapshot && progress.match <= status_.last &&
                            progress.match + kMaxPromotionLag >= status_.last;
-    if (member.type != MemberType::joining || member.id == self_ || !caught_up || !status_.has_committed_in_term) continue;
+    if (member.type != MemberType::joining || member.member_id == self_ || !caught_up || !status_.has_committed_in_term) continue;
     if (!delegate_.can_vote(member.node_id)) continue;
     MemberList next = members_;
-    std::ranges::find(next.items, member.id, &Member::id)->type = MemberType::voter;
+    std::ranges::find(next.items, member.member_id, &Member::member_id)->type = MemberType::voter;
     if (propose_members(next)) return;
   }
 }

@@ -28,7 +28,7 @@ bool is_placeholder_member_id(MemberId id) {
 }
 
 const Member* MemberList::find(MemberId id) const {
-  const auto found = std::ranges::find(items, id, &Member::id);
+  const auto found = std::ranges::find(items, id, &Member::member_id);
   return found == items.end() ? nullptr : &*found;
 }
 
@@ -46,7 +46,7 @@ std::size_t MemberList::voter_count() const {
   return static_cast<std::size_t>(std::ranges::count(items, MemberType::voter, &Member::type));
 }
 
-Result<MemberList> MemberList::with_change(const MembershipChange& change, MemberId id) const {
+Result<MemberList> MemberList::with_change(const MembershipChange& change, MemberId new_member_id) const {
   MemberList next = *this;
   const auto found = std::ranges::find(next.items, change.node_id, &Member::node_id);
   const auto same_address = std::ranges::find(items, change.address, &Member::address);
@@ -71,7 +71,7 @@ Result<MemberList> MemberList::with_change(const MembershipChange& change, Membe
     case MembershipChange::Kind::add_voter:
     case MembershipChange::Kind::add_observer:
       next.items.push_back(
-          {.id = id,
+          {.member_id = new_member_id,
            .address = change.address,
            .type = change.kind == MembershipChange::Kind::add_voter ? MemberType::joining : MemberType::observer,
            .node_id = change.node_id});
@@ -108,7 +108,7 @@ Result<MemberList> MemberList::with_new_member_id(const NodeId& node, MemberId i
   const auto found = std::ranges::find(next.items, node, &Member::node_id);
   if (found == next.items.end()) return fail(errors::NodeNotInCluster{.node = node.text()});
   if (id == 0 || find(id) != nullptr) return fail(errors::MemberIdOfAnotherNode{.node = node.text()});
-  found->id = id;
+  found->member_id = id;
   if (found->type == MemberType::voter) found->type = MemberType::joining;
   if (next.voter_count() == 0) return fail(errors::OnlyVoterLostData{.node = node.text()});
   return next;
@@ -123,7 +123,7 @@ std::string MemberList::encode() const {
   std::string out(1, kFormat);
   put_number(out, items.size());
   for (const Member& member : items) {
-    put_number(out, member.id);
+    put_number(out, member.member_id);
     out += fmt::format("{}@{}", member.node_id, member.address);
     out += '\0';
     out += encode_membership(member.type);
@@ -145,7 +145,7 @@ Result<MemberList> MemberList::decode(std::string_view bytes) {
   MemberList members;
   for (std::uint64_t i = 0; i < count; ++i) {
     if (bytes.size() < kNumberBytes) return format_error();
-    Member member{.id = get_little_endian<std::uint64_t>(bytes)};
+    Member member{.member_id = get_little_endian<std::uint64_t>(bytes)};
     bytes.remove_prefix(kNumberBytes);
     const std::size_t end = bytes.find('\0');
     if (end == std::string_view::npos || end + 1 >= bytes.size()) return format_error();
@@ -157,7 +157,7 @@ Result<MemberList> MemberList::decode(std::string_view bytes) {
     if (code != kVoter && code != kObserver && code != kJoining) return format_error();
     member.type = code == kVoter ? MemberType::voter : code == kObserver ? MemberType::observer : MemberType::joining;
     bytes.remove_prefix(end + 2);
-    if (member.id == 0 || member.node_id.empty() || members.find(member.id) != nullptr) return format_error();
+    if (member.member_id == 0 || member.node_id.empty() || members.find(member.member_id) != nullptr) return format_error();
     members.items.push_back(std::move(member));
   }
   for (Member& member : members.items) {

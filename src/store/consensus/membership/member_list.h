@@ -16,7 +16,7 @@ MemberId make_placeholder_member_id(std::uint64_t seed);
 bool is_placeholder_member_id(MemberId id);
 
 struct Member {
-  MemberId id = 0;
+  MemberId member_id = 0;
   std::string address;
   MemberType type = MemberType::voter;
   NodeId node_id;
@@ -36,9 +36,9 @@ struct MemberList {
   bool empty() const { return items.empty(); }
   friend bool operator==(const MemberList&, const MemberList&) = default;
 
-  // Returns a copy with `change` applied. `id` is the member ID for an added node. An impossible change fails with
+  // Returns a copy with `change` applied. `new_member_id` is the member ID for an added node. An impossible change fails with
   // `invalid_argument`, `not_found` or `already_exists`.
-  Result<MemberList> with_change(const MembershipChange& change, MemberId id) const;
+  Result<MemberList> with_change(const MembershipChange& change, MemberId new_member_id) const;
   // Returns a copy for a node that came back with a new data directory. A voter loses its vote until it has caught up.
   // Fails with `invalid_argument` if no voter would remain, or if `id` is 0 or in use.
   Result<MemberList> with_new_member_id(const NodeId& node, MemberId id) const;

@@ -21,7 +21,7 @@ Result<Index> RaftNode::propose_membership_change(const MembershipChange& change
   if (id == 0) id = make_placeholder_member_id(hash64(fmt::format("{} {}", last_index(), change.node_id)));
   TRY(const MemberList next, members_.with_change(change, id));
   const auto can_serve = [this](const Member& member) {
-    return member.type == MemberType::voter && has_state(member.id);
+    return member.type == MemberType::voter && has_state(member.member_id);
   };
   if (std::ranges::any_of(members_.items, can_serve) && std::ranges::none_of(next.items, can_serve)) {
     return fail(errors::OnlyVoterWithState{.node = change.node_id.text()});
@@ -37,7 +37,7 @@ Result<> RaftNode::replace_member_id(const NodeId& node, MemberId new_id) {
   return {};
 }
 
-Result<Index> RaftNode::set_site(const NodeId& node, const std::string& site) {
+Result<Index> RaftNode::propose_site_change(const NodeId& node, const std::string& site) {
   CHECK(members_.find_by_node_id(node) != nullptr, node.text());
   MemberList next = members_;
   std::ranges::find(next.items, node, &Member::node_id)->site = site;
@@ -53,7 +53,7 @@ Result<Index> RaftNode::propose_members(const MemberList& new_members) {
   const std::string list = new_members.encode();
   Index index = 0;
   if (changes.empty()) {
-    const Entry entry = make_framed_entry(list, FrameType::membership);
+    const Entry entry = make_framed_entry(list, FrameType::member_metadata);
     const cc_bytes data = to_ffi_bytes(entry.bytes);
     index = cc_raft_propose(raft_.get(), &data, 1);
   } else {
@@ -89,13 +89,13 @@ Result<> RaftNode::continue_as_sole_voter(const MemberList& new_members) {
   return {};
 }
 
-std::vector<NodeId> RaftNode::transfer_candidates() const {
+std::vector<NodeId> RaftNode::leadership_transfer_candidates() const {
   std::vector<std::pair<Index, NodeId>> found;
   for (const Member& member : members_.items) {
     cc_progress progress{};
-    const bool is_voter = member.type == MemberType::voter && member.id != self_;
-    if (is_voter && has_state(member.id) && !delegate_.is_slow(member.node_id) && is_recently_active(member.id) &&
-        cc_raft_progress(raft_.get(), member.id, &progress))
+    const bool is_voter = member.type == MemberType::voter && member.member_id != self_;
+    if (is_voter && has_state(member.member_id) && !delegate_.is_peer_slow(member.node_id) && is_recently_active(member.member_id) &&
+        cc_raft_progress(raft_.get(), member.member_id, &progress))
       found.emplace_back(progress.match, member.node_id);
   }
   std::ranges::sort(found, std::greater());
@@ -113,18 +113,18 @@ Result<> RaftNode::transfer_leadership(const NodeId& to) {
     if (is_sole_voter()) {
       return fail(errors::OnlyVoterCannotStepDown{.node = options_.node_id.text()});
     }
-    const std::vector<NodeId> candidates = transfer_candidates();
+    const std::vector<NodeId> candidates = leadership_transfer_candidates();
     if (candidates.empty()) return fail(errors::NoOtherVoterCanLead{});
     member = members_.find_by_node_id(candidates.front());
   }
   if (member == nullptr) return fail(errors::NodeNotInCluster{.node = to.text()});
-  if (member->id == self_) return fail(errors::NodeAlreadyLeads{.node = to.text()});
+  if (member->member_id == self_) return fail(errors::NodeAlreadyLeads{.node = to.text()});
   if (member->type != MemberType::voter) {
     return fail(errors::NodeWithoutVoteCannotLead{.node = to.text()});
   }
-  if (!has_state(member->id)) return fail(errors::NodeWithoutStateCannotLead{.node = to.text()});
-  if (delegate_.is_slow(member->node_id)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
-  fail_on_error(cc_raft_transfer_leader(raft_.get(), member->id));
+  if (!has_state(member->member_id)) return fail(errors::NodeWithoutStateCannotLead{.node = to.text()});
+  if (delegate_.is_peer_slow(member->node_id)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
+  fail_on_error(cc_raft_transfer_leader(raft_.get(), member->member_id));
   process_ready();
   return {};
 }

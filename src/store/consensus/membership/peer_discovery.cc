@@ -31,7 +31,7 @@ Result<> PeerDiscovery::on_hello(const NodeInfo& info) {
   return {};
 }
 
-bool PeerDiscovery::on_rejected(const Peer& peer, const Error& error, const RaftNode* raft) {
+bool PeerDiscovery::on_rejected_by_peer(const Peer& peer, const Error& error, const RaftNode* raft) {
   if (error.code == kRemovedCode) {
     if (!std::exchange(removed_, true)) kLog.error("this node was removed from its cluster", {{"reason", error}});
     return false;
@@ -40,7 +40,7 @@ bool PeerDiscovery::on_rejected(const Peer& peer, const Error& error, const Raft
              {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
   rejections_.record_rejection(peer, error);
   if (raft == nullptr) return false;
-  const bool has_leader = !raft->is_log_empty() && !raft->is_sole_voter() && !raft->is_stale();
+  const bool has_leader = !raft->is_log_empty() && !raft->is_sole_voter() && !raft->has_lost_leader_contact();
   return !has_leader && rejections_.is_rejected_by_majority(raft->is_log_empty());
 }
 
@@ -52,11 +52,11 @@ void PeerDiscovery::reconcile_members(RaftNode& raft) {
   if (raft.is_log_empty()) return;
   const bool is_leader = raft.role() == Role::leader && !raft.has_pending_membership_change();
   for (const Member& member : raft.members().items) {
-    const bool self = member.id == self_;
+    const bool self = member.member_id == self_;
     const NodeInfo* const info = find_peer_info(member.node_id);
     if (!self && info == nullptr) continue;
-    if (!self && !disconnected_nodes_.contains(member.node_id) && info->member_id != member.id) {
-      if (info->bootstrapped && has_connected(member.id)) continue;  // reject_replaced_members()
+    if (!self && !disconnected_nodes_.contains(member.node_id) && info->member_id != member.member_id) {
+      if (info->bootstrapped && has_connected(member.member_id)) continue;  // reject_replaced_members()
       const NodeId node = member.node_id;
       if (!raft.replace_member_id(node, info->member_id)) continue;  // the leader has just been elected
       kLog.info("a node has a new data directory, and is catching up", {{"node", node.text()}});
@@ -64,11 +64,11 @@ void PeerDiscovery::reconcile_members(RaftNode& raft) {
     }
     if (const std::string& site = self ? options_.site : info->site; is_leader && site != member.site) {
       const NodeId node = member.node_id;
-      if (!raft.set_site(node, site)) continue;  // it has just been elected
+      if (!raft.propose_site_change(node, site)) continue;  // it has just been elected
       kLog.info("recorded the site of a node", {{"node", node.text()}, {"site", site}});
       return;
     }
-    const std::string& address = self ? options_.address : info->address;
+    const std::string& address = self ? options_.advertise_address : info->address;
     if (address == member.address) nodes_with_new_address_.erase(member.node_id);
     if (!is_leader || address == member.address) continue;
     // An operator may have added the node under another address that works.
@@ -90,9 +90,9 @@ void PeerDiscovery::reject_replaced_members(Network& network, const RaftNode& ra
   const SteadyTime now = clock_.now();
   for (const Member& member : raft.members().items) {
     const NodeInfo* const info = find_peer_info(member.node_id);
-    const bool replaced = info != nullptr && info->bootstrapped && info->member_id != member.id &&
-                          !disconnected_nodes_.contains(member.node_id) && has_connected(member.id);
-    if (!replaced || member.id == self_) {
+    const bool replaced = info != nullptr && info->bootstrapped && info->member_id != member.member_id &&
+                          !disconnected_nodes_.contains(member.node_id) && has_connected(member.member_id);
+    if (!replaced || member.member_id == self_) {
       replaced_at_.erase(member.node_id);
       continue;
     }
@@ -126,18 +126,18 @@ void PeerDiscovery::reject_removed_members(Network& network, const RaftNode& raf
 void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
   constexpr std::chrono::minutes kLogInterval{1};
   survivor_info_.reset();
-  removed_ = removed_ && raft.is_stale();  // it may have been added again
-  if (!raft.is_stale() || removed_) return quorum_loss_error_.reset();
+  removed_ = removed_ && raft.has_lost_leader_contact();  // it may have been added again
+  if (!raft.has_lost_leader_contact() || removed_) return quorum_loss_error_.reset();
   std::vector<NodeInfo> survivors;
   if (raft.is_bootstrapped()) {
     if (!has_lost_quorum(raft.members(), known_peers_)) return quorum_loss_error_.reset();  // whatever others claim
-    survivor_info_ = SurvivorInfo{.is_voter = raft.members().is_voter(self_),
+    survivor_info_ = QuorumLossSurvivor{.is_voter = raft.members().is_voter(self_),
                                   .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
     survivors.push_back(local_info(&raft));
   }
   // Include disconnected survivors: an older log must not be recommended while the best one restarts.
   for (const auto& [node, info] : known_peers_) {
-    if (info.survivor_info) survivors.push_back(info);
+    if (info.quorum_loss_survivor) survivors.push_back(info);
   }
   if (survivors.empty()) return quorum_loss_error_.reset();
   Error error = quorum_loss_error(survivors);
@@ -154,8 +154,8 @@ void PeerDiscovery::update_connections(Network& network, const RaftNode& raft) {
   NodeInfo current = local_info(&raft);
   if (current.bootstrapped != sent_info_.bootstrapped || current.cluster_id != sent_info_.cluster_id ||
       current.initial_member_ids != sent_info_.initial_member_ids ||
-      current.command_versions != sent_info_.command_versions || current.missing_state != sent_info_.missing_state ||
-      current.first_index != sent_info_.first_index || current.survivor_info != sent_info_.survivor_info) {
+      current.command_versions != sent_info_.command_versions || current.needs_snapshot != sent_info_.needs_snapshot ||
+      current.first_log_index != sent_info_.first_log_index || current.quorum_loss_survivor != sent_info_.quorum_loss_survivor) {
     sent_info_ = current;
     network.set_local_info(std::move(current));
   }
@@ -167,12 +167,12 @@ void PeerDiscovery::update_connections(Network& network, const RaftNode& raft) {
   for (const Member& member : raft.members().items)
     add(member.node_id, member.address);
   if (raft.members().empty()) {
-    for (const Peer& peer : options_.peers)
+    for (const Peer& peer : options_.initial_peers)
       add(peer.id, peer.address);
   }
   if (peers == dialed_peers_) return;
   dialed_peers_ = peers;
-  rejections_.set_peers(options_.peers.empty() ? peers : options_.peers, options_.node_id);
+  rejections_.set_peers(options_.initial_peers.empty() ? peers : options_.initial_peers, options_.node_id);
   network.set_peers(std::move(peers));
 }
 
@@ -184,9 +184,9 @@ const NodeInfo* PeerDiscovery::find_peer_info(const NodeId& node) const {
 bool PeerDiscovery::can_reach_quorum(const MemberList& members) const {
   const auto counts = [this](const Member& member) {
     if (member.type != MemberType::voter) return false;
-    if (member.id == self_) return true;
+    if (member.member_id == self_) return true;
     const NodeInfo* const info = find_peer_info(member.node_id);
-    return info != nullptr && info->member_id == member.id && !disconnected_nodes_.contains(member.node_id);
+    return info != nullptr && info->member_id == member.member_id && !disconnected_nodes_.contains(member.node_id);
   };
   return std::cmp_greater_equal(std::ranges::count_if(members.items, counts), members.quorum_size());
 }
@@ -208,10 +208,10 @@ bool PeerDiscovery::can_reach_voter(const MemberList& members) const {
 std::uint64_t PeerDiscovery::max_common_command_version(const MemberList& members, std::uint64_t local_version) const {
   std::uint64_t lowest = local_version;
   for (const Member& member : members.items) {
-    if (member.id == self_) continue;
+    if (member.member_id == self_) continue;
     const NodeInfo* const info = find_peer_info(member.node_id);
     if (info == nullptr || disconnected_nodes_.contains(member.node_id)) return 0;
-    lowest = std::min(lowest, info->command_versions.supported);
+    lowest = std::min(lowest, info->command_versions.max_supported);
   }
   return lowest;
 }
@@ -226,21 +226,21 @@ NodeInfo PeerDiscovery::local_info(const RaftNode* raft) {
   NodeInfo out{.node_id = options_.node_id,
                .member_id = self_,
                .restore_id = restore_registry_.find_restore_id(self_),
-               .address = options_.address,
+               .address = options_.advertise_address,
                .site = options_.site,
                .cluster_id = state_machine_.cluster_id(),
                .command_versions = state_machine_.command_versions(),
                .encryption_public_key = options_.encryption_public_key};
   out.observer_only = options_.observer_only;
-  out.missing_state = raft != nullptr && raft->is_state_missing();
-  if (out.missing_state) out.first_index = raft->first_index();
+  out.needs_snapshot = raft != nullptr && raft->needs_snapshot();
+  if (out.needs_snapshot) out.first_log_index = raft->first_index();
   out.bootstrapped = raft != nullptr && raft->is_bootstrapped();
-  out.survivor_info = survivor_info_;
+  out.quorum_loss_survivor = survivor_info_;
   if (out.bootstrapped) return out;
   out.join_as = options_.join_as;
   out.restoring = options_.restore_from_backup;
   const MemberList initial_members = evaluate_bootstrap(options_, self_, known_peers_).members;
-  out.initial_members = format_members(initial_members);
+  out.initial_members_text = format_members(initial_members);
   out.initial_member_ids = member_ids(initial_members);
   return out;
 }

@@ -35,7 +35,7 @@ class PeerDiscovery {
   void record_contact(const NodeId& node) { rejections_.record_contact(node); }  // Call for each Raft message.
   // Records a rejection, and returns true if this node should stop because most members reject it. `raft` is null while
   // the log is closed.
-  bool on_rejected(const Peer& peer, const Error& error, const RaftNode* raft);
+  bool on_rejected_by_peer(const Peer& peer, const Error& error, const RaftNode* raft);
 
   // --- called on every tick while the log is open ---
   // Forms a cluster with the other initial members, or alone if no other node connects. Does nothing while they are not
@@ -50,7 +50,7 @@ class PeerDiscovery {
   void reject_replaced_members(Network& network, const RaftNode& raft);
   // On the leader, notifies removed nodes of their removal.
   void reject_removed_members(Network& network, const RaftNode& raft);
-  // Updates quorum_loss(), and logs it.
+  // Updates last_quorum_loss_error(), and logs it.
   void detect_quorum_loss(const RaftNode& raft);
   // Keeps connections to all members, and reports this node's state to them.
   void update_connections(Network& network, const RaftNode& raft);
@@ -66,13 +66,13 @@ class PeerDiscovery {
   // Computes Status::max_common_command_version. `local_version` is the latest version that this node supports.
   std::uint64_t max_common_command_version(const MemberList& members, std::uint64_t local_version) const;
   std::string_view find_encryption_public_key(const NodeId& node) const;  // Empty if the node is disconnected.
-  const std::string& wait_reason() const { return wait_reason_; }         // Status::wait_reason
-  bool is_removed() const { return removed_; }  // Status::removed
+  const std::string& bootstrap_wait_reason() const { return bootstrap_wait_reason_; }         // Status::bootstrap_wait_reason
+  bool is_local_node_removed() const { return removed_; }  // Status::removed
   std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;  // Status::join_requests
-  const std::optional<Error>& quorum_loss() const { return quorum_loss_error_; }  // Status::quorum_loss_error
+  const std::optional<Error>& last_quorum_loss_error() const { return quorum_loss_error_; }  // Status::quorum_loss_error
   // Returns true if the last bootstrap_or_join() found that LogCallbacks::on_restore_allowed is due.
-  bool can_restore() const { return can_restore_; }
-  void clear_wait_reason() { wait_reason_.clear(); }
+  bool is_ready_to_restore_backup() const { return can_restore_; }
+  void clear_bootstrap_wait_reason() { bootstrap_wait_reason_.clear(); }
 
  private:
   // Whether a node has connected with the data directory of this member. Until then, the id of a member is a
@@ -92,10 +92,10 @@ class PeerDiscovery {
   RejectionTracker rejections_;
   NodeInfo sent_info_;
   std::vector<Peer> dialed_peers_;
-  std::string wait_reason_;
+  std::string bootstrap_wait_reason_;
   bool removed_ = false;
   bool can_restore_ = false;
-  std::optional<SurvivorInfo> survivor_info_;  // NodeInfo::survivor_info of this node
+  std::optional<QuorumLossSurvivor> survivor_info_;  // NodeInfo::quorum_loss_survivor of this node
   std::optional<Error> quorum_loss_error_;
   SteadyTime quorum_loss_logged_at_{};
   std::map<NodeId, SteadyTime> removal_notice_at_;  // when removed nodes are informed next

@@ -11,12 +11,12 @@
 
 namespace cc::consensus {
 
-// The voters and joining members as of log entry `members_index`.
+// The voters and joining members as of log entry `membership_log_index`.
 struct VoterList {
-  Index members_index = 0;
+  Index membership_log_index = 0;
   std::vector<NodeId> nodes;
 };
-VoterList make_voter_list(const MemberList& members, Index members_index);
+VoterList make_voter_list(const MemberList& members, Index membership_log_index);
 
 class PeerTrust {
  public:
@@ -24,15 +24,15 @@ class PeerTrust {
   PeerTrust(const Options& options, MemberId self) : options_(options), self_(self) {}
 
   // Records NodeInfo::observer_only, which holds until the node's next hello.
-  void record_certificate(const NodeId& node, bool observer_only);
+  void set_observer_only(const NodeId& node, bool observer_only);
   bool can_vote(const NodeId& node) const { return !observer_only_nodes_.contains(node); }
 
   void on_voter_list(const NodeId& from, VoterList list) { voter_list_by_reporter_[from] = std::move(list); }
 
-  // Returns true if `node` may act as a voter. `members` is the list that this node applied at `members_index`. It may
+  // Returns true if `node` may act as a voter. `members` is the list that this node applied at `membership_log_index`. It may
   // be outdated, so a newer list from one of its voters also counts. Until it includes this node, Options::peers is
   // used instead; if that names no other node, all nodes are trusted.
-  bool is_voter(const NodeId& node, const MemberList& members, Index members_index) const;
+  bool is_trusted_voter(const NodeId& node, const MemberList& members, Index membership_log_index) const;
 
  private:
   bool is_known_voter(const NodeId& node, const MemberList& members) const;

@@ -20,7 +20,7 @@ bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>
 // requires: `survivors` is not empty, and each has `survivor_info`
 Error quorum_loss_error(const std::vector<NodeInfo>& survivors);
 
-// Formats the result of Log::read_recovery_code(), such as "node-c:7:1042:9f3a61c2".
-std::string make_recovery_code(const NodeId& node, MemberId member_id, const Log::EntryId& last_entry);
+// Formats the result of Log::read_quorum_recovery_code(), such as "node-c:7:1042:9f3a61c2".
+std::string make_quorum_recovery_code(const NodeId& node, MemberId member_id, const Log::EntryId& last_entry);
 
 }  // namespace cc::consensus

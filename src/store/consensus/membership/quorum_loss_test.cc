@@ -13,7 +13,7 @@ namespace {
 bool is_lost_with(int voters, std::initializer_list<int> empty_directories) {
   MemberList members;
   for (int node = 1; node <= voters; ++node)
-    members.items.push_back({.id = static_cast<MemberId>(node), .node_id = node});
+    members.items.push_back({.member_id = static_cast<MemberId>(node), .node_id = node});
   std::map<NodeId, NodeInfo> known_peers;
   for (const int node : empty_directories)
     known_peers[node] = {.node_id = node, .member_id = static_cast<MemberId>(100 + node)};
@@ -32,11 +32,11 @@ TEST(Survivors, MajorityIsLostOnlyWhenMostVotersReportEmptyFolders) {
 
 TEST(Survivors, AdviceNamesTheBestVoterAndAnyNewerLog) {
   const std::vector<NodeInfo> all{
-      {.node_id = 1, .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 2, .index = 90}}},
-      {.node_id = 2, .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 3, .index = 50}}},
-      {.node_id = 3, .survivor_info = SurvivorInfo{.is_voter = false, .last_entry = {.term = 3, .index = 51}}},
+      {.node_id = 1, .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 2, .index = 90}}},
+      {.node_id = 2, .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 3, .index = 50}}},
+      {.node_id = 3, .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = false, .last_entry = {.term = 3, .index = 51}}},
       {.node_id = 4,
-       .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 9, .index = 99}},
+       .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 9, .index = 99}},
        .observer_only = true}};
   EXPECT_THAT(quorum_loss_error(all).message, HasReason("majority_lost_data", {{"code", "2:3:50:00000000"}}));
   EXPECT_THAT(quorum_loss_error(all).message, HasReason("observer_has_newer_log", {{"code", "4:9:99:00000000"}}));

@@ -11,7 +11,7 @@
 
 namespace cc::consensus {
 
-Result<> RestoreRegistry::generate_restore_id(MemberId self) {
+Result<> RestoreRegistry::assign_restore_id(MemberId self) {
   TRYV(load());
   return add(self, get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t))) | 1);
 }

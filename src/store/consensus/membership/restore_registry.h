@@ -21,7 +21,7 @@ class RestoreRegistry {
   explicit RestoreRegistry(const Path& directory) : file_(directory / "restored") {}
 
   // Generates and stores the restore ID of this node's newly restored directory.
-  Result<> generate_restore_id(MemberId self);
+  Result<> assign_restore_id(MemberId self);
   // Returns 0 if the member was not restored, or its restore ID is unknown.
   std::uint64_t find_restore_id(MemberId member);
   // Stores the first restore ID seen for each member. Fails with `conflict` if the member later presents a different

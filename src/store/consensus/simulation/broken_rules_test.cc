@@ -38,7 +38,7 @@ class BrokenRule : public testing::Test {
     cc_raft_break_rule(static_cast<std::uint32_t>(rule));
     EventCounts counters;
     for (std::uint64_t seed = 1; seed <= kMaxClusters; ++seed) {
-      const auto violation = simulate(scenario, seed, storage_rules, counters);
+      const auto violation = find_invariant_violation(scenario, seed, storage_rules, counters);
       if (!violation) continue;
       std::cout << "noticed by cluster " << seed << ": " << violation->substr(0, violation->find('\n')) << std::endl;
       return;
@@ -47,9 +47,9 @@ class BrokenRule : public testing::Test {
   }
 };
 
-constexpr Scenario kLateTransfers{.node_count = 3, .delayed_leadership_transfers = true};
-constexpr Scenario kChangingMembers{.node_count = 3, .membership_changes = true};
-constexpr Scenario kLostDirectories{.node_count = 3, .membership_changes = true, .directory_loss = true};
+constexpr Scenario kLateTransfers{.node_count = 3, .delay_leadership_transfers = true};
+constexpr Scenario kChangingMembers{.node_count = 3, .inject_membership_changes = true};
+constexpr Scenario kLostDirectories{.node_count = 3, .inject_membership_changes = true, .inject_data_dir_loss = true};
 
 TEST_F(BrokenRule, RestartedNodeKnowsThatMembershipChangesAreCommitted) {
   // A caller that passes the commit index hides this error.
@@ -59,7 +59,7 @@ TEST_F(BrokenRule, RestartedNodeKnowsThatTheLastMembershipChangeIsCommitted) {
   expect_violation(kLostDirectories, Rule::none, {.persists_commit_index = false});
 }
 TEST_F(BrokenRule, VoteIsOnDiskBeforeMessagesAreSent) {
-  expect_violation({.node_count = 1, .membership_changes = true, .join_as_observers = true}, Rule::none,
+  expect_violation({.node_count = 1, .inject_membership_changes = true, .join_as_observers = true}, Rule::none,
                    {.syncs_vote = false});
 }
 TEST_F(BrokenRule, SnapshotListsItsReceiver) {

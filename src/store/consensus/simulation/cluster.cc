@@ -13,18 +13,18 @@ void Cluster::bootstrap(std::uint64_t node_count) {
   std::vector<Peer> initial_members;
   for (int number = 1; nodes.size() < node_count; ++number) {
     const Node& added = *nodes.emplace_back(std::make_unique<Node>(*this, number));
-    initial_members.push_back({.id = added.id(), .address = added.options.address});
+    initial_members.push_back({.id = added.id(), .address = added.options.advertise_address});
   }
   for (const auto& member : nodes) {
-    member->options.peers = initial_members;
+    member->options.initial_peers = initial_members;
     member->options.join_existing = false;
     member->start();
-    member->options.peers.clear();
+    member->options.initial_peers.clear();
     member->options.join_existing = true;  // after it has lost its directory
   }
-  const std::uint64_t start_step = world.step;
+  const std::uint64_t start_step = world.current_step;
   while (std::ranges::any_of(nodes, [](const auto& member) { return member->disk.last_index() == 0; })) {
-    if (world.step - start_step > 50 * kStepsPerElectionTimeout) throw InvariantViolation{"the cluster does not form"};
+    if (world.current_step - start_step > 50 * kStepsPerElectionTimeout) throw InvariantViolation{"the cluster does not form"};
     run(1);
   }
 }
@@ -37,7 +37,7 @@ Node& Cluster::add_node() {
 
 Node& Cluster::random_node() {
   for (;;) {
-    if (Node& candidate = *nodes[world.random(nodes.size() - 1)]; !candidate.retired) return candidate;
+    if (Node& candidate = *nodes[world.random_up_to(nodes.size() - 1)]; !candidate.retired) return candidate;
   }
 }
 
@@ -94,16 +94,16 @@ void Cluster::send(Node& from, Node& to, std::string bytes) {
   if (!decoded) throw_violation(from.id(), "sends a message that cannot be read");
   const bool is_raft = std::holds_alternative<RaftMessage>(decoded->content);
   const std::uint64_t sent = transmit(from, to, bytes.size());
-  for (int copies = is_raft && faults.loss_probability > 0 && world.chance(faults.loss_probability / 3) ? 2 : 1;
+  for (int copies = is_raft && faults.loss_probability > 0 && world.random_bool(faults.loss_probability / 3) ? 2 : 1;
        copies > 0; --copies) {
-    if (faults.loss_probability > 0 && world.chance(faults.loss_probability)) continue;
-    const bool is_held = is_raft && world.chance(hold_probability);
+    if (faults.loss_probability > 0 && world.random_bool(faults.loss_probability)) continue;
+    const bool is_held = is_raft && world.random_bool(hold_probability);
     std::uint64_t arrival_step =
-        sent + 1 + world.random(is_held ? 30 * kStepsPerElectionTimeout : faults.max_delay_steps);
+        sent + 1 + world.random_up_to(is_held ? 30 * kStepsPerElectionTimeout : faults.max_delay_steps);
     if (!is_held && (!is_raft || preserve_order || faults.bytes_per_step != 0)) {
       std::uint64_t& last = links_[{from.number, to.number}].last_arrival_step;
       last = arrival_step = std::max(arrival_step, last);
-      if (arrival_step > from.clock.step() + 1 + NetworkFaults().max_delay_steps)
+      if (arrival_step > from.clock.current_step() + 1 + NetworkFaults().max_delay_steps)
         last_network_fault_step_ = std::max(last_network_fault_step_, arrival_step);
     }
     packets_by_arrival_step_.emplace(
@@ -117,9 +117,9 @@ void Cluster::send(Node& from, Node& to, std::string bytes) {
 
 // Returns the step at which the last byte leaves. On a slow link, the receiver sees the parts of a long message arrive.
 std::uint64_t Cluster::transmit(Node& from, Node& to, std::size_t bytes) {
-  if (faults.bytes_per_step == 0) return from.clock.step();
+  if (faults.bytes_per_step == 0) return from.clock.current_step();
   double& busy_until_step = links_[{from.number, to.number}].busy_until_step;
-  const double start_step = std::max(busy_until_step, static_cast<double>(from.clock.step()));
+  const double start_step = std::max(busy_until_step, static_cast<double>(from.clock.current_step()));
   busy_until_step = start_step + static_cast<double>(bytes) / static_cast<double>(faults.bytes_per_step);
   const auto end_step = static_cast<std::uint64_t>(busy_until_step);
   constexpr std::uint64_t kStepsPerFragment = kStepsPerElectionTimeout / 8;
@@ -130,7 +130,7 @@ std::uint64_t Cluster::transmit(Node& from, Node& to, std::size_t bytes) {
 }
 
 void Cluster::deliver_packets() {
-  while (!packets_by_arrival_step_.empty() && packets_by_arrival_step_.begin()->first <= world.step) {
+  while (!packets_by_arrival_step_.empty() && packets_by_arrival_step_.begin()->first <= world.current_step) {
     Packet packet = std::move(packets_by_arrival_step_.extract(packets_by_arrival_step_.begin()).mapped());
     Node& to = *packet.to;
     if (!to.replica_ || packet.receiver_incarnation.value_or(to.incarnation_) != to.incarnation_) continue;
@@ -147,7 +147,7 @@ void Cluster::release_held_packets(const Node& to) {
     const auto current = it++;
     if (!current->second.is_held || current->second.to != &to) continue;
     auto packet = packets_by_arrival_step_.extract(current);
-    packet.key() = world.step + 1;
+    packet.key() = world.current_step + 1;
     packet.mapped().is_held = false;
     packets_by_arrival_step_.insert(std::move(packet));
   }
@@ -155,11 +155,11 @@ void Cluster::release_held_packets(const Node& to) {
 
 void Cluster::run(std::uint64_t steps) {
   for (; steps > 0; --steps) {
-    ++world.step;
+    ++world.current_step;
     if (std::exchange(connections_changed_, false)) update_connections();
     deliver_packets();
     for (const auto& member : nodes) {
-      if (member->step() && member->log_ != nullptr && member->log_->is_replacing_log()) release_held_packets(*member);
+      if (member->step() && member->log_ != nullptr && member->log_->is_installing_snapshot()) release_held_packets(*member);
     }
     check_staleness();
   }
@@ -169,7 +169,7 @@ void Cluster::run(std::uint64_t steps) {
 
 void Cluster::record_client_observation(const Node& node, Index index) {
   if (node.raft() != nullptr)
-    pending_observations_.emplace(node.clock.step(),
+    pending_observations_.emplace(node.clock.current_step(),
                                   ClientObservation{.by_observer = node.raft()->is_observer(), .index = index});
 }
 
@@ -180,19 +180,19 @@ void Cluster::check_staleness() {
   // The longest lease, plus the leader's own lease, plus clock drift.
   constexpr std::uint64_t kLeaseSteps = 5 * kStepsPerElectionTimeout / 2;
   if (faults != NetworkFaults() || !blocked_links_.empty()) record_network_fault();
-  const bool is_stable = world.step > last_network_fault_step_ + kLeaseSteps;
+  const bool is_stable = world.current_step > last_network_fault_step_ + kLeaseSteps;
   if (!is_stable) observed_index_ = {};
-  for (; !pending_observations_.empty() && pending_observations_.begin()->first <= world.step;
+  for (; !pending_observations_.empty() && pending_observations_.begin()->first <= world.current_step;
        pending_observations_.erase(pending_observations_.begin())) {
     const auto [by_observer, index] = pending_observations_.begin()->second;
     if (is_stable) observed_index_[by_observer] = std::max(observed_index_[by_observer], index);
   }
-  const Index old_index = history.latest_index_at(world.step - kLeaseSteps);
+  const Index old_index = history.max_applied_index_at(world.current_step - kLeaseSteps);
   for (const auto& node : nodes) {
-    if (node->raft() == nullptr || node->clock.is_blocked()) continue;
+    if (node->raft() == nullptr || node->clock.is_stalled()) continue;
     const Index site_index = observed_index_[node->raft()->is_observer()];
-    history.counters.lagging_steps += node->visible_index() < site_index;
-    if (node->visible_index() >= std::max(site_index, old_index) || node->replica_->is_stale()) continue;
+    history.event_counts.lagging_steps += node->visible_index() < site_index;
+    if (node->visible_index() >= std::max(site_index, old_index) || node->replica_->is_local_read_stale()) continue;
     throw_violation(node->id(),
                     fmt::format("is not stale, but has only entry {} instead of {}, which {}", node->visible_index(),
                                 std::max(site_index, old_index),

@@ -72,7 +72,7 @@ class Cluster {
   void release_held_packets(const Node& to);
 
   void record_client_observation(const Node& node, Index index);  // a client of this node has learned of the command
-  void record_network_fault() { last_network_fault_step_ = std::max(last_network_fault_step_, world.step); }
+  void record_network_fault() { last_network_fault_step_ = std::max(last_network_fault_step_, world.current_step); }
   void check_staleness();
 
   const Options base_options_;

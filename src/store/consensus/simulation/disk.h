@@ -22,7 +22,7 @@ struct Disk {
   NodeId node;
   MemberId member_id = 0;
   LogStorage::PersistentState log;
-  std::string snapshot_reference;
+  std::string encoded_snapshot_reference;
   Index commit_index = 0;
   bool log_compacted = false;                     // the latest snapshot has removed entries
   std::map<std::string, AppliedState> snapshots;  // by the name of the file
@@ -30,8 +30,8 @@ struct Disk {
 
   struct Faults {
     std::uint64_t slowdown_factor = 1;  // Multiplies the random part of each write's duration.
-    std::uint64_t sync_steps = 0;  // Added to each log write.
-    std::uint64_t commit_steps = 0;  // The duration of each state machine commit.
+    std::uint64_t sync_delay_steps = 0;  // Added to each log write.
+    std::uint64_t commit_delay_steps = 0;  // The duration of each state machine commit.
     bool fail_next_write = false;  // Fails the next append.
     bool fail_all_writes = false;  // Fails all log writes.
   } faults;
@@ -43,7 +43,7 @@ struct Disk {
 // Jobs scheduled to run at a later step.
 class JobQueue {
  public:
-  void add(std::uint64_t step, std::move_only_function<void()> job);
+  void schedule(std::uint64_t due_step, std::move_only_function<void()> job);
   bool has_due_job(std::uint64_t step) const { return next_due_step_ <= step; }
   void run_due(std::uint64_t step);
   bool empty() const { return jobs_.empty(); }
@@ -54,27 +54,27 @@ class JobQueue {
 };
 
 // Behaves like FileLogStorage, and throws InvariantViolation if the caller breaks LogStorage's preconditions.
-class SimulatedLog final : public LogStorage {
+class SimulatedLogStorage final : public LogStorage {
  public:
-  // `instance_slot` points to this object while it exists.
-  SimulatedLog(World& world, SimulatedClock& clock, Disk& disk, SimulatedLog*& instance_slot)
-      : world_(world), clock_(clock), disk_(disk), instance_slot_(instance_slot = this) {}
-  ~SimulatedLog() override { instance_slot_ = nullptr; }
+  // `live_instance` points to this object while it exists.
+  SimulatedLogStorage(World& world, SimulatedClock& clock, Disk& disk, SimulatedLogStorage*& live_instance)
+      : world_(world), clock_(clock), disk_(disk), live_instance_(live_instance = this) {}
+  ~SimulatedLogStorage() override { live_instance_ = nullptr; }
 
   MemberId member_id() const override { return disk_.member_id; }
   const Path& path() const override { return path_; }
-  Result<bool> recover() override { return disk_.last_index() > 0; }
+  Result<bool> recover_if_exists() override { return disk_.last_index() > 0; }
   Result<> bootstrap(const MemberList& members) override;
   Result<LoadResult> load() override;
   void close() override { closing_ = true; }
-  Result<> save_vote(Term term, MemberId vote) override;
+  Result<> save_vote(Term term, MemberId voted_for) override;
   Result<Index> read_commit_index() const override {
     return world_.durability.persists_commit_index ? disk_.commit_index : 0;
   }
   Result<> save_commit_index(Index index) override;
   void append(std::vector<Entry> entries) override;
   void truncate(Index from_index) override;
-  void save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) override;
+  void save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) override;
   bool is_appending() const override { return writing_; }
   bool is_saving_snapshot() const override { return snapshot_.has_value(); }
   void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) override;
@@ -83,7 +83,7 @@ class SimulatedLog final : public LogStorage {
 
   // Simulates a crash, in which a random part of the pending writes reaches the disk.
   void crash();
-  bool is_replacing_log() const { return snapshot_ && snapshot_->trailing_entries == 0; }
+  bool is_installing_snapshot() const { return snapshot_ && snapshot_->trailing_entries == 0; }
 
   JobQueue jobs;
 
@@ -104,7 +104,7 @@ class SimulatedLog final : public LogStorage {
   World& world_;
   SimulatedClock& clock_;
   Disk& disk_;
-  SimulatedLog*& instance_slot_;
+  SimulatedLogStorage*& live_instance_;
   const Path path_ = "raft";
   bool closing_ = false, closed_ = false, writing_ = false;
   std::optional<Index> truncate_from_;
@@ -114,9 +114,9 @@ class SimulatedLog final : public LogStorage {
 };
 
 // Never runs out of space, and has no backoff after a failure.
-class SimulatedSnapshots final : public SnapshotStore {
+class SimulatedSnapshotStore final : public SnapshotStore {
  public:
-  explicit SimulatedSnapshots(Disk& disk) : disk_(disk) {}
+  explicit SimulatedSnapshotStore(Disk& disk) : disk_(disk) {}
 
   Result<> initialize() const override;
   void on_loaded(const SnapshotReference& reference) override { latest_path_ = file_path(reference); }
@@ -128,11 +128,11 @@ class SimulatedSnapshots final : public SnapshotStore {
   void on_committed(const SnapshotReference& reference) override;
   bool can_start_snapshot(std::uint64_t) override { return true; }
   Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const override;
-  void on_failure(const Error& error) override;
+  void on_snapshot_failed(const Error& error) override;
   void reset_backoff() override {}
-  Path make_fetch_path() override { return "fetched " + std::to_string(++fetch_count_); }
-  Result<> commit_fetched(const Path& fetched, const SnapshotReference& reference) override;
-  void remove_fetched(const Path& fetched) override { disk_.snapshots.erase(fetched); }
+  Path make_download_path() override { return "fetched " + std::to_string(++fetch_count_); }
+  Result<> commit_download(const Path& download_path, const SnapshotReference& reference) override;
+  void remove_download(const Path& download_path) override { disk_.snapshots.erase(download_path); }
 
  private:
   Disk& disk_;
@@ -141,9 +141,9 @@ class SimulatedSnapshots final : public SnapshotStore {
 };
 
 // A command that begins with this takes one to three election timeouts to apply, and up to twice as long on some nodes.
-inline constexpr std::string_view kSlowCommand = "long";
+inline constexpr std::string_view kSlowCommandPrefix = "long";
 
-// Responds to each command with expected_result().
+// Responds to each command with expected_apply_result().
 class SimulatedStateMachine final : public StateMachine {
  public:
   SimulatedStateMachine(World& world, SimulatedClock& clock, History& history, Disk& disk)
@@ -152,13 +152,13 @@ class SimulatedStateMachine final : public StateMachine {
         history_(history),
         disk_(disk),
         state_(disk.state),
-        visible_index_(disk.state.applied.index) {}
+        visible_index_(disk.state.position.index) {}
 
-  AppliedPosition last_applied() const override { return disk_.state.applied; }
+  AppliedPosition last_applied() const override { return disk_.state.position; }
   std::string cluster_id() const override { return {}; }
   Result<std::string> apply(Index index, std::string_view command) override;
   std::uint64_t running_hash() const override { return state_.hash; }
-  Result<> deliver(std::move_only_function<void()> callback) override;
+  Result<> deliver_to_readers(std::move_only_function<void()> on_visible) override;
   Result<> commit() override;
   void roll_back() override { state_ = disk_.state; }
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override;

@@ -13,7 +13,7 @@ namespace cc::consensus::simulation {
 Node::Node(Cluster& cluster, int node_number)
     : number(node_number), options(cluster.base_options_), clock(cluster.world), cluster_(cluster) {
   options.node_id = NodeId::from_unchecked(fmt::format("n{}", number));  // names compare faster than numbers
-  options.address = fmt::format("host{}:7848", number);
+  options.advertise_address = fmt::format("host{}:7848", number);
   lose_data_directory();
 }
 
@@ -24,19 +24,19 @@ void Node::start() {
   World& world = cluster_.world;
   ++incarnation_;
   needs_state_restore_ = false;
-  has_watcher_ = world.chance(0.5);
+  has_watcher_ = world.random_bool(0.5);
   watched_index_ = checked_members_index_ = 0;
   state_machine_.emplace(world, clock, cluster_.history, disk);
   snapshots_.emplace(disk);
   Replica::Disk& replica_disk = *this;
   // Small limits, so that entries are split across messages and the leader has to wait for responses.
   const RaftEngineOptions engine{
-      .max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random(UINT32_MAX)};
+      .max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random_up_to(UINT32_MAX)};
   replica_ = std::make_unique<Replica>(
       Replica::Dependencies{.clock = clock,
                             .disk = replica_disk,
-                            .wake = [this] { wakeup_pending_ = true; },
-                            .first_request_id = world.random(UINT64_MAX - 1),
+                            .wake_event_loop = [this] { wakeup_pending_ = true; },
+                            .first_request_id = world.random_up_to(UINT64_MAX - 1),
                             .engine_options = engine},
       options, *state_machine_,
       LogCallbacks{.on_leadership_changed =
@@ -65,7 +65,7 @@ void Node::start() {
 }
 
 std::unique_ptr<LogStorage> Node::open_log() {
-  return std::make_unique<SimulatedLog>(cluster_.world, clock, disk, log_);
+  return std::make_unique<SimulatedLogStorage>(cluster_.world, clock, disk, log_);
 }
 
 void Node::terminate_process() {
@@ -82,14 +82,14 @@ void Node::crash() {
   if (raft() != nullptr && raft()->snapshot_index() != 0 && raft()->snapshot_index() == disk.log.snapshot.index)
     first_index_before_crash_ = raft()->first_index();
   // A snapshot in progress may reach the disk. A copy for a member can have the index of the snapshot before it.
-  const auto snapshot = [this] { return std::pair(disk.log.snapshot.index, disk.snapshot_reference); };
+  const auto snapshot = [this] { return std::pair(disk.log.snapshot.index, disk.encoded_snapshot_reference); };
   const auto before = snapshot();
   terminate_process();
   if (snapshot() != before) first_index_before_crash_.reset();
   // The last applied command would also tell the next process what is committed.
   World& world = cluster_.world;
-  if (world.chance(0.3) || !world.durability.persists_commit_index) disk.state = disk.synced_state;
-  const bool noticed = world.chance(0.5);  // otherwise its machine has failed, and closes no connections
+  if (world.random_bool(0.3) || !world.durability.persists_commit_index) disk.state = disk.synced_state;
+  const bool noticed = world.random_bool(0.5);  // otherwise its machine has failed, and closes no connections
   for (const auto& other : cluster_.nodes) {
     if (other->info_version_by_peer_.erase(number) == 0 || !noticed) continue;
     other->replica_->on_disconnected(id());
@@ -104,20 +104,20 @@ void Node::lose_data_directory() {
   first_index_before_crash_.reset();
 }
 
-void Node::lose_state() {
+void Node::lose_state_file() {
   crash();
-  if (disk.state.applied.index > lost_state_.applied.index) lost_state_ = disk.state;
+  if (disk.state.position.index > lost_state_.position.index) lost_state_ = disk.state;
   disk.synced_state = disk.state = {};
 }
 
-void Node::restore_lost_state() {
+void Node::restore_lost_state_file() {
   crash();
-  if (lost_state_.applied.index > disk.state.applied.index) disk.synced_state = disk.state = lost_state_;
+  if (lost_state_.position.index > disk.state.position.index) disk.synced_state = disk.state = lost_state_;
 }
 
 bool Node::step() {
-  if (!replica_ || clock.is_blocked()) return false;
-  const std::uint64_t now = cluster_.world.step;
+  if (!replica_ || clock.is_stalled()) return false;
+  const std::uint64_t now = cluster_.world.current_step;
   if (fetch_jobs_.has_due_job(now) || (log_ != nullptr && log_->jobs.has_due_job(now))) {
     wakeup_pending_ = true;
     fetch_jobs_.run_due(now);
@@ -126,7 +126,7 @@ bool Node::step() {
   if (!std::exchange(wakeup_pending_, false) && clock.now() < next_poll_at_) return false;
   const bool was_open = log_ != nullptr;
   next_poll_at_ = replica_->poll();
-  cluster_.history.counters.reopens += !was_open && log_ != nullptr;
+  cluster_.history.event_counts.log_reopens += !was_open && log_ != nullptr;
   check_invariants();
   if (has_watcher_ && std::exchange(watched_index_, visible_index()) < visible_index())
     replica_->propagation_tracker().notify_when_reached(
@@ -141,11 +141,11 @@ void Node::check_invariants() {
   if (error && error->code != Code::unavailable && !needs_state_restore_)
     throw_violation(id(), "stopped with an error: " + error->message);
   if (raft() == nullptr) return;
-  if (const Index index = raft()->members_index(); std::exchange(checked_members_index_, index) != index) {
+  if (const Index index = raft()->membership_log_index(); std::exchange(checked_members_index_, index) != index) {
     cluster_.history.record_members(id(), index, raft()->members());
     cluster_.record_network_fault();
   }
-  if (!raft()->is_state_missing() && std::max(disk.last_index(), disk.log.snapshot.index) < raft()->applied_index())
+  if (!raft()->needs_snapshot() && std::max(disk.last_index(), disk.log.snapshot.index) < raft()->applied_index())
     throw_violation(id(), fmt::format("has applied entry {}, which is not on its disk", raft()->applied_index()));
 }
 
@@ -164,7 +164,7 @@ Node::AckFlag Node::propose(const std::string& command, Log::Timeout timeout) {
 
 void Node::start_read() {
   if (!replica_) return;
-  replica_->read_barrier(kRequestTimeout, [this, start_index = cluster_.history.latest_index()](const Result<>& done) {
+  replica_->read_barrier(kRequestTimeout, [this, start_index = cluster_.history.max_applied_index()](const Result<>& done) {
     if (done) cluster_.history.record_read(id(), start_index, visible_index());
   });
 }
@@ -186,7 +186,7 @@ void Node::set_local_info(NodeInfo info) {
 void Node::reject_peer(NodeId node, Error error) {
   Node& other = cluster_.node(node);
   if (other.info_version_by_peer_.erase(number) == 0) return;
-  other.replica_->on_rejected({id(), options.address}, error);
+  other.replica_->on_rejected_by_peer({id(), options.advertise_address}, error);
   other.replica_->on_disconnected(id());
   cluster_.connections_changed_ = true;
 }
@@ -206,13 +206,13 @@ void Node::fetch_file(const Peer& from, std::string name, Path destination,
                  callback = std::move(callback)]() mutable {
     const auto file = source.disk.snapshots.find(name);
     if (!info_version_by_peer_.contains(source.number) || file == source.disk.snapshots.end() ||
-        world.chance(cluster_.faults.loss_probability))
+        world.random_bool(cluster_.faults.loss_probability))
       return callback(fail(Code::unavailable, "the transfer failed"));
     AppliedState& copy = disk.snapshots[destination] = file->second;
-    if (world.chance(0.02)) ++copy.hash;  // corrupt
+    if (world.random_bool(0.02)) ++copy.hash;  // corrupt
     callback({});
   };
-  fetch_jobs_.add(clock.step() + 1 + world.random(10 * cluster_.faults.max_delay_steps), std::move(finish));
+  fetch_jobs_.schedule(clock.current_step() + 1 + world.random_up_to(10 * cluster_.faults.max_delay_steps), std::move(finish));
 }
 
 }  // namespace cc::consensus::simulation

@@ -26,8 +26,8 @@ class Node final : Network, Replica::Disk {
   void crash();  // No effect unless the node is running.
   // These three stop the process.
   void lose_data_directory();
-  void lose_state();
-  void restore_lost_state();  // Puts back the most recent state that was lost.
+  void lose_state_file();
+  void restore_lost_state_file();  // Puts back the most recent state that was lost.
 
   // Client requests, whose responses History checks. They are ignored unless the node is running.
   using AckFlag = std::shared_ptr<const bool>;  // Becomes true when the command is acknowledged.
@@ -67,7 +67,7 @@ class Node final : Network, Replica::Disk {
   // Replica::Disk
   MemberId member_id() const override { return disk.member_id; }
   std::unique_ptr<LogStorage> open_log() override;
-  SnapshotStore& snapshots() override { return *snapshots_; }
+  SnapshotStore& snapshot_store() override { return *snapshots_; }
   Result<std::uint64_t> free_bytes() const override { return UINT64_MAX; }
   Usage usage() const override { return {}; }
 
@@ -84,8 +84,8 @@ class Node final : Network, Replica::Disk {
 
   // The state of the running process.
   std::optional<SimulatedStateMachine> state_machine_;
-  std::optional<SimulatedSnapshots> snapshots_;
-  SimulatedLog* log_ = nullptr;  // the replica owns it
+  std::optional<SimulatedSnapshotStore> snapshots_;
+  SimulatedLogStorage* log_ = nullptr;  // the replica owns it
   std::unique_ptr<Replica> replica_;
   JobQueue fetch_jobs_;
   bool wakeup_pending_ = false;

@@ -20,10 +20,10 @@ class FaultTrial {
         workload_(run_workload),
         leader_(*cluster.leader()),
         follower_(random_node_except(leader_)),
-        elections_(cluster.history.counters.elections) {}
+        elections_(cluster.history.event_counts.elections) {}
 
   void test_hung_leader_disk() {
-    leader_.disk.hangs_until_step = world_.step + 12 * kStepsPerElectionTimeout;
+    leader_.disk.hangs_until_step = world_.current_step + 12 * kStepsPerElectionTimeout;
     if (!commits_within(3 * kStepsPerElectionTimeout, follower_))
       throw_violation(leader_.id(), "leads with a disk that hangs, and no change succeeds");
     run_workload(8 * kStepsPerElectionTimeout);
@@ -31,7 +31,7 @@ class FaultTrial {
   }
 
   void test_slow_follower_in_quorum() {
-    follower_.disk.faults.sync_steps = 3 * kStepsPerElectionTimeout;
+    follower_.disk.faults.sync_delay_steps = 3 * kStepsPerElectionTimeout;
     run_workload(2 * kStepsPerElectionTimeout);
     for (std::size_t down = 0; down < cluster_.nodes.size() / 2;) {
       Node& other = random_node_except(leader_);
@@ -45,9 +45,9 @@ class FaultTrial {
   }
 
   void test_slow_leader_disk() {
-    leader_.disk.faults.sync_steps = kSlowSync;
+    leader_.disk.faults.sync_delay_steps = kSlowSync;
     commits_within(kStepsPerElectionTimeout, follower_);
-    world_.chance(0.5) ? run_workload(10 * kStepsPerElectionTimeout) : cluster_.run(10 * kStepsPerElectionTimeout);
+    world_.random_bool(0.5) ? run_workload(10 * kStepsPerElectionTimeout) : cluster_.run(10 * kStepsPerElectionTimeout);
     expect_fast_commits_without(leader_);
     expect_left_behind(leader_);
     cluster_.run(kStepsPerElectionTimeout);
@@ -60,19 +60,19 @@ class FaultTrial {
   // The leader is not slow enough to transfer leadership. Cluster::run() checks that it reports itself stale.
   void test_lagging_leader() {
     for (const auto& node : cluster_.nodes)
-      node->disk.faults.sync_steps = kStepsPerElectionTimeout;
-    leader_.disk.faults.sync_steps = 3 * kStepsPerElectionTimeout;
+      node->disk.faults.sync_delay_steps = kStepsPerElectionTimeout;
+    leader_.disk.faults.sync_delay_steps = 3 * kStepsPerElectionTimeout;
     run_workload(10 * kStepsPerElectionTimeout);
   }
 
   void test_slow_leader_apply() {
-    leader_.disk.faults.commit_steps = kSlowSync;
+    leader_.disk.faults.commit_delay_steps = kSlowSync;
     run_workload(10 * kStepsPerElectionTimeout);
     expect_fast_commits_without(leader_);
   }
 
   void test_hung_follower_disk() {
-    follower_.disk.hangs_until_step = world_.step + 14 * kStepsPerElectionTimeout;
+    follower_.disk.hangs_until_step = world_.current_step + 14 * kStepsPerElectionTimeout;
     run_workload(8 * kStepsPerElectionTimeout);
     expect_fast_commits_without(follower_);
     expect_left_behind(follower_);
@@ -90,9 +90,9 @@ class FaultTrial {
   }
 
   void test_all_disks_slow() {
-    const std::uint64_t steps = kSlowSync / 2 + world_.random(3 * kStepsPerElectionTimeout);
+    const std::uint64_t steps = kSlowSync / 2 + world_.random_up_to(3 * kStepsPerElectionTimeout);
     for (const auto& node : cluster_.nodes)
-      node->disk.faults.sync_steps = steps / 2 + world_.random(steps / 2);
+      node->disk.faults.sync_delay_steps = steps / 2 + world_.random_up_to(steps / 2);
     run_workload(15 * kStepsPerElectionTimeout);
     if (!commits_within(55 * kStepsPerElectionTimeout, leader_))
       throw InvariantViolation{"no change succeeds on slow disks"};
@@ -101,13 +101,13 @@ class FaultTrial {
 
   void test_large_command_on_slow_links() {
     cluster_.faults.bytes_per_step = kSlowLinkBytesPerStep;
-    if (world_.chance(0.5)) {  // the followers learn that the first is committed only after the others have arrived
-      leader_.propose(fmt::format("{} {}", kSlowCommand, world_.step));
+    if (world_.random_bool(0.5)) {  // the followers learn that the first is committed only after the others have arrived
+      leader_.propose(fmt::format("{} {}", kSlowCommandPrefix, world_.current_step));
       cluster_.run(1);
       for (std::uint64_t more = 1; more <= 5; ++more)
-        leader_.propose(make_large_command(world_.step + more), 60 * kStepsPerElectionTimeout * kStepDuration);
+        leader_.propose(make_large_command(world_.current_step + more), 60 * kStepsPerElectionTimeout * kStepDuration);
     }
-    if (!commits_within(60 * kStepsPerElectionTimeout, cluster_.random_node(), make_large_command(world_.step)))
+    if (!commits_within(60 * kStepsPerElectionTimeout, cluster_.random_node(), make_large_command(world_.current_step)))
       throw InvariantViolation{"a large change does not cross thin links"};
     cluster_.run(5 * kStepsPerElectionTimeout);
     expect_no_election("a large change crosses thin links");
@@ -118,7 +118,7 @@ class FaultTrial {
   void test_long_apply() {
     cluster_.preserve_order = true;
     if (!commits_within(15 * kStepsPerElectionTimeout, cluster_.random_node(),
-                        fmt::format("{} {}", kSlowCommand, world_.step)))
+                        fmt::format("{} {}", kSlowCommandPrefix, world_.current_step)))
       throw InvariantViolation{"a change that takes long to apply does not succeed"};
     cluster_.run(8 * kStepsPerElectionTimeout);
     expect_no_election("a change takes long to apply");
@@ -133,12 +133,12 @@ class FaultTrial {
   }
 
   void run_workload(std::uint64_t steps) {
-    for (const std::uint64_t end = world_.step + steps; world_.step < end;)
+    for (const std::uint64_t end = world_.current_step + steps; world_.current_step < end;)
       workload_();
   }
 
   bool commits_within(std::uint64_t steps, Node& node, std::string command = {}) {
-    if (command.empty()) command = fmt::format("command of step {}", world_.step);
+    if (command.empty()) command = fmt::format("command of step {}", world_.current_step);
     const Node::AckFlag acknowledged = node.propose(command, 60 * kStepsPerElectionTimeout * kStepDuration);
     return run_until(steps, [&] { return *acknowledged; });
   }
@@ -162,7 +162,7 @@ class FaultTrial {
   }
 
   void expect_no_election(std::string_view fault) const {
-    if (cluster_.history.counters.elections != elections_ || !leader_.is_leader())
+    if (cluster_.history.event_counts.elections != elections_ || !leader_.is_leader())
       throw InvariantViolation{fmt::format("there is an election because {}", fault)};
   }
 
@@ -176,11 +176,11 @@ class FaultTrial {
 
 }  // namespace
 
-std::string make_large_command(std::uint64_t number) {
-  return fmt::format("large command {:.<{}}", number, 3 * kStepsPerElectionTimeout * kSlowLinkBytesPerStep);
+std::string make_large_command(std::uint64_t sequence_number) {
+  return fmt::format("large command {:.<{}}", sequence_number, 3 * kStepsPerElectionTimeout * kSlowLinkBytesPerStep);
 }
 
-void run_partial_failures(Cluster& cluster, const std::function<void()>& run_workload,
+void run_partial_failure_scenarios(Cluster& cluster, const std::function<void()>& run_workload,
                           const std::function<void()>& clear_faults) {
   std::array faults{&FaultTrial::test_hung_leader_disk,
                     &FaultTrial::test_slow_leader_disk,
@@ -193,10 +193,10 @@ void run_partial_failures(Cluster& cluster, const std::function<void()>& run_wor
                     &FaultTrial::test_slow_follower_in_quorum,
                     &FaultTrial::test_lagging_leader};
   for (std::size_t tried = 0; tried < faults.size(); ++tried) {
-    std::swap(faults[tried], faults[tried + cluster.world.random(faults.size() - 1 - tried)]);
+    std::swap(faults[tried], faults[tried + cluster.world.random_up_to(faults.size() - 1 - tried)]);
     clear_faults();
     // Let the latency samples from the previous fault age out.
-    for (const std::uint64_t end = cluster.world.step + 5 * kStepsPerElectionTimeout; cluster.world.step < end;)
+    for (const std::uint64_t end = cluster.world.current_step + 5 * kStepsPerElectionTimeout; cluster.world.current_step < end;)
       run_workload();
     cluster.run(kStepsPerElectionTimeout);
     clear_faults();

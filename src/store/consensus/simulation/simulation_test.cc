@@ -51,14 +51,14 @@ void run(const Scenario& scenario) {
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     if ((seed - first) % 100 == 0) std::cout << "from seed " << seed << std::endl;
     hint_after_abort = "Repeat it: " + reproduction_hint(seed) + "\n";
-    const auto violation = simulate(scenario, seed, {}, sum);
+    const auto violation = find_invariant_violation(scenario, seed, {}, sum);
     if (violation && ++failed <= 5) ADD_FAILURE() << *violation << "\nRepeat it: " << reproduction_hint(seed);
   }
   std::cout << seeds << " clusters, " << failed << " failed; " << sum.commands << " commands, " << sum.responses
             << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
-            << " snapshots restored, " << sum.membership_changes << " membership changes, " << sum.lost_directories
-            << " directories lost, " << sum.lost_states << " states lost, " << sum.leadership_transfers
-            << " transfers, " << sum.reopens << " logs reopened, " << sum.lagging_steps
+            << " snapshots restored, " << sum.membership_changes << " membership changes, " << sum.data_dir_losses
+            << " directories lost, " << sum.state_file_losses << " states lost, " << sum.leadership_transfers
+            << " transfers, " << sum.log_reopens << " logs reopened, " << sum.lagging_steps
             << " steps with a node behind its site" << std::endl;
 }
 
@@ -75,40 +75,40 @@ TEST(Simulation, FiveNodesWorkWhileTwoAreDown) {
   run({.node_count = 5, .minority_down = true});
 }
 TEST(Simulation, ThreeNodesIgnoreLateTransfers) {
-  run({.node_count = 3, .delayed_leadership_transfers = true});
+  run({.node_count = 3, .delay_leadership_transfers = true});
 }
 TEST(Simulation, ThreeNodesFailHalf) {
-  run({.node_count = 3, .partial_failures = true});
+  run({.node_count = 3, .inject_partial_failures = true});
 }
 TEST(Simulation, FiveNodesFailHalf) {
-  run({.node_count = 5, .partial_failures = true});
+  run({.node_count = 5, .inject_partial_failures = true});
 }
 TEST(Simulation, OneNodeGrowsToAGroup) {
-  run({.node_count = 1, .membership_changes = true});
+  run({.node_count = 1, .inject_membership_changes = true});
 }
 TEST(Simulation, ThreeNodesChangeMembers) {
-  run({.node_count = 3, .membership_changes = true});
+  run({.node_count = 3, .inject_membership_changes = true});
 }
 TEST(Simulation, FiveNodesChangeMembers) {
-  run({.node_count = 5, .membership_changes = true});
+  run({.node_count = 5, .inject_membership_changes = true});
 }
 TEST(Simulation, OneNodeGrowsToAGroupThatLosesFolders) {
-  run({.node_count = 1, .membership_changes = true, .directory_loss = true});
+  run({.node_count = 1, .inject_membership_changes = true, .inject_data_dir_loss = true});
 }
 TEST(Simulation, ThreeNodesLoseFolders) {
-  run({.node_count = 3, .membership_changes = true, .directory_loss = true});
+  run({.node_count = 3, .inject_membership_changes = true, .inject_data_dir_loss = true});
 }
 TEST(Simulation, FiveNodesLoseFolders) {
-  run({.node_count = 5, .membership_changes = true, .directory_loss = true});
+  run({.node_count = 5, .inject_membership_changes = true, .inject_data_dir_loss = true});
 }
 TEST(Simulation, OneVoterServesObservers) {
-  run({.node_count = 1, .membership_changes = true, .join_as_observers = true});
+  run({.node_count = 1, .inject_membership_changes = true, .join_as_observers = true});
 }
 TEST(Simulation, TwoOfThreeNodesLoseTheirState) {
-  run({.node_count = 3, .state_loss = true});
+  run({.node_count = 3, .inject_state_file_loss = true});
 }
 TEST(Simulation, FourOfFiveNodesLoseTheirState) {
-  run({.node_count = 5, .state_loss = true});
+  run({.node_count = 5, .inject_state_file_loss = true});
 }
 
 // Three nodes without faults, which have elected a leader.
@@ -125,9 +125,9 @@ struct CalmCluster {
     Options options;
     options.directory = "/nonexistent";
     options.join_existing = true;
-    options.secret = "not used";
+    options.cluster_secret = "not used";
     options.election_timeout = kStepsPerElectionTimeout * kStepDuration;
-    options.heartbeat_interval = 2 * kStepsPerTick * kStepDuration;
+    options.heartbeat_interval = 2 * kStepsPerRaftTick * kStepDuration;
     return options;
   }();
   World world{1, {}};
@@ -141,7 +141,7 @@ TEST(SimulatedFollower, HearsNoLeaderInAMessageThatRaftIgnores) {
   CalmCluster calm;
   Node& leader = *calm.cluster.leader();
   Node& follower = calm.follower();
-  leader.clock.block(kStepsPerElectionTimeout);
+  leader.clock.simulate_stall(kStepsPerElectionTimeout);
   calm.cluster.run(kStepsPerElectionTimeout / 2);
   const SteadyTime last_contact = follower.raft()->last_leader_contact();
 
@@ -159,7 +159,7 @@ TEST(SimulatedFollower, DoesNotClaimThatAForwardedMembershipChangeNeverStarted) 
   CalmCluster calm;
   Node& leader = *calm.cluster.leader();
   Node& follower = calm.follower();
-  leader.clock.block(kStepsPerElectionTimeout / 2);
+  leader.clock.simulate_stall(kStepsPerElectionTimeout / 2);
   follower.replica()->change_membership({.kind = MembershipChange::Kind::remove, .node_id = follower.id()},
                                         10 * kStepDuration,
                                         [&](const Result<>& result) { reason = result ? "" : result.error().reason; });
@@ -183,17 +183,17 @@ bool takes_offered_leases(bool is_removed) {
       cluster.run(1);
     EXPECT_EQ(follower.raft()->members().items.size(), 2U);
   }
-  leader.clock.block(kStepsPerElectionTimeout);
+  leader.clock.simulate_stall(kStepsPerElectionTimeout);
   const SteadyTime end = follower.clock.now() + ReadLease::lease_duration(calm.settings, true) + 10 * kStepDuration;
   while (follower.clock.now() < end) {
     const ProgressReport offer{.sent_at = leader.clock.now(),
-                               .min_receiver_time = follower.clock.now(),
+                               .receiver_clock_lower_bound = follower.clock.now(),
                                .commit_index = follower.raft()->commit_index()};
     follower.replica()->on_message(leader.id(), encode(offer));
     cluster.run(1);
   }
-  EXPECT_FALSE(follower.raft()->is_stale()) << "only the lease decides";
-  return !follower.replica()->is_stale();
+  EXPECT_FALSE(follower.raft()->has_lost_leader_contact()) << "only the lease decides";
+  return !follower.replica()->is_local_read_stale();
 }
 
 // No change waits for it, so it could count as up to date while lacking propagated entries.
@@ -216,21 +216,21 @@ TEST(SimulatedLease, OfOthersIsRespectedAfterTheLogHasReopened) {
   follower.disk.faults.fail_next_write = true;
   leader.propose("first");
   ASSERT_TRUE(run_until([&] { return follower.raft() == nullptr; }));
-  calm.cluster.run(calm.settings.reopen_delay / kStepDuration - kStepsPerTick);
+  calm.cluster.run(calm.settings.reopen_delay / kStepDuration - kStepsPerRaftTick);
   ASSERT_EQ(follower.raft(), nullptr);
 
-  other.clock.block(kStepsPerElectionTimeout);  // it sends no further report, and its lease lasts
+  other.clock.simulate_stall(kStepsPerElectionTimeout);  // it sends no further report, and its lease lasts
   leader.propose("second");
   ASSERT_TRUE(run_until([&] { return follower.visible_index() > other.visible_index(); }));
-  calm.cluster.run(3 * kStepsPerTick);  // for the report of the leader
-  EXPECT_LT(follower.replica()->propagation_tracker().propagated_index(), follower.visible_index());
+  calm.cluster.run(3 * kStepsPerRaftTick);  // for the report of the leader
+  EXPECT_LT(follower.replica()->propagation_tracker().site_propagated_index(), follower.visible_index());
 }
 
 TEST(SimulationSeed, RepeatsTheSameRun) {
   set_log_level(LogLevel::off);
   const auto run_seed = [](std::uint64_t seed) {
     EventCounts counters;
-    simulate({.membership_changes = true, .directory_loss = true}, seed, {}, counters);
+    find_invariant_violation({.inject_membership_changes = true, .inject_data_dir_loss = true}, seed, {}, counters);
     return counters;
   };
   const EventCounts first = run_seed(1);

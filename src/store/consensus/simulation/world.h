@@ -15,7 +15,7 @@ namespace cc::consensus::simulation {
 
 // Time advances in steps.
 inline constexpr std::chrono::milliseconds kStepDuration{10};
-inline constexpr std::uint64_t kStepsPerTick = 5, kStepsPerElectionTimeout = 100;
+inline constexpr std::uint64_t kStepsPerRaftTick = 5, kStepsPerElectionTimeout = 100;
 
 // Thrown when a guarantee does not hold.
 struct InvariantViolation {
@@ -36,11 +36,11 @@ class World {
   World(std::uint64_t seed, DurabilityOptions durability_options) : durability(durability_options), random_(seed) {}
 
   // Returns a number from 0 to `max`, inclusive.
-  std::uint64_t random(std::uint64_t max) { return random_() % (max + 1); }
-  bool chance(double probability) { return static_cast<double>(random_() >> 11) * 0x1.0p-53 < probability; }
+  std::uint64_t random_up_to(std::uint64_t max) { return random_() % (max + 1); }
+  bool random_bool(double probability) { return static_cast<double>(random_() >> 11) * 0x1.0p-53 < probability; }
 
   const DurabilityOptions durability;
-  std::uint64_t step = 1'000'000;  // Starts high, because SteadyTime{} means "long ago".
+  std::uint64_t current_step = 1'000'000;  // Starts high, because SteadyTime{} means "long ago".
   std::uint64_t max_write_steps = 5;
 
  private:
@@ -54,12 +54,12 @@ class SimulatedClock final : public Clock {
 
   explicit SimulatedClock(World& world)
       : world_(world),
-        offset_steps_(world.random(1'000'000)),
-        rate_percent_(100 - kMaxDriftPercent + world.random(2 * kMaxDriftPercent)) {}
+        offset_steps_(world.random_up_to(1'000'000)),
+        rate_percent_(100 - kMaxDriftPercent + world.random_up_to(2 * kMaxDriftPercent)) {}
 
   SteadyTime now() const override {
     return SteadyTime(SteadyTime::duration(kStepDuration) / 100 *
-                      static_cast<std::int64_t>((offset_steps_ + step()) * rate_percent_));
+                      static_cast<std::int64_t>((offset_steps_ + current_step()) * rate_percent_));
   }
   Timestamp wall_time() const override {
     return Timestamp(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch()));
@@ -67,14 +67,14 @@ class SimulatedClock final : public Clock {
 
   // Simulates blocking the log thread for `steps`. Returns immediately, but puts this machine ahead of the world; it
   // does nothing until the world has caught up.
-  void block(std::uint64_t steps) { blocked_until_step_ = step() + steps; }
-  bool is_blocked() const { return world_.step < blocked_until_step_; }
-  std::uint64_t step() const { return std::max(world_.step, blocked_until_step_); }
+  void simulate_stall(std::uint64_t steps) { stalled_until_step_ = current_step() + steps; }
+  bool is_stalled() const { return world_.current_step < stalled_until_step_; }
+  std::uint64_t current_step() const { return std::max(world_.current_step, stalled_until_step_); }
 
  private:
   const World& world_;
   const std::uint64_t offset_steps_, rate_percent_;
-  std::uint64_t blocked_until_step_ = 0;
+  std::uint64_t stalled_until_step_ = 0;
 };
 
 }  // namespace cc::consensus::simulation

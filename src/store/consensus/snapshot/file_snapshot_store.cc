@@ -42,7 +42,7 @@ bool FileSnapshotStore::can_start_snapshot(std::uint64_t size_bytes) {
   if (std::chrono::steady_clock::now() < retry_at_) return false;
   if (size_bytes == 0) return true;
   const auto has_space = check_free_space(size_bytes);
-  if (!has_space) on_failure(has_space.error());
+  if (!has_space) on_snapshot_failed(has_space.error());
   return has_space.has_value();
 }
 
@@ -50,7 +50,7 @@ Result<> FileSnapshotStore::check_free_space(std::uint64_t required_bytes) const
   const auto free_bytes = free_disk_bytes(directory_);
   if (!free_bytes || *free_bytes >= required_bytes + min_free_bytes_) return {};
   return fail(errors::NoSpaceForSnapshot{
-      .free = format_size(*free_bytes), .directory = directory_.string(), .needed = format_size(required_bytes)});
+      .free = format_byte_size(*free_bytes), .directory = directory_.string(), .needed = format_byte_size(required_bytes)});
 }
 
 // The file is synced before it gets its final name, so a crash cannot leave a partial snapshot under that name.
@@ -81,7 +81,7 @@ Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snaps
   return written;
 }
 
-void FileSnapshotStore::on_failure(const Error& error) {
+void FileSnapshotStore::on_snapshot_failed(const Error& error) {
   retry_at_ = std::chrono::steady_clock::now() + backoff_;
   kLog.warn("cannot take a snapshot; will retry, and the log grows until then",
             {{"error", error}, {"after_s", backoff_.count()}});
@@ -96,22 +96,22 @@ void FileSnapshotStore::on_committed(const SnapshotReference& reference) {
   for (std::filesystem::directory_iterator it(directory_, error), end; !error && it != end; it.increment(error)) {
     std::error_code ignored;
     if (it->path().has_extension()) continue;  // the file is being fetched or written
-    const bool needed = !reference.in_place && (it->path() == latest || it->path() == before);
+    const bool needed = !reference.uses_live_state_file && (it->path() == latest || it->path() == before);
     if (!needed) std::filesystem::remove(it->path(), ignored);
   }
 }
 
-Path FileSnapshotStore::make_fetch_path() {
+Path FileSnapshotStore::make_download_path() {
   return directory_ / fmt::format("fetched.{}{}", ++fetch_count_, kUnfinishedSuffix);
 }
 
-Result<> FileSnapshotStore::commit_fetched(const Path& fetched_file, const SnapshotReference& reference) {
-  return move_file(fetched_file, file_path(reference));
+Result<> FileSnapshotStore::commit_download(const Path& download_path, const SnapshotReference& reference) {
+  return move_file(download_path, file_path(reference));
 }
 
-void FileSnapshotStore::remove_fetched(const Path& fetched_file) {
+void FileSnapshotStore::remove_download(const Path& download_path) {
   std::error_code ignored;
-  std::filesystem::remove(fetched_file, ignored);
+  std::filesystem::remove(download_path, ignored);
 }
 
 Result<> FileSnapshotStore::verify(const Path& path, const SnapshotReference& reference) const {

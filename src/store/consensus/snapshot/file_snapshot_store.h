@@ -26,12 +26,12 @@ class FileSnapshotStore final : public SnapshotStore {
 
   bool can_start_snapshot(std::uint64_t size_bytes) override;
   Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const override;
-  void on_failure(const Error& error) override;
+  void on_snapshot_failed(const Error& error) override;
   void reset_backoff() override { retry_at_ = {}; }
 
-  Path make_fetch_path() override;
-  Result<> commit_fetched(const Path& fetched_file, const SnapshotReference& reference) override;
-  void remove_fetched(const Path& fetched_file) override;
+  Path make_download_path() override;
+  Result<> commit_download(const Path& download_path, const SnapshotReference& reference) override;
+  void remove_download(const Path& download_path) override;
 
   const Path& directory() const { return directory_; }
   std::uint64_t bytes_on_disk() const noexcept;

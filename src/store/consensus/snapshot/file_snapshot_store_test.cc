@@ -16,7 +16,7 @@ class SnapshotsTest : public testing::Test {
 
   SnapshotReference write(Index index) {
     EXPECT_TRUE(state_machine.apply(index, "command " + std::to_string(index)));
-    EXPECT_TRUE(state_machine.deliver([] {}));
+    EXPECT_TRUE(state_machine.deliver_to_readers([] {}));
     EXPECT_TRUE(state_machine.commit());
     return snapshots.write(*state_machine.begin_snapshot().value()).value();
   }
@@ -34,7 +34,7 @@ TEST_F(SnapshotsTest, ReferencesContainTheChecksumOfTheFile) {
 
   const SnapshotReference again = SnapshotReference::decode(reference.encode()).value();
   EXPECT_EQ(again.last_applied.index, reference.last_applied.index);
-  EXPECT_EQ(again.last_applied.crc, reference.last_applied.crc);
+  EXPECT_EQ(again.last_applied.command_crc, reference.last_applied.command_crc);
   EXPECT_EQ(again.size_bytes, reference.size_bytes);
   EXPECT_EQ(again.sha256, reference.sha256);
 }

@@ -15,7 +15,7 @@ namespace cc::consensus {
 struct SnapshotMessage {
   SnapshotReference reference;  // the file to fetch, unless it is empty
   MemberList members;
-  Index members_index = 0;
+  Index membership_log_index = 0;
 
   std::string encode() const;
   // Fails with `corruption` if `bytes` is malformed.

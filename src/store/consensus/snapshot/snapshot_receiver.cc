@@ -7,7 +7,7 @@
 
 namespace cc::consensus {
 
-void SnapshotReceiver::start_without_file(Offer offer, const SnapshotReference& reference) {
+void SnapshotReceiver::accept_metadata_only_offer(Offer offer, const SnapshotReference& reference) {
   CHECK(!is_busy());
   transfer_ = Transfer{.offer = std::move(offer), .reference = reference, .verified = true};
 }
@@ -15,13 +15,13 @@ void SnapshotReceiver::start_without_file(Offer offer, const SnapshotReference& 
 Result<Path> SnapshotReceiver::start_fetch(Offer offer, const SnapshotReference& reference) {
   CHECK(!is_busy());
   TRYV(store_.check_free_space(reference.size_bytes));
-  transfer_ = Transfer{.offer = std::move(offer), .reference = reference, .file = store_.make_fetch_path()};
+  transfer_ = Transfer{.offer = std::move(offer), .reference = reference, .file = store_.make_download_path()};
   return transfer_->file;
 }
 
 void SnapshotReceiver::on_fetched(const Path& destination, Result<> result) {
   if (closing_ || !transfer_ || transfer_->file != destination)
-    return store_.remove_fetched(destination);  // not needed any more
+    return store_.remove_download(destination);  // not needed any more
   if (!result) {
     kLog.warn("fetching a snapshot failed; the leader will offer it again", {{"reason", result.error()}});
     return transfer_.reset();
@@ -46,7 +46,7 @@ std::optional<SnapshotReceiver::Offer> SnapshotReceiver::take_verified_offer() {
 }
 
 void SnapshotReceiver::abort_transfer() {
-  if (transfer_ && !transfer_->file.empty()) store_.remove_fetched(transfer_->file);
+  if (transfer_ && !transfer_->file.empty()) store_.remove_download(transfer_->file);
   transfer_.reset();
 }
 
@@ -54,7 +54,7 @@ Result<> SnapshotReceiver::install(SnapshotMetadata metadata, const SnapshotRefe
   CHECK(!storage_.is_saving_snapshot());
   if (!transfer_ || transfer_->reference.last_applied.index != reference.last_applied.index)
     return fail(Code::internal, "raft-rs wants a snapshot that was not fetched");
-  if (!transfer_->file.empty()) TRYV(store_.commit_fetched(transfer_->file, transfer_->reference));
+  if (!transfer_->file.empty()) TRYV(store_.commit_download(transfer_->file, transfer_->reference));
   transfer_->metadata = std::move(metadata);
   storage_.save_snapshot(*transfer_->metadata, transfer_->reference.encode(), 0);
   return {};

@@ -19,7 +19,7 @@ class SnapshotReceiver {
  public:
   struct Offer {
     MemberId sender = 0;
-    std::string message;  // The original message, to be passed to raft-rs.
+    std::string raft_message;  // The original message, to be passed to raft-rs.
   };
   struct InstalledSnapshot {
     SnapshotMetadata metadata;
@@ -32,7 +32,7 @@ class SnapshotReceiver {
 
   // Starts a transfer that needs no file, so its offer counts as verified.
   // requires: !is_busy()
-  void start_without_file(Offer offer, const SnapshotReference& reference);
+  void accept_metadata_only_offer(Offer offer, const SnapshotReference& reference);
   // Starts a transfer, and returns the path to download to. on_fetched() must follow. Fails with `unavailable` if there
   // is not enough disk space.
   // requires: !is_busy()

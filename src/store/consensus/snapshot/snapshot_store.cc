@@ -25,9 +25,9 @@ std::uint32_t reference_checksum(std::string encoded) {
 
 std::string SnapshotReference::encode() const {
   std::string out(kShaOffset, '\0');
-  std::ranges::copy(in_place ? kMagicInPlace : kSnapshotMagic, out.begin());
+  std::ranges::copy(uses_live_state_file ? kMagicInPlace : kSnapshotMagic, out.begin());
   put_little_endian(out.data() + kIndexOffset, last_applied.index);
-  put_little_endian(out.data() + kCommandCrcOffset, last_applied.crc);
+  put_little_endian(out.data() + kCommandCrcOffset, last_applied.command_crc);
   put_little_endian(out.data() + kSizeOffset, size_bytes);
   out += sha256;
   put_little_endian(out.data() + kCrcOffset, reference_checksum(out));
@@ -41,10 +41,10 @@ Result<SnapshotReference> SnapshotReference::decode(std::string_view bytes) {
   if (get_little_endian<std::uint32_t>(bytes.substr(kCrcOffset)) != reference_checksum(std::string(bytes)))
     return fail(errors::SnapshotReferenceCorrupt{});
   return SnapshotReference{.last_applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexOffset)),
-                                            .crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
+                                            .command_crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
                            .size_bytes = get_little_endian<std::uint64_t>(bytes.substr(kSizeOffset)),
                            .sha256 = std::string(bytes.substr(kShaOffset)),
-                           .in_place = in_place};
+                           .uses_live_state_file = in_place};
 }
 
 }  // namespace cc::consensus

@@ -14,13 +14,13 @@ namespace cc::consensus {
 
 struct SnapshotReference {
   StateMachine::AppliedPosition last_applied;  // the last applied command
-  std::uint64_t size_bytes = 0;  // The file's size; approximate if `in_place`.
+  std::uint64_t size_bytes = 0;  // The file's size; approximate if `uses_live_state_file`.
   std::string sha256 = std::string(32, '\0');  // The file's digest, as raw bytes.
   // If true, there is no snapshot file, because the state machine's own file durably holds at least this state.
-  bool in_place = false;
+  bool uses_live_state_file = false;
 
   // Returns true for the state before the first command, which has no file.
-  bool is_empty() const { return size_bytes == 0 && !in_place; }
+  bool is_empty() const { return size_bytes == 0 && !uses_live_state_file; }
 
   std::string encode() const;
   // Fails with `corruption` if `bytes` is malformed.
@@ -43,7 +43,7 @@ class SnapshotStore {
   // Fails with `unavailable` if writing `required_bytes` would leave too little free space.
   virtual Result<> check_free_space(std::uint64_t required_bytes) const = 0;
   // Call once the log has durably stored `reference`; before that, a restart could need the older files. Removes all
-  // snapshot files except this one and the previous one, or all of them if it is `in_place`.
+  // snapshot files except this one and the previous one, or all of them if it is `uses_live_state_file`.
   virtual void on_committed(const SnapshotReference& reference) = 0;
 
   // --- local snapshots ---
@@ -51,15 +51,15 @@ class SnapshotStore {
   virtual bool can_start_snapshot(std::uint64_t size_bytes) = 0;
   // Writes and syncs the snapshot's file. Only one call may run at a time.
   virtual Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const = 0;
-  virtual void on_failure(const Error& error) = 0;  // Delays the next attempt, with exponential backoff.
+  virtual void on_snapshot_failed(const Error& error) = 0;  // Delays the next attempt, with exponential backoff.
   virtual void reset_backoff() = 0;
 
   // --- snapshots from another node ---
   // Returns a new temporary path. initialize() removes any such files that are left over.
-  virtual Path make_fetch_path() = 0;
-  // Moves `fetched_file` to file_path(reference).
-  virtual Result<> commit_fetched(const Path& fetched_file, const SnapshotReference& reference) = 0;
-  virtual void remove_fetched(const Path& fetched_file) = 0;  // it need not exist
+  virtual Path make_download_path() = 0;
+  // Moves `download_path` to file_path(reference).
+  virtual Result<> commit_download(const Path& download_path, const SnapshotReference& reference) = 0;
+  virtual void remove_download(const Path& download_path) = 0;  // it need not exist
 };
 
 }  // namespace cc::consensus

@@ -18,8 +18,8 @@ constexpr std::uint64_t kMaxRetentionFactor = 8;  // A multiple of snapshot_thre
 // A snapshot without a copy.
 Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {
   const SnapshotReference reference{
-      .last_applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes(), .in_place = true};
-  TRYV(snapshot.sync_in_place());
+      .last_applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes(), .uses_live_state_file = true};
+  TRYV(snapshot.sync_live_state_file());
   return reference;
 }
 
@@ -27,13 +27,13 @@ Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {
 
 void Snapshotter::on_loaded(SnapshotMetadata metadata, const SnapshotReference& reference) {
   latest_ = std::move(metadata);
-  in_place_ = reference.in_place;
+  uses_live_state_file_ = reference.uses_live_state_file;
   latest_size_bytes_ = reference.size_bytes;
 }
 
 void Snapshotter::on_installed(SnapshotMetadata metadata, const SnapshotReference& reference) {
   latest_ = std::move(metadata);
-  in_place_ = false;
+  uses_live_state_file_ = false;
   entry_sizes_.clear();
   if (reference.is_empty()) return;
   latest_size_bytes_ = reference.size_bytes;
@@ -46,8 +46,8 @@ void Snapshotter::on_entry_applied(std::size_t bytes) {
   if (entry_sizes_.size() > options_.trailing_entries) entry_sizes_.pop_front();
 }
 
-void Snapshotter::set_copy_requested(bool requested, Index last_index) {
-  if (!requested) {
+void Snapshotter::set_peer_needs_snapshot(bool needed, Index last_index) {
+  if (!needed) {
     copy_request_.reset();
   } else if (!copy_request_) {
     copy_request_ = {.min_index = last_index, .requested_at = clock_.now()};
@@ -79,12 +79,12 @@ bool Snapshotter::is_copy_due(Index applied_index) const {
 // need another copy.
 bool Snapshotter::should_retain_entries() const {
   const std::uint64_t max = kMaxRetentionFactor * options_.snapshot_threshold_bytes;
-  return bytes_applied_ - bytes_at_snapshot_ < max && delegate_.has_lagging_member(latest_.index);
+  return bytes_applied_ - bytes_at_snapshot_ < max && delegate_.has_member_behind(latest_.index);
 }
 
 bool Snapshotter::is_due(Index applied_index, const MemberList& members, bool force) const {
   const Index entries = applied_index - latest_.index;
-  if (is_copy_due(applied_index)) return entries > 0 || in_place_;
+  if (is_copy_due(applied_index)) return entries > 0 || uses_live_state_file_;
   if (entries == 0) return false;
   if (force) return true;
   const unsigned max = options_.snapshot_threshold_entries;
@@ -100,7 +100,7 @@ void Snapshotter::start(SnapshotMetadata metadata, bool force) {
   const auto makes_copy = [&](std::uint64_t bytes) { return is_for_member || should_copy(bytes); };
   if (!store_.can_start_snapshot(makes_copy(latest_size_bytes_) ? latest_size_bytes_ : 0)) return;
   auto source = delegate_.begin_snapshot();
-  if (!source) return store_.on_failure(source.error());
+  if (!source) return store_.on_snapshot_failed(source.error());
   const std::uint64_t bytes = (*source)->size_bytes();
   if (!store_.can_start_snapshot(makes_copy(bytes) ? bytes : 0)) return;
   pending_ = std::make_unique<PendingSnapshot>();
@@ -125,7 +125,7 @@ void Snapshotter::on_written() {
   pending_->source.reset();
   if (closing_) return pending_.reset();
   if (!*pending_->write_result) {
-    store_.on_failure(pending_->write_result->error());
+    store_.on_snapshot_failed(pending_->write_result->error());
     return pending_.reset();
   }
   // One more entry than in memory: after a restart the first one cannot be sent, it only provides its term.
@@ -133,19 +133,19 @@ void Snapshotter::on_written() {
   storage_.save_snapshot(pending_->metadata, (**pending_->write_result).encode(), trailing_entries);
 }
 
-std::optional<Snapshotter::SnapshotResult> Snapshotter::finish(Result<> result) {
+std::optional<Snapshotter::SnapshotResult> Snapshotter::finish(Result<> save_result) {
   const std::unique_ptr<PendingSnapshot> taken = std::move(pending_);
   if (closing_) return std::nullopt;
   CHECK(taken && taken->write_result && *taken->write_result);  // only a complete snapshot replaces entries of the log
-  if (!result) {
-    store_.on_failure(result.error());
+  if (!save_result) {
+    store_.on_snapshot_failed(save_result.error());
     return std::nullopt;
   }
   const SnapshotReference& reference = **taken->write_result;
   on_loaded(std::move(taken->metadata), reference);
   bytes_at_snapshot_ = taken->bytes_applied;
   store_.on_committed(reference);
-  kLog.info(in_place_ ? "truncated the log" : "took a snapshot",
+  kLog.info(uses_live_state_file_ ? "truncated the log" : "took a snapshot",
             {{"index", latest_.index}, {"bytes", reference.size_bytes}});
   return SnapshotResult{.reference = reference,
                         .compact_index = latest_.index - std::min<Index>(taken->trailing_entries, latest_.index)};

@@ -23,7 +23,7 @@ class Snapshotter {
     virtual Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot() = 0;
     // Returns true if this node is the leader and a recently seen member lacks entries up to `index` or is installing a
     // snapshot.
-    virtual bool has_lagging_member(Index index) const = 0;
+    virtual bool has_member_behind(Index index) const = 0;
   };
 
   // All references must outlive this object.
@@ -37,7 +37,7 @@ class Snapshotter {
   void on_entry_applied(std::size_t bytes);
   // Records whether a member needs a copy of the state. The copy should include `last_index`, the current end of the
   // log.
-  void set_copy_requested(bool requested, Index last_index);
+  void set_peer_needs_snapshot(bool needed, Index last_index);
   void close() { closing_ = true; }  // a snapshot in progress is dropped
 
   // Returns true if a snapshot should be taken now. `force` ignores the size thresholds.
@@ -51,8 +51,8 @@ class Snapshotter {
     SnapshotReference reference;
     Index compact_index = 0;  // entries up to here are not needed in memory any more
   };
-  // Makes the pending snapshot latest(). Returns nullopt instead if `result` is an error, or after close().
-  std::optional<SnapshotResult> finish(Result<> result);
+  // Makes the pending snapshot latest(). Returns nullopt instead if `save_result` is an error, or after close().
+  std::optional<SnapshotResult> finish(Result<> save_result);
 
   bool is_busy() const { return pending_ != nullptr; }
   const SnapshotMetadata& latest() const { return latest_; }
@@ -93,7 +93,7 @@ class Snapshotter {
   std::optional<CopyRequest> copy_request_;
   SnapshotMetadata latest_;
   std::uint64_t latest_size_bytes_ = 0;
-  bool in_place_ = false;                // the latest snapshot has no file
+  bool uses_live_state_file_ = false;                // the latest snapshot has no file
   std::deque<std::size_t> entry_sizes_;  // The sizes in bytes of the most recently applied entries.
   std::uint64_t bytes_applied_ = 0, bytes_at_snapshot_ = 0;
 };

@@ -29,8 +29,8 @@ struct Entry {
 struct SnapshotMetadata {
   Index index = 0;
   Term term = 0;
-  MemberList members;  // the latest list of members up to `index`, from entry members_index
-  Index members_index = 0;
+  MemberList members;  // the latest list of members up to `index`, from entry membership_log_index
+  Index membership_log_index = 0;
 };
 
 }  // namespace cc::consensus

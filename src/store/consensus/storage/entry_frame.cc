@@ -26,22 +26,22 @@ Entry make_framed_entry(std::string_view content, FrameType type) {
   return {.term = 0, .kind = EntryKind::command, .bytes = {base.get(), length}, .bytes_owner = base};
 }
 
-std::optional<FrameType> parse_frame_type(std::string_view entry) {
-  if (entry.size() < kFrameHeaderBytes) return std::nullopt;
-  const auto type = static_cast<FrameType>(get_little_endian<std::uint32_t>(entry.substr(4)));
+std::optional<FrameType> parse_frame_type(std::string_view entry_bytes) {
+  if (entry_bytes.size() < kFrameHeaderBytes) return std::nullopt;
+  const auto type = static_cast<FrameType>(get_little_endian<std::uint32_t>(entry_bytes.substr(4)));
   if (type < FrameType::command || type > FrameType::conf_change) return std::nullopt;
   return type;
 }
 
-Result<std::string_view> parse_frame_payload(std::string_view entry) {
-  if (!parse_frame_type(entry)) {
+Result<std::string_view> parse_frame_payload(std::string_view entry_bytes) {
+  if (!parse_frame_type(entry_bytes)) {
     return fail(errors::LogEntryFormatUnknown{});
   }
-  const std::size_t length = get_little_endian<std::uint32_t>(entry);
-  if (length > entry.size() - kFrameHeaderBytes) {
-    return fail(errors::LogEntrySizeWrong{.expected = length, .found = entry.size() - kFrameHeaderBytes});
+  const std::size_t length = get_little_endian<std::uint32_t>(entry_bytes);
+  if (length > entry_bytes.size() - kFrameHeaderBytes) {
+    return fail(errors::LogEntrySizeWrong{.expected = length, .found = entry_bytes.size() - kFrameHeaderBytes});
   }
-  return entry.substr(kFrameHeaderBytes, length);
+  return entry_bytes.substr(kFrameHeaderBytes, length);
 }
 
 }  // namespace cc::consensus

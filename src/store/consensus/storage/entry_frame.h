@@ -20,15 +20,15 @@ inline constexpr std::size_t kMaxCommandBytes = 128u << 20;
 
 enum class FrameType : std::uint32_t {
   command = 1,      // a command for the state machine
-  membership = 2,  // MemberList::encode(), for a change that leaves voters and learners as they are
+  member_metadata = 2,  // MemberList::encode(), for a change that leaves voters and learners as they are
   conf_change = 3,  // the data of a CC_MEMBERS entry, whose context is MemberList::encode()
 };
 
 // Returns an entry with term 0 that owns a framed copy of `content`, whose size must fit in 32 bits.
 Entry make_framed_entry(std::string_view content, FrameType type = FrameType::command);
 
-std::optional<FrameType> parse_frame_type(std::string_view entry);  // nullopt if it is missing or unknown.
-// Returns a view into `entry`. Fails with `corruption` if the frame is invalid.
-Result<std::string_view> parse_frame_payload(std::string_view entry);
+std::optional<FrameType> parse_frame_type(std::string_view entry_bytes);  // nullopt if it is missing or unknown.
+// Returns a view into `entry_bytes`. Fails with `corruption` if the frame is invalid.
+Result<std::string_view> parse_frame_payload(std::string_view entry_bytes);
 
 }  // namespace cc::consensus

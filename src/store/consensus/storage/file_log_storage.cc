@@ -64,7 +64,7 @@ Result<FileLogStorage::LoadResult> FileLogStorage::load() {
                               .snapshot = std::move(snapshot.metadata),
                               .first_index = log.first_index,
                               .entries = std::move(log.entries)},
-                    .snapshot_reference = std::move(snapshot.reference)};
+                    .encoded_snapshot_reference = std::move(snapshot.encoded_reference)};
 }
 
 Result<> FileLogStorage::save_vote(Term term, MemberId voted_for) {
@@ -86,9 +86,9 @@ void FileLogStorage::truncate(Index from_index) {
   truncate_pending_ = true;
 }
 
-void FileLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) {
+void FileLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) {
   CHECK(!is_saving_snapshot() && (trailing_entries > 0 || !is_appending()), metadata.index, trailing_entries);
-  snapshot_ = {.metadata = metadata, .reference = std::move(reference)};
+  snapshot_ = {.metadata = metadata, .encoded_reference = std::move(encoded_reference)};
   trailing_entries_ = trailing_entries;
   snapshot_pending_ = true;
   start_pending_work();

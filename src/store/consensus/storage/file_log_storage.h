@@ -32,7 +32,7 @@ class FileLogStorage final : public LogStorage {
   MemberId member_id() const override { return directory_.member_id(); }
   const Path& path() const override { return directory_.path(); }
 
-  Result<bool> recover() override { return directory_.recover(); }
+  Result<bool> recover_if_exists() override { return directory_.recover_if_exists(); }
   Result<> bootstrap(const MemberList& members) override;
   Result<LoadResult> load() override;
   void close() override;
@@ -42,7 +42,7 @@ class FileLogStorage final : public LogStorage {
   Result<> save_commit_index(Index index) override { return directory_.save_commit_index(index); }
   void append(std::vector<Entry> entries) override;
   void truncate(Index from_index) override;
-  void save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) override;
+  void save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) override;
   bool is_appending() const override { return !pending_entries_.empty(); }
   bool is_saving_snapshot() const override { return snapshot_.has_value(); }
 

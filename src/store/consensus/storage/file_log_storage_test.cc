@@ -29,7 +29,7 @@ class FileLogStorageTest : public testing::Test {
   // Closes the storage, and returns what the next start finds.
   Result<FileLogStorage::LoadResult> reopen() {
     files.reset();
-    TRYV(directory.recover());
+    TRYV(directory.recover_if_exists());
     files.emplace(directory);
     return (**files).load();
   }
@@ -61,7 +61,7 @@ class FileLogStorageTest : public testing::Test {
 
   TempDirectory temp_dir;
   const LogDirectory directory = LogDirectory::open(temp_dir.path(), 1).value();
-  const MemberList members{{{.id = 1, .address = "127.0.0.1:7848", .node_id = 1}}};
+  const MemberList members{{{.member_id = 1, .address = "127.0.0.1:7848", .node_id = 1}}};
   std::optional<OfflineStorage> files;
   Index first = 0;
 };
@@ -123,7 +123,7 @@ TEST_F(FileLogStorageTest, SnapshotRemovesOnlySegmentsBeforeTheKeptEntries) {
   EXPECT_THAT(terms(), ElementsAre(3, 3, 3, 4));
   EXPECT_EQ(first, 4u);
   const auto loaded = reopen();
-  EXPECT_EQ(loaded->snapshot_reference, "reference");
+  EXPECT_EQ(loaded->encoded_snapshot_reference, "reference");
   EXPECT_EQ(loaded->state.snapshot.members, members);
 }
 

@@ -71,7 +71,7 @@ Result<LogDirectory> LogDirectory::open(const Path& path, const NodeId& node, Me
   return LogDirectory(path, owner->member);
 }
 
-Result<bool> LogDirectory::recover() const {
+Result<bool> LogDirectory::recover_if_exists() const {
   TRY(const bool has_entries, close_open_segments(path_));
   TRY(const auto snapshot, read_snapshot_record(path_));
   return has_entries || snapshot.has_value();

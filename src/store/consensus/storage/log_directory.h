@@ -26,7 +26,7 @@ class LogDirectory {
 
   // Cleans up after a crash, and returns whether a log exists. Fails with `corruption` if the end of the log is
   // corrupt.
-  Result<bool> recover() const;
+  Result<bool> recover_if_exists() const;
 
   // Returns the commit index saved at the last membership change, or 0 if there is none.
   Result<Index> read_commit_index() const;

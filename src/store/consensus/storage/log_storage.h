@@ -38,7 +38,7 @@ class LogStorage {
 
   // Cleans up after a crash, and returns whether a log exists. Fails with `corruption` if the end of the log is
   // corrupt.
-  virtual Result<bool> recover() = 0;
+  virtual Result<bool> recover_if_exists() = 0;
   // Writes the first entry of a new log. No log may exist yet.
   virtual Result<> bootstrap(const MemberList& members) = 0;
   struct PersistentState {
@@ -50,9 +50,9 @@ class LogStorage {
   };
   struct LoadResult {
     PersistentState state;
-    std::string snapshot_reference;  // SnapshotReference::encode(), or empty if there is no snapshot.
+    std::string encoded_snapshot_reference;  // SnapshotReference::encode(), or empty if there is no snapshot.
   };
-  // Reads the whole log. Call after recover(), and again after bootstrap(), before any other write.
+  // Reads the whole log. Call after recover_if_exists(), and again after bootstrap(), before any other write.
   virtual Result<LoadResult> load() = 0;
   // Finishes the work in progress, and drops queued work without reporting a result. Delegate::on_storage_closed()
   // follows.
@@ -71,7 +71,7 @@ class LogStorage {
   // Starts saving the snapshot's reference, then removes the entries that it covers, keeping at least the last
   // `trailing_entries`. If that is 0, the snapshot replaces the whole log, and no append() may overlap with it.
   // requires: !is_saving_snapshot()
-  virtual void save_snapshot(const SnapshotMetadata& metadata, std::string snapshot_reference,
+  virtual void save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference,
                              unsigned trailing_entries) = 0;
   virtual bool is_appending() const = 0;
   virtual bool is_saving_snapshot() const = 0;

@@ -77,15 +77,15 @@ Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& directory
   return SnapshotRecord{.metadata = {.index = file->numbers[0],
                                      .term = file->numbers[1],
                                      .members = std::move(members),
-                                     .members_index = file->numbers[2]},
-                        .reference = file->bytes.substr(list.size())};
+                                     .membership_log_index = file->numbers[2]},
+                        .encoded_reference = file->bytes.substr(list.size())};
 }
 
 Result<> write_snapshot_record(const Path& directory, const SnapshotRecord& record) {
   const SnapshotMetadata& snapshot = record.metadata;
   const std::string list = snapshot.members.encode();
-  const Metadata metadata{{snapshot.index, snapshot.term, snapshot.members_index, list.size()},
-                          list + record.reference};
+  const Metadata metadata{{snapshot.index, snapshot.term, snapshot.membership_log_index, list.size()},
+                          list + record.encoded_reference};
   return write_file(directory / kSnapshotFile, encode_metadata(metadata), 0600);
 }
 

@@ -23,7 +23,7 @@ Result<> write_vote(const Path& directory, const Vote& vote);
 
 struct SnapshotRecord {
   SnapshotMetadata metadata;
-  std::string reference;  // SnapshotReference::encode()
+  std::string encoded_reference;  // SnapshotReference::encode()
 };
 Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& directory);
 Result<> write_snapshot_record(const Path& directory, const SnapshotRecord& record);

@@ -32,8 +32,8 @@ class OfflineStorage final : LogStorage::Delegate {
     storage_.append({std::move(entry)});
     return wait_for_result();
   }
-  Result<> save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) {
-    storage_.save_snapshot(metadata, std::move(reference), trailing_entries);
+  Result<> save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) {
+    storage_.save_snapshot(metadata, std::move(encoded_reference), trailing_entries);
     return wait_for_result();
   }
 

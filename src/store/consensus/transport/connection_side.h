@@ -5,7 +5,7 @@
 
 namespace cc::consensus {
 
-enum class ConnectionPurpose : std::uint8_t { messages = 1, file = 2 };
+enum class ConnectionPurpose : std::uint8_t { messages = 1, file_transfer = 2 };
 enum class ConnectionSide { dialer, acceptor };
 
 }  // namespace cc::consensus

@@ -144,7 +144,7 @@ Task<Dialer::DialResult> Dialer::try_address(Attempt& attempt, asio::ip::address
     co_return fail(std::move(connected).error());
   }
   target.in_handshake = true;
-  node_socket->set_tcp_timeout(attempt.purpose == ConnectionPurpose::file ? 4 * timeout_ : timeout_);
+  node_socket->set_tcp_ack_timeout(attempt.purpose == ConnectionPurpose::file_transfer ? 4 * timeout_ : timeout_);
   node_socket->set_deadline(SteadyTime::clock::now() + kHandshakeTimeout + 2 * timeout_);
   auto channel = co_await SecureChannel::dial(std::move(node_socket), secret_, attempt.purpose, attempt.hello);
   target.node_socket = nullptr;

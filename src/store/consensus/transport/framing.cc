@@ -17,7 +17,7 @@ constexpr std::size_t kMaxReasonLength = 1024;
 
 std::size_t max_record_size(RecordType type) {
   if (type == RecordType::message) return kMaxMessageBytes;
-  return type == RecordType::file_chunk ? kMaxChunkBytes : kMaxControlRecordBytes;
+  return type == RecordType::file_chunk ? kMaxFileChunkBytes : kMaxControlRecordBytes;
 }
 
 std::unexpected<Error> unknown_format_error(const LocalizedMessage& subject) {
@@ -43,10 +43,10 @@ Error rejection_from_wire(const peer::Error& in) {
 
 }  // namespace
 
-void append_record_header(RecordType type, std::size_t size, std::string& out) {
+void append_record_header(RecordType type, std::size_t content_bytes, std::string& out) {
   char header[kRecordHeaderBytes];
   header[0] = static_cast<char>(type);
-  put_little_endian(header + 1, static_cast<std::uint32_t>(size));
+  put_little_endian(header + 1, static_cast<std::uint32_t>(content_bytes));
   out.append(header, sizeof header);
 }
 
@@ -95,23 +95,23 @@ std::string encode(const Hello& hello) {
   out.set_site(info.site);
   out.set_cluster_id(info.cluster_id);
   out.set_bootstrapped(info.bootstrapped);
-  out.set_initial_members(info.initial_members);
+  out.set_initial_members(info.initial_members_text);
   out.mutable_initial_member_ids()->Add(info.initial_member_ids.begin(), info.initial_member_ids.end());
-  out.set_supported_version(info.command_versions.supported);
+  out.set_supported_version(info.command_versions.max_supported);
   out.set_active_version(info.command_versions.active);
-  out.set_settings_id(info.encryption_public_key);
-  out.set_missing_state(info.missing_state);
-  out.set_first_index(info.first_index);
+  out.set_encryption_public_key(info.encryption_public_key);
+  out.set_missing_state(info.needs_snapshot);
+  out.set_first_index(info.first_log_index);
   if (info.join_as) out.set_join_as(info.join_as == MemberType::voter ? peer::Hello::VOTER : peer::Hello::OBSERVER);
   out.set_restoring(info.restoring);
   out.set_observer_only(info.observer_only);
-  if (info.survivor_info) {
-    out.mutable_survivor()->set_is_voter(info.survivor_info->is_voter);
-    out.mutable_survivor()->set_term(info.survivor_info->last_entry.term);
-    out.mutable_survivor()->set_index(info.survivor_info->last_entry.index);
+  if (info.quorum_loss_survivor) {
+    out.mutable_survivor()->set_is_voter(info.quorum_loss_survivor->is_voter);
+    out.mutable_survivor()->set_term(info.quorum_loss_survivor->last_entry.term);
+    out.mutable_survivor()->set_index(info.quorum_loss_survivor->last_entry.index);
   }
-  out.set_process_id(hello.process_id);
-  out.set_is_configured_peer(hello.is_configured_peer);
+  out.set_process_id(hello.incarnation_id);
+  out.set_is_configured_peer(hello.receiver_is_configured_peer);
   if (hello.rejection) *out.mutable_rejection() = rejection_to_wire(*hello.rejection);
   out.set_target_node(hello.target_node.text());
   for (const auto& [node, ip] : hello.peer_ips) {
@@ -134,22 +134,22 @@ Result<Hello> decode_hello(std::string_view bytes) {
                             .site = in->site(),
                             .cluster_id = in->cluster_id(),
                             .bootstrapped = in->bootstrapped(),
-                            .initial_members = in->initial_members(),
+                            .initial_members_text = in->initial_members(),
                             .initial_member_ids = {in->initial_member_ids().begin(), in->initial_member_ids().end()},
-                            .command_versions = {.supported = in->supported_version(), .active = in->active_version()},
-                            .encryption_public_key = in->settings_id(),
-                            .missing_state = in->missing_state(),
-                            .first_index = in->first_index(),
+                            .command_versions = {.max_supported = in->supported_version(), .active = in->active_version()},
+                            .encryption_public_key = in->encryption_public_key(),
+                            .needs_snapshot = in->missing_state(),
+                            .first_log_index = in->first_index(),
                             .restoring = in->restoring(),
                             .observer_only = in->observer_only()},
-              .process_id = in->process_id(),
-              .is_configured_peer = in->is_configured_peer()};
+              .incarnation_id = in->process_id(),
+              .receiver_is_configured_peer = in->is_configured_peer()};
   TRY(hello.node_info.node_id, NodeId::parse(in->node(), kSubject));
   if (in->join_as() == peer::Hello::VOTER) hello.node_info.join_as = MemberType::voter;
   if (in->join_as() == peer::Hello::OBSERVER) hello.node_info.join_as = MemberType::observer;
   if (in->has_survivor()) {
     const peer::Hello::Survivor& survivor = in->survivor();
-    hello.node_info.survivor_info = SurvivorInfo{.is_voter = survivor.is_voter(),
+    hello.node_info.quorum_loss_survivor = QuorumLossSurvivor{.is_voter = survivor.is_voter(),
                                                  .last_entry = {.term = survivor.term(), .index = survivor.index()}};
   }
   if (in->has_rejection()) hello.rejection = rejection_from_wire(in->rejection());

@@ -24,7 +24,7 @@ enum class RecordType : std::uint8_t {
   ping = 4,  // Requests a pong. The pair samples the peer's clock (SynchronizedClock).
   pong = 5,  // Also sent unprompted while receiving data, because pings may be queued behind it.
   // For file transfers:
-  file_name = 6,  // requests this file
+  file_request = 6,  // requests this file
   file_chunk = 7,  // the next bytes of the file
   file_end = 8,    // size of the file: 8 bytes, little-endian
 };
@@ -33,7 +33,7 @@ inline bool is_unknown_record_type(RecordType type) {
 }
 
 inline constexpr std::size_t kMaxMessageBytes = 160u << 20;
-inline constexpr std::size_t kMaxChunkBytes = 512u << 10;
+inline constexpr std::size_t kMaxFileChunkBytes = 512u << 10;
 inline constexpr std::size_t kMaxControlRecordBytes = 8u << 10;  // maximum size of all other records
 inline constexpr std::size_t kRecordHeaderBytes = 5;
 
@@ -42,7 +42,7 @@ struct Record {
   std::string content;
 };
 
-void append_record_header(RecordType type, std::size_t size, std::string& out);
+void append_record_header(RecordType type, std::size_t content_bytes, std::string& out);
 void append_record(RecordType type, std::string_view content, std::string& out);
 
 // Splits a byte stream into records. Not thread-safe.
@@ -66,14 +66,14 @@ class RecordReader {
 // The first record of each side, repeated when its content changes.
 struct Hello {
   NodeInfo node_info;
-  std::string process_id;           // random id of this process: distinguishes two processes with one node id
-  bool is_configured_peer = false;  // The sender has the receiver in its Network::set_peers() list.
+  std::string incarnation_id;           // random id of this process: distinguishes two processes with one node id
+  bool receiver_is_configured_peer = false;  // The sender has the receiver in its Network::set_peers() list.
   std::optional<Error> rejection;  // Set if the sender rejects the receiver's hello.
   NodeId target_node{};  // The intended receiver, or empty if unknown.
-  // The IP addresses at which this node is connected to nodes that have host names; kMaxReportedAddresses at most.
+  // The IP addresses at which this node is connected to nodes that have host names; kMaxPeerIpsPerHello at most.
   std::map<NodeId, std::string> peer_ips{};
 };
-inline constexpr std::size_t kMaxReportedAddresses = 32;  // so that a hello fits into a record
+inline constexpr std::size_t kMaxPeerIpsPerHello = 32;  // so that a hello fits into a record
 
 std::string encode(const Hello& hello);
 Result<Hello> decode_hello(std::string_view bytes);

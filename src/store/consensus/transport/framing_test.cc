@@ -46,8 +46,8 @@ TEST(Records, AreRejectedEarlyIfInvalidOrTooLong) {
   EXPECT_TRUE(rejected("\x09\x01\x01\x01\x01"));
   for (const auto& [type, limit] :
        std::vector<std::pair<RecordType, std::size_t>>{{RecordType::message, kMaxMessageBytes},
-                                                       {RecordType::file_chunk, kMaxChunkBytes},
-                                                       {RecordType::file_name, kMaxControlRecordBytes}}) {
+                                                       {RecordType::file_chunk, kMaxFileChunkBytes},
+                                                       {RecordType::file_request, kMaxControlRecordBytes}}) {
     std::string fits, too_long;
     append_record_header(type, limit, fits);
     append_record_header(type, limit + 1, too_long);
@@ -65,17 +65,17 @@ TEST(Hello, RoundTripsAllNodeInformation) {
                     .site = "east",
                     .cluster_id = "g\"\n",
                     .bootstrapped = true,
-                    .initial_members = "1,2",
+                    .initial_members_text = "1,2",
                     .initial_member_ids = {4, 0},
-                    .command_versions = {.supported = 7, .active = 5},
+                    .command_versions = {.max_supported = 7, .active = 5},
                     .encryption_public_key = "s",
-                    .missing_state = true,
-                    .first_index = 17,
+                    .needs_snapshot = true,
+                    .first_log_index = 17,
                     .join_as = MemberType::observer,
                     .restoring = true,
-                    .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 8, .index = 9}}},
-      .process_id = "abc",
-      .is_configured_peer = true,
+                    .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 8, .index = 9}}},
+      .incarnation_id = "abc",
+      .receiver_is_configured_peer = true,
       .rejection = Error{Code::conflict, "node 2 is taken"},
       .target_node = 2,
       .peer_ips = {{3, "10.0.0.3"}}};
@@ -86,21 +86,21 @@ TEST(Hello, RoundTripsAllNodeInformation) {
   EXPECT_EQ(decoded->node_info.address, sent_hello.node_info.address);
   EXPECT_EQ(decoded->node_info.cluster_id, sent_hello.node_info.cluster_id);
   EXPECT_TRUE(decoded->node_info.bootstrapped);
-  EXPECT_EQ(decoded->node_info.command_versions, (StateMachine::CommandVersions{.supported = 7, .active = 5}));
-  EXPECT_TRUE(decoded->node_info.missing_state);
-  EXPECT_EQ(decoded->node_info.first_index, 17u);
+  EXPECT_EQ(decoded->node_info.command_versions, (StateMachine::CommandVersions{.max_supported = 7, .active = 5}));
+  EXPECT_TRUE(decoded->node_info.needs_snapshot);
+  EXPECT_EQ(decoded->node_info.first_log_index, 17u);
   EXPECT_EQ(decoded->node_info.restore_id, 3u);
   EXPECT_EQ(decoded->node_info.site, "east");
-  EXPECT_EQ(decoded->node_info.initial_members, "1,2");
+  EXPECT_EQ(decoded->node_info.initial_members_text, "1,2");
   EXPECT_EQ(decoded->node_info.initial_member_ids, sent_hello.node_info.initial_member_ids);
   EXPECT_EQ(decoded->node_info.encryption_public_key, "s");
   EXPECT_EQ(decoded->node_info.join_as, MemberType::observer);
   EXPECT_TRUE(decoded->node_info.restoring);
-  EXPECT_EQ(decoded->node_info.survivor_info, sent_hello.node_info.survivor_info);
+  EXPECT_EQ(decoded->node_info.quorum_loss_survivor, sent_hello.node_info.quorum_loss_survivor);
   EXPECT_EQ(decoded->target_node, 2);
   EXPECT_EQ(decoded->peer_ips, sent_hello.peer_ips);
-  EXPECT_EQ(decoded->process_id, "abc");
-  EXPECT_TRUE(decoded->is_configured_peer);
+  EXPECT_EQ(decoded->incarnation_id, "abc");
+  EXPECT_TRUE(decoded->receiver_is_configured_peer);
   ASSERT_TRUE(decoded->rejection);
   EXPECT_EQ(decoded->rejection->code, Code::conflict);
   EXPECT_EQ(decoded->rejection->message, "node 2 is taken");

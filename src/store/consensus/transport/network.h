@@ -30,10 +30,10 @@
 namespace cc::consensus {
 
 // Describes a member that still has its log after most voters have lost their data directories.
-struct SurvivorInfo {
+struct QuorumLossSurvivor {
   bool is_voter = false;
   Log::EntryId last_entry;
-  friend auto operator<=>(const SurvivorInfo&, const SurvivorInfo&) = default;
+  friend auto operator<=>(const QuorumLossSurvivor&, const QuorumLossSurvivor&) = default;
 };
 
 // The data that a node reports about itself on each connection.
@@ -47,15 +47,15 @@ struct NodeInfo {
   std::string cluster_id;     // StateMachine::cluster_id()
   bool bootstrapped = false;  // The node has the log of an existing cluster.
   // Until `bootstrapped`, the initial members and their member IDs, with 0 for those not known yet.
-  std::string initial_members;
+  std::string initial_members_text;
   std::vector<MemberId> initial_member_ids;
   StateMachine::CommandVersions command_versions;
   std::string encryption_public_key;            // Options::encryption_public_key
-  bool missing_state = false;  // RaftNode::is_state_missing()
-  Index first_index = 0;  // The start of its log if `missing_state`; otherwise 0.
+  bool needs_snapshot = false;  // RaftNode::needs_snapshot()
+  Index first_log_index = 0;  // The start of its log if `needs_snapshot`; otherwise 0.
   std::optional<MemberType> join_as{};  // Options::join_as, until `bootstrapped`.
   bool restoring = false;  // Options::restore_from_backup, until `bootstrapped`.
-  std::optional<SurvivorInfo> survivor_info{};  // set while it sees that the majority is lost
+  std::optional<QuorumLossSurvivor> quorum_loss_survivor{};  // set while it sees that the majority is lost
   bool observer_only = false;  // Options::observer_only, or the receiver sees OU=observer in its certificate
 };
 
@@ -85,7 +85,7 @@ class Network {
     //   invalid_argument   the protocol versions differ
     //
     // Only `conflict` is certain to come from a node that knows the secret. A network attacker could cause the others.
-    virtual void on_rejected(const Peer& peer, const Error& error) = 0;
+    virtual void on_rejected_by_peer(const Peer& peer, const Error& error) = 0;
   };
 
   virtual ~Network() = default;  // Closes all connections. The Receiver is not called afterwards.
@@ -95,17 +95,17 @@ class Network {
   virtual void set_peers(std::vector<Peer> peers) = 0;
   // Updates this node's info, and sends it to the connected peers.
   virtual void set_local_info(NodeInfo info) = 0;
-  // Closes the connections to `node`, whose Receiver::on_rejected() gets `error`. The peer will retry.
+  // Closes the connections to `node`, whose Receiver::on_rejected_by_peer() gets `error`. The peer will retry.
   virtual void reject_peer(NodeId node, Error error) = 0;
   // Queues a message. It is dropped if the peer is not connected, its queue is full (send_queues.h), or the message
   // exceeds 160 MiB.
   virtual void send(NodeId to, std::string message) = 0;
-  // Downloads `name` from the peer's snapshot directory to the new file `destination`, and syncs it. Runs `callback`
+  // Downloads `file_name` from the peer's snapshot directory to the new file `destination`, and syncs it. Runs `callback`
   // once on the network thread, at the latest during shutdown. An error leaves no partial file.
   //
   // Fails with `not_found` if the peer has no such file, `already_exists` if `destination` exists, and `timeout` after
   // four times NetworkOptions::timeout without progress.
-  virtual void fetch_file(const Peer& from, std::string name, Path destination,
+  virtual void fetch_file(const Peer& from, std::string file_name, Path destination,
                           std::move_only_function<void(Result<>)> callback) = 0;
   // Reloads the TLS files for new connections. On error, the old ones stay in use.
   virtual Result<> reload_tls() = 0;
@@ -115,8 +115,8 @@ class Network {
 
 struct NetworkOptions {
   std::string listen_address;                            // host:port
-  std::string secret;                                    // at least 32 random characters
-  std::string previous_secret{};  // If set, also accepted on incoming connections.
+  std::string cluster_secret;                                    // at least 32 random characters
+  std::string previous_cluster_secret{};  // If set, also accepted on incoming connections.
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // all three or none
   Path snapshot_dir;  // Peers can fetch the regular files in it whose names are 1 to 20 digits.
   // A node that neither acknowledges nor sends data for this time is disconnected. Also the limit for connecting.
@@ -125,7 +125,7 @@ struct NetworkOptions {
   Path address_cache_file{};  // Optional; see peer_address_cache.h.
   // If `listen_address` has a host name that does not resolve to this machine, listen on all addresses instead of
   // failing.
-  bool allow_wildcard_fallback = false;
+  bool allow_wildcard_bind_fallback = false;
 };
 
 // Starts listening, and runs the network on a thread of its own. `receiver` must outlive it. Fails with `unavailable`

@@ -69,7 +69,7 @@ TEST_F(AddressesTest, NodeWhoseNameDoesNotResolveListensEverywhereIfItMay) {
   const auto node1 = started(make_node(1)), moved = unknown_to_dns(2);
   moved->options().listen_address = moved->info.address;
   EXPECT_FALSE(make_tcp_network(moved->options(), moved->info, *moved));
-  moved->options().allow_wildcard_fallback = true;
+  moved->options().allow_wildcard_bind_fallback = true;
   moved->start();
   ASSERT_TRUE(moved->network);
   connect(*node1, *moved);

@@ -27,7 +27,7 @@ class TestNode final : public Network::Receiver {
  public:
   TestNode(NodeId id, std::string address, NetworkOptions options) : options_(std::move(options)) {
     options_.listen_address = address;
-    info = {.node_id = id, .address = std::move(address), .command_versions = {.supported = 1, .active = 1}};
+    info = {.node_id = id, .address = std::move(address), .command_versions = {.max_supported = 1, .active = 1}};
   }
   ~TestNode() override { stop(); }
 
@@ -48,10 +48,10 @@ class TestNode final : public Network::Receiver {
   void on_partial_message(NodeId from) override {
     update([&]() REQUIRES(mutex) { ++partial_message_counts[from]; });
   }
-  void on_hello(const NodeInfo& other) override {
+  void on_hello(const NodeInfo& peer_info) override {
     update([&]() REQUIRES(mutex) {
-      hellos.push_back(other);
-      ++hello_counts[other.node_id];
+      hellos.push_back(peer_info);
+      ++hello_counts[peer_info.node_id];
     });
   }
   void on_disconnected(NodeId node) override {
@@ -60,7 +60,7 @@ class TestNode final : public Network::Receiver {
   void on_peer_exited(NodeId node) override {
     update([&]() REQUIRES(mutex) { ++exit_counts[node]; });
   }
-  void on_rejected(const Peer& sender, const Error& error) override {
+  void on_rejected_by_peer(const Peer& sender, const Error& error) override {
     update([&]() REQUIRES(mutex) { rejections.emplace_back(sender, error); });
   }
 
@@ -71,7 +71,7 @@ class TestNode final : public Network::Receiver {
     return changed.wait_for(lock, std::chrono::seconds(60), condition);
   }
   template <class Condition>
-  bool wait_briefly_until(Condition condition) {
+  bool wait_with_short_timeout(Condition condition) {
     MutexLock lock(mutex);
     return changed.wait_for(lock, milliseconds(20), condition);
   }
@@ -120,9 +120,9 @@ class TestNode final : public Network::Receiver {
     const auto found = messages.find(from);
     return found != messages.end() && std::ranges::find(found->second, text) != found->second.end();
   }
-  Result<> fetch_file(const Peer& from, std::string name, const Path& destination) {
+  Result<> fetch_file(const Peer& from, std::string file_name, const Path& destination) {
     std::promise<Result<>> done;
-    network->fetch_file(from, std::move(name), destination,
+    network->fetch_file(from, std::move(file_name), destination,
                         [&](Result<> result) { done.set_value(std::move(result)); });
     return done.get_future().get();
   }
@@ -154,7 +154,7 @@ class NetworkFixture : public testing::Test {
  protected:
   NetworkOptions options() const {
     NetworkOptions options;
-    options.secret = "the secret of all nodes of the group";
+    options.cluster_secret = "the secret of all nodes of the group";
     options.snapshot_dir = temp_dir.path();
     options.timeout = milliseconds(1000);
     return options;

@@ -264,7 +264,7 @@ TEST_F(NetworkTest, SendsChangedNodeInformation) {
   ASSERT_TRUE(are_connected(*node1, *node2));
   node1->info.cluster_id = "a group";
   node1->info.bootstrapped = true;
-  node1->info.command_versions.supported = 7;
+  node1->info.command_versions.max_supported = 7;
   (*node1)->set_local_info(node1->info);
   ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) {
     return std::ranges::any_of(node2->hellos, [](const NodeInfo& info) { return info.cluster_id == "a group"; });
@@ -300,7 +300,7 @@ TEST_F(NetworkTest, RejectsAnUnusableAddressImmediately) {
   taken.listen_address = "nowhere";
   EXPECT_EQ(make_tcp_network(taken, {}, *node1).error().code, Code::invalid_argument);
   taken = options();
-  taken.secret.clear();
+  taken.cluster_secret.clear();
   EXPECT_EQ(make_tcp_network(taken, {}, *node1).error().code, Code::invalid_argument);
 }
 

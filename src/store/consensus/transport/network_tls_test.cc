@@ -98,7 +98,7 @@ TEST_F(TlsTest, ConnectsNodesInEachStepOfAChangeOfTheSecret) {
   for (const bool certificates_used : {false, true}) {
     const auto make = [&](int id, const Secrets& secrets) {
       NetworkOptions tls_options = certificates_used ? with(authority, std::to_string(id)) : options();
-      std::tie(tls_options.secret, tls_options.previous_secret) = secrets;
+      std::tie(tls_options.cluster_secret, tls_options.previous_cluster_secret) = secrets;
       return make_node(id, tls_options);
     };
     for (std::size_t i = 0; i + 1 < steps.size(); ++i) {
@@ -114,7 +114,7 @@ TEST_F(TlsTest, ConnectsNodesInEachStepOfAChangeOfTheSecret) {
 
 TEST_F(TlsTest, AlsoRequiresTheSecret) {
   NetworkOptions other = with(authority, "2");
-  other.secret = "another secret";
+  other.cluster_secret = "another secret";
   const auto node1 = make_node(1, with(authority, "1")), node2 = make_node(2, other);
   start_and_connect(*node1, *node2);
   EXPECT_THAT(node2->wait_for_rejection().second.message, HasSubstr("raft.secret"));

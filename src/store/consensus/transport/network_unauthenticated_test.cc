@@ -18,7 +18,7 @@ TEST_F(UnauthenticatedTest, DisconnectsOtherProtocolsWithoutAResponse) {
   for (const std::string& words :
        {std::string("GET / HTTP/1.1\r\n\r\n"), std::string(10, '\0'), std::string(1u << 20, 'x'),
         std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11)}) {
-    RawClient stranger(node1->peer().address);
+    RawTcpClient stranger(node1->peer().address);
     stranger.send(words);
     EXPECT_EQ(stranger.read_until_closed(), "");
   }
@@ -30,7 +30,7 @@ TEST_F(UnauthenticatedTest, EndsTheHandshakeOfAClientWithAnotherSecret) {
   const auto node1 = make_node(1);
   node1->start();
   const TlsContextPtr guessed = load_tls_context({}, {}, {}, "guessed").value();
-  RawClient stranger(node1->peer().address);
+  RawTcpClient stranger(node1->peer().address);
   EXPECT_TRUE(stranger.handshake(*guessed, "cc-messages/2"));
   EXPECT_TRUE(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->hello_counts.empty(); }));
 }
@@ -38,10 +38,10 @@ TEST_F(UnauthenticatedTest, EndsTheHandshakeOfAClientWithAnotherSecret) {
 TEST_F(UnauthenticatedTest, DisconnectsSilentClientsAfterATimeout) {
   const auto node1 = make_node(1);
   node1->start();
-  const TlsContextPtr tls = load_tls_context({}, {}, {}, node1->options().secret).value();
-  RawClient without_proof(node1->peer().address);
+  const TlsContextPtr tls = load_tls_context({}, {}, {}, node1->options().cluster_secret).value();
+  RawTcpClient without_proof(node1->peer().address);
   ASSERT_FALSE(without_proof.handshake(*tls, "cc-messages/2"));
-  RawClient silent(node1->peer().address), half(node1->peer().address);
+  RawTcpClient silent(node1->peer().address), half(node1->peer().address);
   half.send("\x16\x03\x01");
   EXPECT_EQ(silent.read_until_closed(), "");
   EXPECT_EQ(half.read_until_closed(), "");
@@ -52,7 +52,7 @@ TEST_F(UnauthenticatedTest, KeepsConnectionsOfNodesDuringAFlood) {
   const auto node1 = make_node(1), node2 = make_node(2);
   node1->start();
   node2->start();
-  std::list<RawClient> flood;
+  std::list<RawTcpClient> flood;
   for (int i = 0; i < 200; ++i)
     flood.emplace_back(node1->peer().address);
   (*node2)->set_peers({node1->peer()});
@@ -63,7 +63,7 @@ TEST_F(UnauthenticatedTest, KeepsConnectionsOfNodesDuringAFlood) {
 
 TEST_F(UnauthenticatedTest, TellsANodeThatItsSecretIsWrong) {
   NetworkOptions other = options();
-  other.secret = "the secret of another group";
+  other.cluster_secret = "the secret of another group";
   const auto node1 = make_node(1), node2 = make_node(2, other);
   start_and_connect(*node1, *node2);
   for (TestNode* test_node : {node1.get(), node2.get()}) {
@@ -98,7 +98,7 @@ TEST_F(UnauthenticatedTest, RejectsReplayedMessages) {
     node2->hello_counts.clear();
     node2->messages.clear();
   });
-  RawClient stranger(node2->peer().address);
+  RawTcpClient stranger(node2->peer().address);
   stranger.send(recorded);
   stranger.read_until_closed();
   EXPECT_TRUE(node2->with_lock(
@@ -127,7 +127,7 @@ TEST_F(UnauthenticatedTest, RejectsAlteredMessages) {
     const int before = node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2]; });
     passed = 0;
     at = where;
-    while (!node1->wait_briefly_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > before; }))
+    while (!node1->wait_with_short_timeout([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > before; }))
       (*node1)->send(2, std::string(20'000, 'm'));
     ASSERT_TRUE(node2->send_until_received(*node1, "again " + std::to_string(where)));
   }

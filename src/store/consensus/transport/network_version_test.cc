@@ -21,14 +21,14 @@ struct VersionTest : NetworkFixture {
 TEST_F(VersionTest, RejectsADialerWithAnotherProtocol) {
   const auto node1 = make_node(1);
   node1->start();
-  const std::string secret = node1->options().secret;
+  const std::string secret = node1->options().cluster_secret;
   const TlsContextPtr tls = load_tls_context({}, {}, {}, secret).value();
   const auto gets_response = [&](std::string_view protocol) {
-    RawClient other(node1->peer().address);
+    RawTcpClient other(node1->peer().address);
     if (other.handshake(*tls, protocol)) return false;
     std::string sent = compute_auth_proof(other.tls().native_handle(), secret, ConnectionSide::dialer);
-    const Hello hello{.node_info = {.node_id = 2, .command_versions = {.supported = 10, .active = 1}},
-                      .process_id = "other"};
+    const Hello hello{.node_info = {.node_id = 2, .command_versions = {.max_supported = 10, .active = 1}},
+                      .incarnation_id = "other"};
     append_record(RecordType::hello, encode(hello), sent);
     boost::system::error_code error;
     asio::write(other.tls(), asio::buffer(sent), error);
@@ -44,13 +44,13 @@ TEST_F(VersionTest, RejectsADialerWithAnotherProtocol) {
 TEST_F(VersionTest, IgnoresARecordOfALaterRelease) {
   const auto node1 = make_node(1);
   node1->start();
-  const std::string secret = node1->options().secret;
+  const std::string secret = node1->options().cluster_secret;
   const TlsContextPtr tls = load_tls_context({}, {}, {}, secret).value();
-  RawClient other(node1->peer().address);
+  RawTcpClient other(node1->peer().address);
   ASSERT_FALSE(other.handshake(*tls, "cc-messages/2"));
   std::string sent = compute_auth_proof(other.tls().native_handle(), secret, ConnectionSide::dialer);
   append_record(RecordType::hello,
-                encode(Hello{.node_info = {.node_id = 2, .command_versions = {.supported = 1, .active = 1}}}), sent);
+                encode(Hello{.node_info = {.node_id = 2, .command_versions = {.max_supported = 1, .active = 1}}}), sent);
   append_record(static_cast<RecordType>(200), "unknown", sent);
   append_record(RecordType::message, "known", sent);
   asio::write(other.tls(), asio::buffer(sent));
@@ -58,7 +58,7 @@ TEST_F(VersionTest, IgnoresARecordOfALaterRelease) {
 }
 
 TEST_F(VersionTest, ReportsAnAcceptorWithAnotherProtocol) {
-  const TlsContextPtr tls = load_tls_context({}, {}, {}, options().secret).value();
+  const TlsContextPtr tls = load_tls_context({}, {}, {}, options().cluster_secret).value();
   SSL_CTX_set_alpn_select_cb(
       tls->native_handle(),
       [](SSL*, const unsigned char**, unsigned char*, const unsigned char*, unsigned, void*) {
@@ -81,8 +81,8 @@ TEST_F(VersionTest, ReportsAnAcceptorWithAnotherProtocol) {
 }
 
 TEST_F(VersionTest, TellsAnOldNodeWhichVersionItNeeds) {
-  const auto node1 = make_versioned_node(1, {.supported = 6, .active = 6}),
-             node2 = make_versioned_node(2, {.supported = 5, .active = 5});
+  const auto node1 = make_versioned_node(1, {.max_supported = 6, .active = 6}),
+             node2 = make_versioned_node(2, {.max_supported = 5, .active = 5});
   start_and_connect(*node1, *node2);
   for (TestNode* test_node : {node1.get(), node2.get()}) {
     const Error error = test_node->wait_for_rejection().second;
@@ -93,8 +93,8 @@ TEST_F(VersionTest, TellsAnOldNodeWhichVersionItNeeds) {
 }
 
 TEST_F(VersionTest, DisconnectsOldNodesWhenTheGroupUsesNewerCommands) {
-  const auto node1 = make_versioned_node(1, {.supported = 6, .active = 5}),
-             node2 = make_versioned_node(2, {.supported = 5, .active = 5});
+  const auto node1 = make_versioned_node(1, {.max_supported = 6, .active = 5}),
+             node2 = make_versioned_node(2, {.max_supported = 5, .active = 5});
   start_and_connect(*node1, *node2);
   ASSERT_TRUE(are_connected(*node1, *node2));
   node1->info.command_versions.active = 6;

@@ -138,7 +138,7 @@ void NodeSocket::check_timeouts(SteadyTime now) {
 bool NodeSocket::is_stuck(SteadyTime now) {
   KernelTcpInfo info{};
   socklen_t size = sizeof info;
-  if (!tcp_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
+  if (!tcp_ack_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
   if (size < offsetof(KernelTcpInfo, unused_136)) return false;  // without the byte counters nothing would seem to move
   const std::uint64_t traffic = info.bytes_acked + info.delivered + info.bytes_received;
   const bool has_progress = std::exchange(traffic_counter_, traffic) != traffic;
@@ -148,10 +148,10 @@ bool NodeSocket::is_stuck(SteadyTime now) {
     return false;
   }
   if (has_progress || !waiting_since_) waiting_since_ = now;
-  return now - *waiting_since_ >= *tcp_timeout_ + std::chrono::microseconds(info.rtt);
+  return now - *waiting_since_ >= *tcp_ack_timeout_ + std::chrono::microseconds(info.rtt);
 }
 
-bool NodeSocket::has_input() const {
+bool NodeSocket::has_unread_data() const {
   error_code ignored;
   return socket_.available(ignored) > 0;
 }
@@ -168,10 +168,10 @@ std::optional<asio::ip::address> NodeSocket::peer_ip() const {
   return unmap_ipv4(address);
 }
 
-void NodeSocket::set_tcp_timeout(std::chrono::milliseconds timeout) {
+void NodeSocket::set_tcp_ack_timeout(std::chrono::milliseconds timeout) {
   error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
-  tcp_timeout_ = std::max(timeout, kMinTcpTimeout);
+  tcp_ack_timeout_ = std::max(timeout, kMinTcpTimeout);
   const std::chrono::milliseconds fallback = kKernelTimeoutFactor * timeout;
   const auto timeout_ms = static_cast<unsigned>(std::max(fallback, kMinKernelTimeout).count());
   ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
@@ -252,7 +252,7 @@ Task<Result<std::size_t>> NodeSocket::read_some(char* out, std::size_t size) {
   co_return bytes_read;
 }
 
-Task<Result<>> NodeSocket::read(std::string& out, std::size_t size) {
+Task<Result<>> NodeSocket::read_exactly(std::string& out, std::size_t size) {
   const std::size_t begin = out.size();
   out.resize(begin + size);
   for (std::size_t bytes_read = 0; bytes_read < size;) {
@@ -281,7 +281,7 @@ void NodeSocket::shutdown_send(std::chrono::milliseconds timeout) {
   socket_.shutdown(Socket::shutdown_send, ignored);
 }
 
-Task<> NodeSocket::linger(std::chrono::milliseconds timeout) {
+Task<> NodeSocket::shutdown_and_drain(std::chrono::milliseconds timeout) {
   shutdown_send(timeout);
   std::array<char, 4096> unread{};
   for (error_code error; !error;)

@@ -61,16 +61,16 @@ class NodeSocket {
   std::string compute_auth_proof(std::string_view secret, ConnectionSide side);
   std::optional<CertificateInfo> peer_certificate();  // nullopt if certificates are not in use.
   Task<Result<std::size_t>> read_some(char* out, std::size_t size);
-  Task<Result<>> read(std::string& out, std::size_t size);  // Appends exactly `size` bytes.
+  Task<Result<>> read_exactly(std::string& out, std::size_t size);  // Appends exactly `size` bytes.
   Task<Result<>> write(std::string_view bytes);
   // Half-closes the connection. A full close could discard data that the peer has not read yet, so the caller must keep
   // reading until the peer closes or `timeout` expires.
   void shutdown_send(std::chrono::milliseconds timeout);
-  Task<> linger(std::chrono::milliseconds timeout);  // calls shutdown_send(), and reads until the end
+  Task<> shutdown_and_drain(std::chrono::milliseconds timeout);  // calls shutdown_send(), and reads until the end
   void close();
   std::optional<asio::ip::address> peer_ip() const;
   bool is_open() const { return socket_.is_open(); }
-  bool has_input() const;  // data has arrived that was not read yet
+  bool has_unread_data() const;  // data has arrived that was not read yet
 
   // Times out the connection if outgoing data has been pending this long while the peer neither acknowledges nor sends
   // anything.
@@ -78,7 +78,7 @@ class NodeSocket {
   // TCP_USER_TIMEOUT would also kill working connections: a proxy in front of a slow link accepts nothing for seconds
   // while it drains its buffer. So that option is set much higher, as a fallback for kernels that do not report the
   // counters.
-  void set_tcp_timeout(std::chrono::milliseconds timeout);
+  void set_tcp_ack_timeout(std::chrono::milliseconds timeout);
   // Closes the connection at `deadline`, failing its operations with `timeout`. nullopt clears the deadline.
   void set_deadline(std::optional<SteadyTime> deadline) { deadline_ = deadline; }
   // Times out the connection if an operation makes no progress for this long.
@@ -98,7 +98,7 @@ class NodeSocket {
   NodeSocketRegistry& registry_;
   std::list<NodeSocket*>::iterator registry_position_;
   std::optional<SteadyTime> deadline_;
-  std::optional<std::chrono::milliseconds> tcp_timeout_, stall_timeout_;
+  std::optional<std::chrono::milliseconds> tcp_ack_timeout_, stall_timeout_;
   std::uint64_t traffic_counter_ = 0;        // grows when the other side acknowledges or sends data
   std::optional<SteadyTime> waiting_since_;  // Since when data has been pending without any traffic.
   SteadyTime last_progress_at_{};            // start or last progress of the current operation

@@ -19,13 +19,13 @@ constexpr int kKeepalivesPerTimeout = 3;  // Less frequent than pings, whose pon
 
 PeerConnection::PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello,
                                Delegate& delegate, SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue,
-                               std::chrono::milliseconds timeout, SynchronizedClock* clock)
+                               std::chrono::milliseconds connection_timeout, SynchronizedClock* clock)
     : channel_(std::move(channel)),
       sent_hello_(encode(sent_hello)),
       delegate_(delegate),
       queues_(queues),
       queue_(std::move(queue)),
-      timeout_(timeout),
+      connection_timeout_(connection_timeout),
       clock_(clock),
       send_signal_(io, SteadyTime::max()) {}
 
@@ -56,11 +56,11 @@ Result<> PeerConnection::process_input() {
 // instead.
 void PeerConnection::report_partial_message() {
   const SteadyTime now = last_contact();
-  if (!queue_ && control_buffer_.empty() && now - last_control_sent_at_ >= timeout_ / kKeepalivesPerTimeout)
+  if (!queue_ && control_buffer_.empty() && now - last_control_sent_at_ >= connection_timeout_ / kKeepalivesPerTimeout)
     enqueue_record(RecordType::pong, {});
   if (!channel_->has_partial_message()) return;
   if (!partial_message_since_) partial_message_since_ = now;
-  if (now - *partial_message_since_ < timeout_ / kProgressReportsPerTimeout) return;
+  if (now - *partial_message_since_ < connection_timeout_ / kProgressReportsPerTimeout) return;
   partial_message_since_ = now;
   delegate_.on_partial_message(*this);
 }
@@ -73,7 +73,7 @@ Result<> PeerConnection::handle_record(Record record) {
       return {};
     case RecordType::hello: {
       TRY(Hello hello, decode_hello(record.content));
-      if (hello.node_info.node_id != peer_id() || hello.process_id != this->peer_hello().process_id)
+      if (hello.node_info.node_id != peer_id() || hello.incarnation_id != this->peer_hello().incarnation_id)
         return fail(errors::PeerIdentityChanged{});
       hello.node_info.observer_only = this->peer_hello().node_info.observer_only;
       // The owner repeats requests after a new hello. That is not needed if only addresses of other nodes are new.
@@ -135,7 +135,7 @@ Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
       rest.remove_prefix(part.size());
       if (send_buffer_.size() >= kMaxWriteBytes) CO_TRYV(co_await flush_send_buffer());
     }
-    send_buffer_usage_.add(message.size());
+    send_buffer_totals_.add(message.size());
     std::string().swap(message);
   }
   messages.clear();
@@ -145,7 +145,7 @@ Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
 Task<Result<>> PeerConnection::flush_send_buffer() {
   auto written = co_await channel_->node_socket().write(send_buffer_);
   send_buffer_.clear();
-  if (queue_) queues_.mark_sent(*queue_, std::exchange(send_buffer_usage_, {}));
+  if (queue_) queues_.mark_sent(*queue_, std::exchange(send_buffer_totals_, {}));
   co_return written;
 }
 

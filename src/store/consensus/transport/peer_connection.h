@@ -31,10 +31,10 @@ class PeerConnection {
     ~Delegate() = default;
   };
 
-  // `queue` is null on the accepting side. For `timeout` and `clock`, see NetworkOptions. The references must outlive
+  // `queue` is null on the accepting side. For `connection_timeout` and `clock`, see NetworkOptions. The references must outlive
   // the connection.
   PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
-                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds timeout,
+                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds connection_timeout,
                  SynchronizedClock* clock);
 
   // The caller must run both loops concurrently. They end when the connection does.
@@ -72,12 +72,12 @@ class PeerConnection {
   Delegate& delegate_;
   SendQueues& queues_;
   const std::shared_ptr<SendQueues::SendQueue> queue_;
-  const std::chrono::milliseconds timeout_;
+  const std::chrono::milliseconds connection_timeout_;
   SynchronizedClock* const clock_;
   asio::steady_timer send_signal_;                  // cancelled when there is data to send
   std::string control_buffer_;                      // records that are sent before the next message
   std::string send_buffer_;                         // data being sent
-  SendQueues::Usage send_buffer_usage_;             // the messages of the queue that end in send_buffer_
+  SendQueues::MessageTotals send_buffer_totals_;             // the messages of the queue that end in send_buffer_
   SteadyTime last_control_sent_at_ = steady_now();
   // When the incomplete message started to arrive, or was last reported.
   std::optional<SteadyTime>

@@ -42,7 +42,7 @@ Error cluster_mismatch_error(const NodeInfo& rejecter, const NodeInfo& rejected)
 
 Error version_too_old_error(const NodeInfo& node, const StateMachine::CommandVersions& cluster_versions) {
   return errors::NodeTooOldForCluster{
-      .used = cluster_versions.active, .node = node.node_id.text(), .known = node.command_versions.supported};
+      .used = cluster_versions.active, .node = node.node_id.text(), .known = node.command_versions.max_supported};
 }
 
 }  // namespace
@@ -72,7 +72,7 @@ struct PeerConnectionManager::OutboundPeer {
 
 PeerConnectionManager::PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                                              UnauthenticatedConnections& unauthenticated, NodeInfo local_info,
-                                             Network::Receiver& receiver, milliseconds timeout,
+                                             Network::Receiver& receiver, milliseconds connection_timeout,
                                              SynchronizedClock* clock, Path address_cache_file)
     : io_(io),
       tasks_(tasks),
@@ -81,7 +81,7 @@ PeerConnectionManager::PeerConnectionManager(asio::io_context& io, TaskGroup& ta
       unauthenticated_(unauthenticated),
       local_info_(std::move(local_info)),
       receiver_(receiver),
-      timeout_(timeout),
+      connection_timeout_(connection_timeout),
       clock_(clock),
       process_id_(to_hex(random_bytes(16))),
       address_cache_(std::move(address_cache_file)) {}
@@ -156,7 +156,7 @@ void PeerConnectionManager::update_dial_back(const NodeId& node) {
   if (outbound != outbound_peers_.end() && outbound->second->is_configured) return;
   const auto in = inbound_connections_.find(node);
   const bool needs_dial_back =
-      in != inbound_connections_.end() && in->second->peer_hello().is_configured_peer && !in->second->is_closed();
+      in != inbound_connections_.end() && in->second->peer_hello().receiver_is_configured_peer && !in->second->is_closed();
   const std::string address = needs_dial_back ? in->second->peer_hello().node_info.address : "";
   if (outbound != outbound_peers_.end() && outbound->second->target.peer.address != address) disconnect(node);
   if (!address.empty() && !outbound_peers_.contains(node)) dial({node, address}, false);
@@ -182,30 +182,30 @@ void PeerConnectionManager::redial_now(const NodeId& node) {
 Hello PeerConnectionManager::make_hello(const NodeId& node) const {
   const auto out = outbound_peers_.find(node);
   Hello hello{.node_info = local_info_,
-              .process_id = process_id_,
-              .is_configured_peer = out != outbound_peers_.end() && out->second->is_configured,
+              .incarnation_id = process_id_,
+              .receiver_is_configured_peer = out != outbound_peers_.end() && out->second->is_configured,
               .rejection = std::nullopt,
               .target_node = node};
   for (const auto& [remote, outbound] : outbound_peers_) {
-    if (remote == node || !outbound->connection || hello.peer_ips.size() == kMaxReportedAddresses) continue;
+    if (remote == node || !outbound->connection || hello.peer_ips.size() == kMaxPeerIpsPerHello) continue;
     if (const auto address = address_cache_.find(outbound->target.peer)) hello.peer_ips[remote] = address->to_string();
   }
   return hello;
 }
 
-Result<> PeerConnectionManager::validate_hello(const Hello& remote) const {
+Result<> PeerConnectionManager::validate_hello(const Hello& peer_hello) const {
   const LocalizedMessage local = describe_peer({local_info_.node_id, local_info_.address});
-  if (remote.process_id == process_id_) {
+  if (peer_hello.incarnation_id == process_id_) {
     return fail(errors::NodeConnectedToItself{.node = local});
   }
-  if (remote.node_info.node_id == local_info_.node_id) {
+  if (peer_hello.node_info.node_id == local_info_.node_id) {
     return fail(errors::NodeIdAlreadyRunning{.node = local});
   }
-  if (is_cluster_mismatch(remote.node_info)) return fail(cluster_mismatch_error(local_info_, remote.node_info));
-  if (remote.node_info.command_versions.supported < local_info_.command_versions.active)
-    return fail(version_too_old_error(remote.node_info, local_info_.command_versions));
-  if (local_info_.command_versions.supported < remote.node_info.command_versions.active)
-    return fail(version_too_old_error(local_info_, remote.node_info.command_versions));
+  if (is_cluster_mismatch(peer_hello.node_info)) return fail(cluster_mismatch_error(local_info_, peer_hello.node_info));
+  if (peer_hello.node_info.command_versions.max_supported < local_info_.command_versions.active)
+    return fail(version_too_old_error(peer_hello.node_info, local_info_.command_versions));
+  if (local_info_.command_versions.max_supported < peer_hello.node_info.command_versions.active)
+    return fail(version_too_old_error(local_info_, peer_hello.node_info.command_versions));
   return {};
 }
 
@@ -216,7 +216,7 @@ bool PeerConnectionManager::is_cluster_mismatch(const NodeInfo& remote) const {
 bool PeerConnectionManager::has_other_process(const NodeId& node, std::string_view process_id,
                                               SteadyTime active_since) {
   const auto is_another = [&](const std::shared_ptr<PeerConnection>& connection) {
-    return connection && !connection->is_closed() && connection->peer_hello().process_id != process_id &&
+    return connection && !connection->is_closed() && connection->peer_hello().incarnation_id != process_id &&
            connection->last_contact() >= active_since;
   };
   const auto in = inbound_connections_.find(node);
@@ -228,11 +228,11 @@ bool PeerConnectionManager::has_other_process(const NodeId& node, std::string_vi
 // Whether another process uses this node id. The end of a killed process may not have been noticed yet, so only a
 // process that sends something during this check counts.
 Task<bool> PeerConnectionManager::is_node_id_taken(NodeId node, std::string process_id) {
-  const SteadyTime deadline = steady_now() + timeout_;
+  const SteadyTime deadline = steady_now() + connection_timeout_;
   asio::steady_timer timer(io_);
   while (!stopping_ && has_other_process(node, process_id, SteadyTime::min())) {
-    if (steady_now() >= deadline) co_return has_other_process(node, process_id, deadline - timeout_ / 2);
-    timer.expires_after(timeout_ / (4 * kPingsPerTimeout));
+    if (steady_now() >= deadline) co_return has_other_process(node, process_id, deadline - connection_timeout_ / 2);
+    timer.expires_after(connection_timeout_ / (4 * kPingsPerTimeout));
     co_await wait_for(timer);
   }
   co_return false;
@@ -243,9 +243,9 @@ Error PeerConnectionManager::node_id_taken_error(const Hello& remote) {
   const auto in = inbound_connections_.find(node);
   const auto outbound = outbound_peers_.find(node);
   const PeerConnection* const connection = in != inbound_connections_.end() ? in->second.get() : nullptr;
-  const ErrorValue address = connection != nullptr ? ErrorValue(in->second->peer_hello().node_info.address)
-                             : outbound != outbound_peers_.end() ? ErrorValue(outbound->second->target.peer.address)
-                                                                 : ErrorValue(errors::PeerAnotherAddress{});
+  const MessageArg address = connection != nullptr ? MessageArg(in->second->peer_hello().node_info.address)
+                             : outbound != outbound_peers_.end() ? MessageArg(outbound->second->target.peer.address)
+                                                                 : MessageArg(errors::PeerAnotherAddress{});
   return errors::NodeIdTaken{.node = node.text(),
                              .address = address,
                              .connected_to = describe_peer({local_info_.node_id, local_info_.address})};
@@ -254,14 +254,14 @@ Error PeerConnectionManager::node_id_taken_error(const Hello& remote) {
 // Either node may have the wrong settings, so both report it.
 void PeerConnectionManager::report_cluster_mismatch(const NodeInfo& remote) {
   if (is_cluster_mismatch(remote))
-    receiver_.on_rejected({remote.node_id, remote.address}, cluster_mismatch_error(remote, local_info_));
+    receiver_.on_rejected_by_peer({remote.node_id, remote.address}, cluster_mismatch_error(remote, local_info_));
 }
 
 // --- incoming connections ---
 
 Task<> PeerConnectionManager::serve_inbound(std::unique_ptr<SecureChannel> channel, std::string remote_address) {
   const NodeId node = channel->peer_hello().node_info.node_id;
-  channel->node_socket().set_deadline(steady_now() + timeout_ + kMaxCloseTimeout);
+  channel->node_socket().set_deadline(steady_now() + connection_timeout_ + kMaxCloseTimeout);
   Hello self = make_hello(node);
   // This node has the former address of another one. The connection must not replace the right one.
   const bool is_for_other =
@@ -269,26 +269,26 @@ Task<> PeerConnectionManager::serve_inbound(std::unique_ptr<SecureChannel> chann
   if (auto accepted = validate_hello(channel->peer_hello()); !accepted) {
     self.rejection = std::move(accepted).error();
     report_cluster_mismatch(channel->peer_hello().node_info);
-  } else if (!is_for_other && co_await is_node_id_taken(node, channel->peer_hello().process_id)) {
+  } else if (!is_for_other && co_await is_node_id_taken(node, channel->peer_hello().incarnation_id)) {
     self.rejection = node_id_taken_error(channel->peer_hello());
   }
   if (stopping_ || !co_await channel->send_hello(self)) co_return;
   if (self.rejection || is_for_other) {
-    if (!is_for_other) unauthenticated_.warn_throttled(remote_address, self.rejection->message, steady_now());
-    co_await channel->node_socket().linger(kMaxCloseTimeout);
+    if (!is_for_other) unauthenticated_.log_rate_limited_warning(remote_address, self.rejection->message, steady_now());
+    co_await channel->node_socket().shutdown_and_drain(kMaxCloseTimeout);
     co_return;
   }
   channel->node_socket().set_deadline(std::nullopt);
 
   const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(self), *this, queues_,
-                                                           nullptr, timeout_, clock_);
+                                                           nullptr, connection_timeout_, clock_);
   // Messages of the node's previous connection must not arrive after new ones.
   if (const auto former = inbound_connections_.find(node); former != inbound_connections_.end())
     former->second->close();
   inbound_connections_[node] = connection;
   const auto outbound = outbound_peers_.find(node);
   if (outbound != outbound_peers_.end() && outbound->second->connection &&
-      outbound->second->connection->peer_hello().process_id != connection->peer_hello().process_id) {
+      outbound->second->connection->peer_hello().incarnation_id != connection->peer_hello().incarnation_id) {
     outbound->second->connection->close();
     outbound->second->redial_immediately = true;
   }
@@ -385,13 +385,13 @@ bool PeerConnectionManager::report_dial_failure(OutboundPeer& outbound, const Er
   }
   // A node that stops during the handshake can look as if it rejected the secret, but not twice in a row.
   if (unreachable || (error.code == Code::permission_denied && outbound.denied_count < 2)) return false;
-  receiver_.on_rejected(outbound.target.peer, error);
+  receiver_.on_rejected_by_peer(outbound.target.peer, error);
   return true;
 }
 
 void PeerConnectionManager::report_if_exited(OutboundPeer& outbound, SteadyTime now) {
   if (!outbound.disconnected_at || stopping_ || inbound_connections_.contains(outbound.node())) return;
-  if (!outbound.redial_failed && now - *outbound.disconnected_at < timeout_ / kRedialTimeoutDivisor) return;
+  if (!outbound.redial_failed && now - *outbound.disconnected_at < connection_timeout_ / kRedialTimeoutDivisor) return;
   outbound.disconnected_at.reset();
   receiver_.on_peer_exited(outbound.node());
 }
@@ -402,22 +402,22 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
   const Peer& peer = outbound->target.peer;
   const Hello& remote = channel->peer_hello();
   if (remote.rejection) {
-    receiver_.on_rejected({remote.node_info.node_id, peer.address}, *remote.rejection);
+    receiver_.on_rejected_by_peer({remote.node_info.node_id, peer.address}, *remote.rejection);
     co_return true;
   }
   if (remote.node_info.node_id != peer.id) {
-    receiver_.on_rejected(
+    receiver_.on_rejected_by_peer(
         peer, errors::OtherNodeAtAddress{
                   .address = peer.address, .found = remote.node_info.node_id.text(), .expected = peer.id.text()});
     co_return true;
   }
   auto accepted = validate_hello(remote);
-  if (accepted && co_await is_node_id_taken(peer.id, remote.process_id)) accepted = fail(node_id_taken_error(remote));
+  if (accepted && co_await is_node_id_taken(peer.id, remote.incarnation_id)) accepted = fail(node_id_taken_error(remote));
   if (outbound->stopped || stopping_) co_return false;
 
   const auto queue = accepted ? queues_.open(peer.id) : nullptr;
   const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(sent_hello), *this,
-                                                           queues_, queue, timeout_, clock_);
+                                                           queues_, queue, connection_timeout_, clock_);
   tasks_.spawn("speak to a node", PeerConnection::run_send_loop(connection));
   if (!accepted) {
     report_cluster_mismatch(remote.node_info);
@@ -430,7 +430,7 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
   cache_address(*outbound);
   // The connection of the node's previous process, if it was restarted.
   if (const auto in = inbound_connections_.find(peer.id);
-      in != inbound_connections_.end() && in->second->peer_hello().process_id != connection->peer_hello().process_id) {
+      in != inbound_connections_.end() && in->second->peer_hello().incarnation_id != connection->peer_hello().incarnation_id) {
     in->second->close();
   }
   outbound->warned_at = {};
@@ -476,26 +476,26 @@ Result<> PeerConnectionManager::on_hello_changed(PeerConnection& connection) {
 }
 
 void PeerConnectionManager::on_rejected(PeerConnection& connection, const Error& error) {
-  if (!stopping_) receiver_.on_rejected({connection.peer_id(), connection.peer_hello().node_info.address}, error);
+  if (!stopping_) receiver_.on_rejected_by_peer({connection.peer_id(), connection.peer_hello().node_info.address}, error);
 }
 
 // --- all connections ---
 
-void PeerConnectionManager::send_queued() {
+void PeerConnectionManager::send_queued_messages() {
   for (const auto& [node, outbound] : outbound_peers_) {
     if (outbound->connection) outbound->connection->wake_sender();
   }
 }
 
 void PeerConnectionManager::tick(SteadyTime now) {
-  if (now - last_ping_at_ >= timeout_ / kPingsPerTimeout) {
+  if (now - last_ping_at_ >= connection_timeout_ / kPingsPerTimeout) {
     last_ping_at_ = now;
     for (const auto& [node, outbound] : outbound_peers_) {
       if (outbound->connection) outbound->connection->ping();
     }
   }
   for (const auto& [node, connection] : inbound_connections_)
-    connection->close_if_idle(kIdleTimeoutFactor * timeout_, now);
+    connection->close_if_idle(kIdleTimeoutFactor * connection_timeout_, now);
   for (const auto& [node, outbound] : outbound_peers_)
     report_if_exited(*outbound, now);
 }

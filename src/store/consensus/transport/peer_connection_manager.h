@@ -29,7 +29,7 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   // All references must outlive this object, and `tasks` must finish before it is destroyed.
   PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                         UnauthenticatedConnections& unauthenticated, NodeInfo local_info, Network::Receiver& receiver,
-                        std::chrono::milliseconds timeout, SynchronizedClock* clock, Path address_cache_file);
+                        std::chrono::milliseconds connection_timeout, SynchronizedClock* clock, Path address_cache_file);
   ~PeerConnectionManager();
 
   // These three implement the Network methods of the same names.
@@ -42,10 +42,10 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   // Builds the hello to send to `node`. The caller may add a rejection.
   Hello make_hello(const NodeId& node) const;
   // Fails if the peer has this node's ID, belongs to another cluster, or has an incompatible command version.
-  Result<> validate_hello(const Hello& remote) const;
+  Result<> validate_hello(const Hello& peer_hello) const;
   IpAddresses candidate_ips(const Peer& peer) const;  // DialTarget::candidate_ips
 
-  void send_queued();  // Wakes the send loops of the outbound connections.
+  void send_queued_messages();  // Wakes the send loops of the outbound connections.
   void tick(SteadyTime now);  // called regularly: sends pings, closes silent connections
   void stop();  // Cancels dialing, so that the tasks can finish.
 
@@ -83,7 +83,7 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   UnauthenticatedConnections& unauthenticated_;
   NodeInfo local_info_;
   Network::Receiver& receiver_;
-  const std::chrono::milliseconds timeout_;
+  const std::chrono::milliseconds connection_timeout_;
   SynchronizedClock* const clock_;
   const std::string process_id_;
   PeerAddressCache address_cache_;

@@ -25,10 +25,10 @@
 namespace cc::consensus {
 
 // A connection to a node, from a client that is not a node.
-class RawClient {
+class RawTcpClient {
  public:
   using tcp = boost::asio::ip::tcp;
-  explicit RawClient(const std::string& address) {
+  explicit RawTcpClient(const std::string& address) {
     const auto host_port = parse_host_and_port(address).value();
     boost::system::error_code error;
     socket_.connect({boost::asio::ip::make_address(host_port.host), host_port.port}, error);
@@ -44,11 +44,11 @@ class RawClient {
       data.append(chunk, static_cast<std::size_t>(bytes_read));
     }
   }
-  // Starts TLS, requesting `protocol` through ALPN unless it is empty.
-  boost::system::error_code handshake(TlsContext& context, std::string_view protocol) {
+  // Starts TLS, requesting `alpn_protocol` through ALPN unless it is empty.
+  boost::system::error_code handshake(TlsContext& context, std::string_view alpn_protocol) {
     tls_.emplace(socket_, context);
-    const std::string list = static_cast<char>(protocol.size()) + std::string(protocol);
-    if (!protocol.empty()) {
+    const std::string list = static_cast<char>(alpn_protocol.size()) + std::string(alpn_protocol);
+    if (!alpn_protocol.empty()) {
       SSL_set_alpn_protos(tls_->native_handle(), reinterpret_cast<const unsigned char*>(list.data()),
                           static_cast<unsigned>(list.size()));
     }

@@ -46,7 +46,7 @@ Task<ChannelResult> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket,
   std::unique_ptr<SecureChannel> channel(new SecureChannel(std::move(node_socket), std::move(proof)));
   CO_TRYV(co_await channel->send_hello(hello));
   std::string peer_proof;
-  auto read = co_await channel->node_socket_->read(peer_proof, kProofBytes);
+  auto read = co_await channel->node_socket_->read_exactly(peer_proof, kProofBytes);
   if (!read && read.error().code != Code::unavailable) co_return std::unexpected(std::move(read).error());
   if (!read || !constant_time_equals(peer_proof, expected)) co_return fail(secret_mismatch_error());
   CO_TRYV(co_await channel->read_hello());
@@ -62,11 +62,11 @@ Task<ChannelResult> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socke
   if (auto handshake = co_await node_socket->handshake(ConnectionSide::acceptor); !handshake) {
     const Code code = handshake.error().code;
     if (code == Code::permission_denied || code == Code::invalid_argument)
-      co_await node_socket->linger(kShortCloseTimeout);
+      co_await node_socket->shutdown_and_drain(kShortCloseTimeout);
     co_return std::unexpected(std::move(handshake).error());
   }
   std::string proof;
-  CO_TRYV(co_await node_socket->read(proof, kProofBytes));
+  CO_TRYV(co_await node_socket->read_exactly(proof, kProofBytes));
   const auto proves = [&](const std::string& candidate) {
     return !candidate.empty() &&
            constant_time_equals(proof, node_socket->compute_auth_proof(candidate, ConnectionSide::dialer));
@@ -93,7 +93,7 @@ Task<Result<>> SecureChannel::read_hello() {
   CO_TRY(peer_hello_, decode_hello(first.content));
   if (const auto certificate = node_socket_->peer_certificate()) {
     const std::string& node = peer_hello_.node_info.node_id.text();
-    if (!certificate->has_name(node)) co_return fail(errors::PeerCertificateOfOtherNode{.node = node});
+    if (!certificate->has_subject_name(node)) co_return fail(errors::PeerCertificateOfOtherNode{.node = node});
     if (std::ranges::count(certificate->organizational_units, kObserverOrgUnit) > 0)
       peer_hello_.node_info.observer_only = true;
   }

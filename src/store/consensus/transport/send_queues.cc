@@ -7,15 +7,15 @@
 
 namespace cc::consensus {
 
-void SendQueues::Usage::add(std::size_t message_bytes) {
+void SendQueues::MessageTotals::add(std::size_t message_bytes) {
   (message_bytes < kLargeMessageThresholdBytes ? small_message_bytes : large_message_bytes) += message_bytes;
   ++message_count;
 }
 
-bool SendQueues::Usage::has_capacity_for(std::size_t message_bytes) const {
+bool SendQueues::MessageTotals::has_capacity_for(std::size_t message_bytes) const {
   return message_count < kMaxQueuedMessages &&
-         (message_bytes < kLargeMessageThresholdBytes ? small_message_bytes < kMaxQueuedSmallBytes
-                                                      : large_message_bytes < kMaxQueuedLargeBytes);
+         (message_bytes < kLargeMessageThresholdBytes ? small_message_bytes < kMaxQueuedSmallMessageBytes
+                                                      : large_message_bytes < kMaxQueuedLargeMessageBytes);
 }
 
 bool SendQueues::enqueue(const NodeId& to, std::string message) {
@@ -23,13 +23,13 @@ bool SendQueues::enqueue(const NodeId& to, std::string message) {
   const auto found = queues_.find(to);
   if (found == queues_.end()) return false;
   SendQueue& queue = *found->second;
-  if (!queue.unsent_usage.has_capacity_for(message.size())) return false;
-  queue.unsent_usage.add(message.size());
+  if (!queue.unsent_totals.has_capacity_for(message.size())) return false;
+  queue.unsent_totals.add(message.size());
   queue.messages.push_back(std::move(message));
   return !std::exchange(wakeup_pending_, true);
 }
 
-void SendQueues::clear_wakeup() {
+void SendQueues::clear_pending_wakeup() {
   const MutexLock lock(mutex_);
   wakeup_pending_ = false;
 }
@@ -53,11 +53,11 @@ void SendQueues::drain(SendQueue& queue, std::vector<std::string>& out) {
   out.swap(queue.messages);
 }
 
-void SendQueues::mark_sent(SendQueue& queue, const Usage& usage) {
+void SendQueues::mark_sent(SendQueue& queue, const MessageTotals& sent_totals) {
   const MutexLock lock(mutex_);
-  queue.unsent_usage.small_message_bytes -= usage.small_message_bytes;
-  queue.unsent_usage.large_message_bytes -= usage.large_message_bytes;
-  queue.unsent_usage.message_count -= usage.message_count;
+  queue.unsent_totals.small_message_bytes -= sent_totals.small_message_bytes;
+  queue.unsent_totals.large_message_bytes -= sent_totals.large_message_bytes;
+  queue.unsent_totals.message_count -= sent_totals.message_count;
 }
 
 }  // namespace cc::consensus

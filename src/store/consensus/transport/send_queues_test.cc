@@ -20,7 +20,7 @@ TEST_F(SendQueuesTest, WakesTheThreadOnceForSeveralMessages) {
   EXPECT_TRUE(queues.enqueue(1, "a"));
   EXPECT_FALSE(queues.enqueue(1, "b"));
   EXPECT_FALSE(queues.enqueue(2, "c"));
-  queues.clear_wakeup();
+  queues.clear_pending_wakeup();
   EXPECT_TRUE(queues.enqueue(2, "d"));
 }
 
@@ -52,16 +52,16 @@ TEST_F(SendQueuesTest, AcceptsMessagesAgainAfterSending) {
 TEST_F(SendQueuesTest, LimitsTheBytesOfSmallMessages) {
   const auto queue = queues.open(1);
   constexpr std::size_t kSize = 1u << 20;
-  for (std::size_t i = 0; i < SendQueues::kMaxQueuedSmallBytes / kSize; ++i)
+  for (std::size_t i = 0; i < SendQueues::kMaxQueuedSmallMessageBytes / kSize; ++i)
     queues.enqueue(1, std::string(kSize, 'x'));
   queues.enqueue(1, "does not fit");
-  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxQueuedSmallBytes / kSize);
+  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxQueuedSmallMessageBytes / kSize);
 }
 
 TEST_F(SendQueuesTest, LargeMessagesTakeNoRoomFromSmallOnes) {
   const auto queue = queues.open(1);
   for (int i = 0; i < 2; ++i)
-    queues.enqueue(1, std::string(SendQueues::kMaxQueuedLargeBytes / 2, 'x'));
+    queues.enqueue(1, std::string(SendQueues::kMaxQueuedLargeMessageBytes / 2, 'x'));
   queues.enqueue(1, std::string(SendQueues::kLargeMessageThresholdBytes, 'x'));  // does not fit
   queues.enqueue(1, "a heartbeat");
   const auto messages = taken(*queue);

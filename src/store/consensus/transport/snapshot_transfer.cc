@@ -26,10 +26,10 @@ class FileSender {
 
   // The next bytes for the connection; at the end of the file, its total size.
   Result<std::string> next() {
-    std::string record(kRecordHeaderBytes + kMaxChunkBytes, '\0');
+    std::string record(kRecordHeaderBytes + kMaxFileChunkBytes, '\0');
     std::size_t size = 0;
-    for (std::size_t bytes_read = 1; bytes_read > 0 && size < kMaxChunkBytes; size += bytes_read) {
-      TRY(bytes_read, file_.read(record.data() + kRecordHeaderBytes + size, kMaxChunkBytes - size));
+    for (std::size_t bytes_read = 1; bytes_read > 0 && size < kMaxFileChunkBytes; size += bytes_read) {
+      TRY(bytes_read, file_.read(record.data() + kRecordHeaderBytes + size, kMaxFileChunkBytes - size));
     }
     total_ += size;
     at_end_ = size == 0;
@@ -93,7 +93,7 @@ bool is_snapshot_file_name(std::string_view name) {
 
 Task<Result<>> send_snapshot_file(SecureChannel& channel, const Path& directory, asio::thread_pool& workers) {
   CO_TRY(const Record request, co_await channel.read_record());
-  if (request.type != RecordType::file_name) co_return fail(errors::PeerSentNoFileName{});
+  if (request.type != RecordType::file_request) co_return fail(errors::PeerSentNoFileName{});
   auto file = co_await offload(workers, [&] { return open_snapshot_file(directory, request.content); });
   std::optional<Error> error;
   if (file) {
@@ -102,7 +102,7 @@ Task<Result<>> send_snapshot_file(SecureChannel& channel, const Path& directory,
       const auto record = co_await offload(workers, [&] { return sender.next(); });
       if (record) CO_TRYV(co_await channel.node_socket().write(*record));
       if (!record) error = record.error();
-      while (channel.node_socket().has_input()) {
+      while (channel.node_socket().has_unread_data()) {
         CO_TRY(const Record keepalive, co_await channel.read_record());
       }
     }
@@ -119,7 +119,7 @@ Task<Result<>> send_snapshot_file(SecureChannel& channel, const Path& directory,
 Task<Result<>> receive_snapshot_file(SecureChannel& channel, std::string_view name, const Path& destination,
                                      std::chrono::milliseconds keepalive_interval, asio::thread_pool& workers) {
   CHECK(is_snapshot_file_name(name), name);
-  CO_TRYV(co_await channel.write_record(RecordType::file_name, name));
+  CO_TRYV(co_await channel.write_record(RecordType::file_request, name));
   CO_TRY(auto file, co_await offload(workers, [&] { return FileWriter::create(destination, 0600); }));
   FileReceiver receiver(std::move(file), channel);
   SteadyTime last_keepalive_at = steady_now();

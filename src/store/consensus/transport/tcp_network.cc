@@ -43,9 +43,9 @@ constexpr int kStallTimeoutFactor = 4;  // multiple of the timeout after which a
 
 Result<TlsContextPtr> load_node_tls(const NetworkOptions& options, const NodeId& self) {
   TRY(auto tls, load_tls_context(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file,
-                                 options.secret, options.previous_secret));
+                                 options.cluster_secret, options.previous_cluster_secret));
   if (const auto certificate = certificate_info(tls->native_handle());
-      certificate && !certificate->has_name(self.text()))
+      certificate && !certificate->has_subject_name(self.text()))
     return fail(
         errors::RaftCertificateMissingNodeId{.file = options.tls_certificate_file.string(), .node = self.text()});
   return tls;
@@ -64,7 +64,7 @@ class TcpNetwork final : public Network {
         node_(self.node_id),
         tls_(std::move(tls)),
         expires_(tls_expiry(tls_)),
-        dialer_(io_, node_sockets_, tls_, options_.secret, options_.timeout),
+        dialer_(io_, node_sockets_, tls_, options_.cluster_secret, options_.timeout),
         connections_(io_, tasks_, dialer_, queues_, unauthenticated_, std::move(self), receiver, options_.timeout,
                      options_.clock, options_.address_cache_file) {}
   ~TcpNetwork() override;
@@ -92,7 +92,7 @@ class TcpNetwork final : public Network {
   Result<> reload_tls() override {
     TRY(auto tls, load_node_tls(options_, node_));
     if (has_certificate(*tls)) {
-      auto accepted = validate_renewal_period(certificate_expiry(), tls->native_handle(), SystemClock().wall_time());
+      auto accepted = check_renewed_certificate_dates(certificate_expiry(), tls->native_handle(), SystemClock().wall_time());
       if (!accepted) return fail(std::move(accepted).error().with_context(options_.tls_certificate_file.string()));
     }
     expires_ = tls_expiry(tls);
@@ -168,7 +168,7 @@ Result<> TcpNetwork::listen() {
   const bool unresolved = error.failed();
   if (!unresolved) error = listen_on(endpoint);
   // A new pod's name is unknown, or resolves to its old address, until DNS caches expire.
-  if (is_name && options_.allow_wildcard_fallback &&
+  if (is_name && options_.allow_wildcard_bind_fallback &&
       (unresolved || error == boost::system::errc::address_not_available)) {
     kLog.warn(
         "the name of this node does not resolve to this machine yet; listening on all addresses for the other nodes",
@@ -235,8 +235,8 @@ void TcpNetwork::send(NodeId to, std::string message) {
   }
   if (!queues_.enqueue(to, std::move(message))) return;
   asio::post(io_, [this] {
-    queues_.clear_wakeup();
-    connections_.send_queued();
+    queues_.clear_pending_wakeup();
+    connections_.send_queued_messages();
   });
 }
 
@@ -254,7 +254,7 @@ Task<> TcpNetwork::accept() {
       continue;
     }
     if (error == asio::error::connection_aborted) continue;
-    unauthenticated_.warn_throttled("any", fmt::format("connections cannot be accepted: {}", error.message()),
+    unauthenticated_.log_rate_limited_warning("any", fmt::format("connections cannot be accepted: {}", error.message()),
                                     steady_now());
     asio::steady_timer pause(io_, kAcceptPause);
     co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, error));
@@ -264,14 +264,14 @@ Task<> TcpNetwork::accept() {
 Task<> TcpNetwork::serve(Socket socket, std::string address) {
   auto node_socket = std::make_unique<NodeSocket>(std::move(socket), node_sockets_, tls_);
   std::optional<UnauthenticatedConnections::Slot> slot(std::in_place, unauthenticated_, *node_socket, address);
-  node_socket->set_tcp_timeout(options_.timeout);
+  node_socket->set_tcp_ack_timeout(options_.timeout);
   node_socket->set_deadline(steady_now() + kAuthenticationTimeout);
-  auto channel = co_await SecureChannel::accept(std::move(node_socket), options_.secret, options_.previous_secret);
+  auto channel = co_await SecureChannel::accept(std::move(node_socket), options_.cluster_secret, options_.previous_cluster_secret);
   slot.reset();
   if (stopping_) co_return;
   if (!channel) {
-    unauthenticated_.warn_throttled(address, channel.error().message, steady_now());
-  } else if ((*channel)->purpose() == ConnectionPurpose::file) {
+    unauthenticated_.log_rate_limited_warning(address, channel.error().message, steady_now());
+  } else if ((*channel)->purpose() == ConnectionPurpose::file_transfer) {
     co_await serve_file(*std::move(channel));
   } else {
     co_await connections_.serve_inbound(*std::move(channel), std::move(address));
@@ -288,10 +288,10 @@ Task<> TcpNetwork::serve_file(std::unique_ptr<SecureChannel> channel) {
   const bool rejected = self.rejection.has_value();
   if (!co_await channel->send_hello(self)) co_return;
   if (rejected) {
-    co_await channel->node_socket().linger(kAuthenticationTimeout);
+    co_await channel->node_socket().shutdown_and_drain(kAuthenticationTimeout);
     co_return;
   }
-  channel->node_socket().set_tcp_timeout(kStallTimeoutFactor * options_.timeout);
+  channel->node_socket().set_tcp_ack_timeout(kStallTimeoutFactor * options_.timeout);
   channel->node_socket().set_stall_timeout(kStallTimeoutFactor * options_.timeout);
   channel->node_socket().set_deadline(std::nullopt);
   if (auto sent = co_await send_snapshot_file(*channel, options_.snapshot_dir, workers()); !sent && !stopping_) {
@@ -310,7 +310,7 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path destinat
   if (!is_snapshot_file_name(name)) co_return fail(errors::PeerFileNameInvalid{});
   DialTarget target(from);
   target.candidate_ips = connections_.candidate_ips(from);
-  CO_TRY(const auto channel, co_await dialer_.dial(target, ConnectionPurpose::file, connections_.make_hello(from.id)));
+  CO_TRY(const auto channel, co_await dialer_.dial(target, ConnectionPurpose::file_transfer, connections_.make_hello(from.id)));
   const Hello& remote = channel->peer_hello();
   if (remote.rejection) co_return std::unexpected(*remote.rejection);
   CO_TRYV(connections_.validate_hello(remote));
@@ -327,7 +327,7 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path destinat
 
 Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo local_info,
                                                   Network::Receiver& receiver) {
-  if (options.secret.empty()) {
+  if (options.cluster_secret.empty()) {
     return fail(errors::RaftSecretNeeded{});
   }
   TRY(auto tls, load_node_tls(options, local_info.node_id));

@@ -105,7 +105,7 @@ void configure_psk(TlsContext& context, std::string_view secret, std::string_vie
 
 std::optional<ConnectionPurpose> parse_purpose(std::string_view name) {
   if (name == kMessagesAlpn) return ConnectionPurpose::messages;
-  if (name == kFileAlpn) return ConnectionPurpose::file;
+  if (name == kFileAlpn) return ConnectionPurpose::file_transfer;
   return std::nullopt;
 }
 
@@ -127,7 +127,7 @@ int choose_purpose(SSL*, const unsigned char** out, unsigned char* size, const u
 }  // namespace
 
 Result<TlsContextPtr> load_tls_context(const Path& certificate_file, const Path& key_file, const Path& ca_file,
-                                       std::string_view secret, std::string_view previous_secret) {
+                                       std::string_view cluster_secret, std::string_view previous_cluster_secret) {
   auto context = std::make_shared<TlsContext>(TlsContext::tls);
   SSL_CTX* const native = context->native_handle();
   SSL_CTX_set_min_proto_version(native, TLS1_3_VERSION);
@@ -136,7 +136,7 @@ Result<TlsContextPtr> load_tls_context(const Path& certificate_file, const Path&
   SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_alpn_select_cb(native, choose_purpose, nullptr);
   if (certificate_file.empty() && key_file.empty() && ca_file.empty()) {
-    configure_psk(*context, secret, previous_secret);
+    configure_psk(*context, cluster_secret, previous_cluster_secret);
     return context;
   }
   if (certificate_file.empty() || key_file.empty() || ca_file.empty()) {
@@ -158,7 +158,7 @@ bool has_certificate(const TlsContext& context) {
 }
 
 void set_alpn_purpose(ConnectionPurpose purpose, SSL* tls) {
-  const std::string_view name = purpose == ConnectionPurpose::file ? kFileAlpn : kMessagesAlpn;
+  const std::string_view name = purpose == ConnectionPurpose::file_transfer ? kFileAlpn : kMessagesAlpn;
   const std::string list = static_cast<char>(name.size()) + std::string(name);
   SSL_set_alpn_protos(tls, as_unsigned_bytes(list), static_cast<unsigned>(list.size()));
 }

@@ -33,11 +33,11 @@ void UnauthenticatedConnections::evict_oldest() {
   if (max == counts.end()) return;
   const auto oldest = std::ranges::find_if(
       slots_, [&](const Slot* slot) { return slot->node_socket_.is_open() && slot->address_ == max->first; });
-  warn_throttled((*oldest)->address_, "too many unauthenticated connections", SteadyTime::clock::now());
+  log_rate_limited_warning((*oldest)->address_, "too many unauthenticated connections", SteadyTime::clock::now());
   (*oldest)->node_socket_.close();
 }
 
-void UnauthenticatedConnections::warn_throttled(const std::string& address, std::string_view reason, SteadyTime now) {
+void UnauthenticatedConnections::log_rate_limited_warning(const std::string& address, std::string_view reason, SteadyTime now) {
   if (warned_at_.size() >= kMaxAddresses)
     std::erase_if(warned_at_, [&](const auto& before) { return now - before.second >= kWarningInterval; });
   const auto before = warned_at_.find(address);

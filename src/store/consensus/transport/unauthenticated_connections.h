@@ -35,7 +35,7 @@ class UnauthenticatedConnections {
   };
 
   // Logs a warning, at most once a minute for each address.
-  void warn_throttled(const std::string& address, std::string_view reason, SteadyTime now);
+  void log_rate_limited_warning(const std::string& address, std::string_view reason, SteadyTime now);
 
  private:
   void evict_oldest();

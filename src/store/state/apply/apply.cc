@@ -145,7 +145,7 @@ bool can_change_rules(const log::Command& command) {
 Result<std::string> replay_outcome(const log::Outcome& outcome) {
   if (outcome.code() == 0) return outcome.SerializeAsString();
   Error error = outcome_to_error(outcome);
-  error.replayed = true;
+  error.is_idempotent_replay = true;
   return fail(std::move(error));
 }
 
@@ -155,57 +155,57 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
                                   std::string_view bytes) {
   alignas(8) std::array<char, 2048> memory;  // enough for a typical publish
   google::protobuf::Arena arena(memory.data(), memory.size());
-  log::Command& encoded_command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
-  if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+  log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
+  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(errors::LogEntryInvalid{});
   // Ignoring it would make this node's state differ from that of the others.
-  if (encoded_command.operation_case() == log::Command::OPERATION_NOT_SET ||
-      declared_version(encoded_command) > options.supported_command_version) {
+  if (command.operation_case() == log::Command::OPERATION_NOT_SET ||
+      declared_version(command) > options.supported_command_version) {
     return fail(errors::CommandUnknown{});
   }
 
-  ApplyContext context(database, apply_state, options, encoded_command);
-  auto previous = apply_state.idempotency_store.find(database, options, encoded_command);
+  ApplyContext context(database, apply_state, options, command);
+  auto previous = apply_state.idempotency_store.find(database, options, command);
   if (previous && *previous) {
     log::Outcome& outcome = **previous;
     outcome.set_is_duplicate(true);
     return outcome.SerializeAsString();
   }
   const bool id_used_before = !previous;
-  if (id_used_before) context.set_audit_action(AuditAction::request, encoded_command.idempotency_key());
+  if (id_used_before) context.set_audit_action(AuditAction::request, command.idempotency_key());
   const std::uint64_t audited_before = apply_state.last_audit_id;
   Result<> result = id_used_before ? Result<>(fail(std::move(previous).error())) : dispatch(context);
   if (result) record_encryption_key_use(context);
-  if (can_change_rules(encoded_command)) apply_state.change_rules = ChangeRulesCache();
+  if (can_change_rules(command)) apply_state.change_rules = ChangeRulesCache();
   if (!result) {
     // There is nothing to undo, because handlers reject before their first write.
-    if (!context.is_outdated) context.audit_rejection(result.error());
+    if (!context.is_command_outdated) context.audit_rejection(result.error());
     context.outcome = error_to_outcome(result.error());
   }
   if (apply_state.timeline_id.empty() && !apply_state.position.cluster_id.empty())
-    apply_state.timeline_id = assign_timeline_id(database, bytes, from_unix_ms(encoded_command.time_ms()));
+    apply_state.timeline_id = assign_timeline_id(database, bytes, from_unix_ms(command.time_ms()));
   write_change_log(context);
   context.outcome.set_revision(apply_state.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
   apply_state.audit_quotas.enforce_limits(context, audited_before);
   // A reused key must keep its original outcome, and an outdated command will be retried under the same key.
-  if (!id_used_before && !context.is_outdated)
-    apply_state.idempotency_store.insert(database, options, encoded_command, outcome);
+  if (!id_used_before && !context.is_command_outdated)
+    apply_state.idempotency_store.insert(database, options, command, outcome);
   return outcome;
 }
 
 Result<std::string> dry_run_command(Database& database, std::string_view bytes) {
   constexpr int kPrimaryCode = 0xff;
   CHECK(sqlite3_db_readonly(database.handle(), "main") == 1);  // otherwise the command would change this node's state
-  log::Command encoded_command;
-  if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+  log::Command command;
+  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(Code::internal, "a command that cannot be read was to be checked");
   ApplyState apply_state = read_dry_run_apply_state(database);
   const StateOptions options;
-  ApplyContext context(database, apply_state, options, encoded_command);
-  if (!encoded_command.idempotency_key().empty()) {
-    apply_state.idempotency_store.load_for_command(database, encoded_command);
-    TRY(const auto previous, apply_state.idempotency_store.find(database, options, encoded_command));
+  ApplyContext context(database, apply_state, options, command);
+  if (!command.idempotency_key().empty()) {
+    apply_state.idempotency_store.load_for_command(database, command);
+    TRY(const auto previous, apply_state.idempotency_store.find(database, options, command));
     if (previous) return replay_outcome(*previous);
   }
   try {

@@ -14,7 +14,7 @@ namespace cc::state {
 // the first attempt. Otherwise this calls the handler, audits a rejection, and stores the outcome. A rejection is an
 // outcome; an Error means that the command is corrupt or from a newer version.
 Result<std::string> apply_command(Database& database, ApplyState& apply_state, const StateOptions& options,
-                                  std::string_view encoded_command);
+                                  std::string_view command);
 
 // Checks a command without changing anything. Fails with the rejection that applying it now would cause, including when
 // its idempotency key belongs to a different or a rejected request. Otherwise returns the encoded log::Outcome, in
@@ -22,6 +22,6 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
 //
 // `database` must be read-only. The real handler runs until SQLite rejects its first write, by which time it has done
 // all its checks.
-Result<std::string> dry_run_command(Database& database, std::string_view encoded_command);
+Result<std::string> dry_run_command(Database& database, std::string_view command);
 
 }  // namespace cc::state

@@ -19,7 +19,7 @@ std::uint64_t journal_position(ApplyContext& context, const std::string& journal
 void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& record) {
   const bool is_done = record.outcome() == "done";
   const bool is_retained = is_done && record.action() != AuditAction::audit_overflow;
-  context.audit_attempt(
+  context.audit_non_change(
       {.time = from_unix_ms(record.time_ms()),
        .actor = record.actor(),
        .client_ip = record.client_ip(),
@@ -30,9 +30,9 @@ void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& r
        .message = record.message(),
        .after_json = record.release_number() == 0 ? "" : to_json_string({{"version", record.release_number()}}),
        .attempt_count = std::max<std::uint64_t>(record.count(), 1),
-       .node = format_audit_node(context.command, record.forwarded_by())},
-      is_retained ? std::string(kRetainedAuditBucket)
-                  : select_attempt_audit_bucket(record.owner().empty() ? record.actor() : record.owner()));
+       .node = format_audit_node_name(context.command, record.forwarded_by())},
+      is_retained ? std::string(kQuotaExemptAuditBucket)
+                  : select_non_change_audit_bucket(record.owner().empty() ? record.actor() : record.owner()));
   if (is_done && record.action() == AuditAction::login)
     context.apply_state.pending_changes.logins.push_back({.user = record.actor(), .client_ip = record.client_ip()});
 }

@@ -59,8 +59,8 @@ Result<LatestRelease> require_published(ApplyContext& context, const std::string
 
 void make_tombstone(const LatestRelease& current, Release& release) {
   release.deleted = true;
-  release.format = parse_format(current.format).value_or(Format::text);
-  release.secret = current.secret;
+  release.format = parse_format(current.format).value_or(ConfigFormat::text);
+  release.is_secret = current.is_secret;
 }
 
 // Returns true if the same content is already published. `same_content_revision` identifies a secret release with the
@@ -68,8 +68,8 @@ void make_tombstone(const LatestRelease& current, Release& release) {
 bool is_already_published(const std::optional<LatestRelease>& current, const Release& release,
                           Revision same_content_revision = 0) {
   return is_published(current) &&
-         (current->sha256 == release.sha256 || (release.secret && current->revision == same_content_revision)) &&
-         current->format == to_string(release.format) && current->secret == release.secret;
+         (current->sha256 == release.sha256 || (release.is_secret && current->revision == same_content_revision)) &&
+         current->format == to_string(release.format) && current->is_secret == release.is_secret;
 }
 
 // Sets the declared type and the data key as described in PublishConfigs.Item. The rest of `release` must be filled in.
@@ -105,7 +105,7 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
   Release& release = planned.release;
   release.comment = op.comment();
   const std::string& address = release.address_text;
-  TRYV(check_pipeline_is_current(context, address));
+  TRYV(check_unchanged_since_ci_check(context, address));
   planned.before = find_latest_release(context, address);
   planned.has_no_instances = item.has_no_instances();
   planned.abandon_gray_revisions.assign(item.abandon_gray_revisions().begin(), item.abandon_gray_revisions().end());
@@ -114,7 +114,7 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
       planned.unchanged = true;
       return {};
     }
-    if (!context.command.has_put_environment()) TRYV(require_environment(context, release.address.environment));
+    if (!context.command.has_put_environment()) TRYV(check_environment_exists(context, release.address.environment));
   }
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, planned.before));
   if (item.remove()) {
@@ -134,11 +134,11 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
     if (author != context.review->author_by_address.end() && author->second != context.command.actor())
       release.draft_author = author->second;
   }
-  release.secret = item.has_secret()
+  release.is_secret = item.has_secret()
                        ? item.secret()
-                       : (planned.before && planned.before->secret) || (planned.draft && planned.draft->secret);
-  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.secret));
-  if (release.secret && !(planned.before && planned.before->secret))
+                       : (planned.before && planned.before->is_secret) || (planned.draft && planned.draft->secret);
+  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.is_secret));
+  if (release.is_secret && !(planned.before && planned.before->is_secret))
     TRYV(check_gray_releases_are_secret(context, address));
   if (item.has_compared_revision())
     TRYV(check_no_newer_encrypted_values(context, address, planned.before, item.compared_revision()));
@@ -148,8 +148,8 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
   if (item.rolled_back_from() != 0) release.rolled_back_from = item.rolled_back_from();
   TRYV(plan_declared_type(context, item, planned.before, release));
   planned.has_same_text = (planned.before && planned.before->revision == item.same_plaintext_revision()) ||
-                          (!release.secret && is_already_published(planned.before, release));
-  const bool same_flags = !planned.flags || (planned.before && planned.before->flags == *planned.flags);
+                          (!release.is_secret && is_already_published(planned.before, release));
+  const bool same_flags = !planned.flags || (planned.before && planned.before->consul_flags == *planned.flags);
   planned.unchanged = op.skip_unchanged() && !item.force_release() && same_flags &&
                       is_already_published(planned.before, release, item.same_content_revision()) &&
                       has_same_declared_type(planned.before, release);
@@ -178,7 +178,7 @@ void add_unchanged(ApplyContext& context, const std::string& address, const Late
   published.set_md5(current.md5);
   published.set_sha256(current.sha256);
   published.set_format(current.format);
-  published.set_size(current.size);
+  published.set_size(current.size_bytes);
   published.set_unchanged(true);
 }
 
@@ -192,7 +192,7 @@ bool is_rollback(const log::PublishConfigs& op) {
 void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& planned) {
   if (planned.unchanged) {
     if (is_published(planned.before)) add_unchanged(context, planned.release.address_text, *planned.before);
-    mark_pipeline_in_sync(context, planned.release.address_text);
+    record_ci_sync(context, planned.release.address_text);
     if (planned.draft) discard_draft(context, *planned.draft);
     return;
   }
@@ -202,7 +202,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
     context.outcome.set_created(true);
   }
   if (planned.draft) context.db.execute("DELETE FROM draft WHERE key = ?", planned.release.address_text);
-  planned.release.source_json = context.release_source(planned.release.address_text);
+  planned.release.provenance_json = context.release_provenance(planned.release.address_text);
   const bool deleted = planned.release.deleted;
   if (planned.imported == nullptr) {
     add_release(context, planned.before, std::move(planned.release), planned.flags);
@@ -281,7 +281,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   context.set_audit_action(AuditAction::config_rollback, address);
   const auto before = find_latest_release(context, address);
   if (!before) return fail(errors::ConfigNotFound{.key = address});
-  TRYV(require_environment(context, release.address.environment));
+  TRYV(check_environment_exists(context, release.address.environment));
   if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, before));
   {
     RowCursor rows =
@@ -290,13 +290,13 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
     if (rows.next()) {
       const ReleasePtr old = read_release(context.db, rows, address);
       release.format = old->format;
-      release.secret = old->secret;
+      release.is_secret = old->is_secret;
       release.content = old->content;
       release.md5 = old->md5;
       release.sha256 = old->sha256;
     } else if (op.has_archived()) {
       TRY(release.format, parse_format(op.archived().format()));
-      release.secret = op.archived().secret();
+      release.is_secret = op.archived().secret();
       release.content = op.archived().content();
       release.md5 = op.archived().md5();
       release.sha256 = op.archived().sha256();
@@ -306,16 +306,16 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
     }
   }
   // A rollback neither publishes a secret content nor makes a secret config public.
-  release.secret = release.secret || before->secret;
+  release.is_secret = release.is_secret || before->is_secret;
   // The stored release may be unencrypted if it predates the config becoming secret.
-  if (context.apply_state.keyring_generation != 0 && release.secret &&
+  if (context.apply_state.keyring_generation != 0 && release.is_secret &&
       !is_encrypted(release.content.unchecked_bytes()) && is_encrypted(op.archived().content())) {
     release.content = op.archived().content();
     release.md5 = op.archived().md5();
     release.sha256 = op.archived().sha256();
   }
-  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.secret));
-  if (release.secret && !before->secret) TRYV(check_gray_releases_are_secret(context, address));
+  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.is_secret));
+  if (release.is_secret && !before->is_secret) TRYV(check_gray_releases_are_secret(context, address));
   release.comment = op.comment();
   release.rolled_back_from = op.target_release();
   TRYV(plan_declared_type(context, op.archived(), before, release));

@@ -57,7 +57,7 @@ void add_touched(ChangedResourceSet& touched, std::string_view action, std::stri
   const std::string_view kind = action.substr(0, action.find('.'));
   if (kind != "config" && kind != "draft" && kind != "gray" && kind != "release") return touched.add(kind, "", "");
   const ConfigAddressParts parts = split_config_address(target);
-  if (parts.application.empty()) return touched.mark_all_changed();
+  if (parts.application.empty()) return touched.mark_everything_changed();
   touched.add(kind, parts.environment, parts.application);
 }
 
@@ -67,7 +67,7 @@ ApplyContext::ApplyContext(Database& database, ApplyState& apply_cursor, const S
                            const log::Command& log_command)
     : db(database), apply_state(apply_cursor), options(state_options), command(log_command) {}
 
-Revision ApplyContext::ensure_revision() {
+Revision ApplyContext::get_or_assign_revision() {
   if (revision_ == 0) {
     revision_ = ++apply_state.position.revision;
     apply_state.pending_changes.revision = revision_;
@@ -76,7 +76,7 @@ Revision ApplyContext::ensure_revision() {
 }
 
 std::unexpected<Error> ApplyContext::reject_as_outdated(const LocalizedMessage& reason) {
-  is_outdated = true;
+  is_command_outdated = true;
   return fail(errors::Outdated{.change = reason}, R"({"outdated":true})");
 }
 
@@ -94,7 +94,7 @@ AuditRecord ApplyContext::make_audit_record() const {
           .target = target_,
           .outcome = "done",
           .message = format_audit_message("", command.workload()),
-          .node = format_audit_node(command)};
+          .node = format_audit_node_name(command)};
 }
 
 void ApplyContext::audit_change(const std::string& before_json, const std::string& after_json) {
@@ -105,7 +105,7 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
                                 const std::string& after_json) {
   std::string extra_members;
   if (review)
-    extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target), review->number);
+    extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target), review->change_request_number);
   if (!command.emergency_reason().empty()) {
     extra_members += fmt::format(R"({}"emergency":true,"reason":{})", extra_members.empty() ? "" : ",",
                                  boost::json::serialize(boost::json::string(command.emergency_reason())));
@@ -119,23 +119,23 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
   const std::string quota_bucket = select_change_audit_bucket(quota_owner(), action, target, before_json, values);
   db.defer_insert("audit", {++apply_state.last_audit_id, to_unix_ms(change.time), change.actor, change.client_ip,
                             change.request_id, change.action, change.target, change.outcome, change.message,
-                            before_json, values, ensure_revision(), change.node, quota_bucket});
+                            before_json, values, get_or_assign_revision(), change.node, quota_bucket});
   charge_audit_quota(quota_bucket);
   add_touched(apply_state.pending_changes.changed_resources, change.action, target);
 }
 
 void ApplyContext::audit_no_op() {
-  audit_attempt(make_audit_record(), select_attempt_audit_bucket(quota_owner()));
+  audit_non_change(make_audit_record(), select_non_change_audit_bucket(quota_owner()));
 }
 
 void ApplyContext::audit_rejection(const Error& error) {
   AuditRecord rejection = make_audit_record();
   rejection.outcome = to_string(error.code);
   rejection.message = format_audit_message(error.message, command.workload());
-  audit_attempt(rejection, select_attempt_audit_bucket(quota_owner()));
+  audit_non_change(rejection, select_non_change_audit_bucket(quota_owner()));
 }
 
-void ApplyContext::audit_attempt(const AuditRecord& record, const std::string& quota_bucket) {
+void ApplyContext::audit_non_change(const AuditRecord& record, const std::string& quota_bucket) {
   const AuditRecord attempt = clamp_to_archive_limits(record);
   db.defer_insert("attempt", {++apply_state.last_audit_id, to_unix_ms(attempt.time), attempt.actor, attempt.client_ip,
                               attempt.request_id, attempt.action, attempt.target, attempt.outcome, attempt.message,
@@ -145,7 +145,7 @@ void ApplyContext::audit_attempt(const AuditRecord& record, const std::string& q
 
 void ApplyContext::charge_audit_quota(const std::string& quota_bucket) {
   apply_state.audit_quotas.track_record(db, quota_bucket, apply_state.last_audit_id);
-  if (quota_bucket == kRetainedAuditBucket) outcome.set_retained_audit_records(outcome.retained_audit_records() + 1);
+  if (quota_bucket == kQuotaExemptAuditBucket) outcome.set_retained_audit_records(outcome.retained_audit_records() + 1);
 }
 
 ConfigAddress to_config_address(const log::ConfigAddress& address) {

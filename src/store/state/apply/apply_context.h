@@ -20,11 +20,11 @@ namespace cc::state {
 
 // Describes the change request whose configs a command publishes.
 struct ChangeRequestReview {
-  std::uint64_t number = 0;
+  std::uint64_t change_request_number = 0;
   Revision content_revision = 0;  // StoredChangeRequest::revision
   bool has_hidden_content = false;  // some contents are hidden from users without the permission reveal
   std::map<std::string, std::string> author_by_address;  // who wrote each content
-  std::map<std::string, std::string> source_by_address{};  // ReleaseInfo::source_json of each content
+  std::map<std::string, std::string> provenance_by_address{};  // ReleaseInfo::provenance_json of each content
   // The users whose approvals count for each config.
   std::map<std::string, std::vector<std::string>> approvers_by_address{};
 };
@@ -35,8 +35,8 @@ struct ChangeLogEntry {
   AuditAction action;
   std::string comment;
   std::uint64_t change_request_number = 0, first_release_id = 0, config_count = 1;
-  std::string gray_address{}, gray_name{};
-  std::uint32_t gray_share = 0;
+  std::string gray_config_address{}, gray_name{};
+  std::uint32_t gray_basis_points = 0;
   std::string failure_reason{};  // why the leader has stopped the gray release
 };
 
@@ -54,8 +54,8 @@ class ApplyContext {
   log::Outcome outcome;
   // Set if the command was rejected because data that it depends on changed after it was built. The proposer may
   // rebuild it with the same idempotency key, so such a rejection is neither stored nor audited.
-  bool is_outdated = false;
-  // Sets `is_outdated`, and returns the conflict that service::ProposalRetryPolicy recognises.
+  bool is_command_outdated = false;
+  // Sets `is_command_outdated`, and returns the conflict that service::ProposalRetryPolicy recognises.
   [[nodiscard]] std::unexpected<Error> reject_as_outdated(const LocalizedMessage& reason);
   std::optional<ChangeRequestReview> review;
   std::vector<ChangeLogEntry> change_log_entries;  // see change_log.h
@@ -67,9 +67,9 @@ class ApplyContext {
   const std::string& quota_owner() const {
     return command.quota_owner().empty() ? command.actor() : command.quota_owner();
   }
-  // Returns the ReleaseInfo::source_json for the config's new content.
-  const std::string& release_source(const std::string& address) const {
-    return review && review->source_by_address.contains(address) ? review->source_by_address.at(address)
+  // Returns the ReleaseInfo::provenance_json for the config's new content.
+  const std::string& release_provenance(const std::string& address) const {
+    return review && review->provenance_by_address.contains(address) ? review->provenance_by_address.at(address)
                                                                  : command.source();
   }
 
@@ -80,7 +80,7 @@ class ApplyContext {
   bool supports_command_version(std::uint32_t version) const { return apply_state.position.command_version >= version; }
   // Returns this command's revision, allocating it on the first call. Call it only after all checks have passed: a
   // rejection does not take the revision back.
-  Revision ensure_revision();
+  Revision get_or_assign_revision();
   bool has_changes() const { return revision_ != 0; }
 
   // Sets the action and target of the command's audit records. Call it before any check, so that a rejection has them
@@ -100,7 +100,7 @@ class ApplyContext {
   void audit_no_op();
   void audit_rejection(const Error& error);
   // Audits an event that changed nothing, under a new ID. See audit_quotas.h for `quota_bucket`.
-  void audit_attempt(const AuditRecord& record, const std::string& quota_bucket);
+  void audit_non_change(const AuditRecord& record, const std::string& quota_bucket);
   // Returns a record for this command, with the action and target from set_audit_action().
   AuditRecord make_audit_record() const;
 
@@ -169,7 +169,7 @@ Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 void store_audit_records(ApplyContext& context, const log::RecordAudit& op);
 
 // Adds or replaces a mapping, without checks and without an audit record.
-void store_mapping(ApplyContext& context, const log::PutMapping& op);
+void store_name_mapping(ApplyContext& context, const log::PutMapping& op);
 
 // Replaces the keyring and increments its generation.
 void put_keyring(ApplyContext& context, const std::string& wrapped_keyring);
@@ -195,11 +195,11 @@ Result<> check_schemas_unchanged(ApplyContext& context, const std::string& addre
 ConfigAddress to_config_address(const log::ConfigAddress& address);
 
 // Fails with not_found if the environment does not exist. The error lists those that do.
-Result<> require_environment(ApplyContext& context, const std::string& name);
+Result<> check_environment_exists(ApplyContext& context, const std::string& name);
 // Fails with not_found if the team does not exist. The error lists no teams, which the actor may not be allowed to see.
-Result<> require_team(ApplyContext& context, const std::string& name);
+Result<> check_team_exists(ApplyContext& context, const std::string& name);
 // Updates the team's revision and makes the node reload it. Call it after changing its members, grants or rules.
-void touch_team(ApplyContext& context, const std::string& name);
+void bump_team_revision(ApplyContext& context, const std::string& name);
 // Creates the application if needed.
 void ensure_application(ApplyContext& context, const std::string& name);
 // Creates the application and the cluster if needed. The environment must exist.

@@ -48,14 +48,14 @@ void discard_draft(ApplyContext& context, const Draft& draft) {
   context.db.execute("DELETE FROM draft WHERE key = ?", draft.address);
   const auto current = find_latest_release(context, draft.address);
   context.audit_change(AuditAction::draft_discard, draft.address,
-                       describe(context, draft, draft.secret || (current && current->secret)), "");
+                       describe(context, draft, draft.secret || (current && current->is_secret)), "");
 }
 
-Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool secret) {
+Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool is_secret) {
   PlannedDraft planned{.address = to_config_address(op.address()), .previous_draft = std::nullopt, .draft = {}};
   Draft& draft = planned.draft;
   draft.address = planned.address.to_string();
-  TRYV(require_environment(context, planned.address.environment));
+  TRYV(check_environment_exists(context, planned.address.environment));
   TRY(draft.format, parse_format(op.format()));
   const std::optional<Draft>& before = planned.previous_draft = find_draft(context.db, draft.address);
   TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(),
@@ -73,27 +73,27 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op,
   draft.md5 = op.md5();
   draft.author = context.command.actor();
   // A draft that was written for a secret config stays secret, even if the config is not secret any more.
-  draft.secret = secret || (before && before->secret) || (current && current->secret);
+  draft.secret = is_secret || (before && before->secret) || (current && current->is_secret);
   return planned;
 }
 
-void store_draft(ApplyContext& context, PlannedDraft& planned) {
-  Draft& draft = planned.draft;
-  draft.revision = context.ensure_revision();
+void store_draft(ApplyContext& context, PlannedDraft& planned_draft) {
+  Draft& draft = planned_draft.draft;
+  draft.revision = context.get_or_assign_revision();
   draft.saved_at = context.now();
   // Do not create the cluster yet: a client with a list of labels reads from the first cluster that exists.
-  ensure_application(context, planned.address.application);
+  ensure_application(context, planned_draft.address.application);
   put_row<kDraftTable, "content">(context.db, draft, Blob{draft.content});
-  if (!planned.previous_draft) context.outcome.set_created(true);
+  if (!planned_draft.previous_draft) context.outcome.set_created(true);
   fill_publish_result(*context.outcome.add_published(), draft);
 }
 
-std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned) {
-  return describe(context, planned.previous_draft, planned.draft.secret);
+std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft) {
+  return describe(context, planned_draft.previous_draft, planned_draft.draft.secret);
 }
 
-std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned) {
-  return describe(context, planned.draft, planned.draft.secret);
+std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft) {
+  return describe(context, planned_draft.draft, planned_draft.draft.secret);
 }
 
 Result<> apply(ApplyContext& context, const log::SaveDraft& op) {
@@ -112,7 +112,7 @@ Result<> apply(ApplyContext& context, const log::DiscardDraft& op) {
   TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(), address,
                                 before));
   discard_draft(context, *before);
-  before->revision = context.ensure_revision();
+  before->revision = context.get_or_assign_revision();
   fill_publish_result(*context.outcome.add_published(), *before);
   return {};
 }

@@ -48,8 +48,8 @@ constexpr auto kEnvironmentTable = make_table<Environment>(
     column("ordinal", &Environment::sort_order), column("color", &Environment::color),
     column("production", &Environment::production),
     column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings),
-    column("approvals", &Environment::approvals), column<FreezesCodec>("freezes", &Environment::freezes),
-    column<RequiredStepsCodec>("steps", &Environment::steps),
+    column("approvals", &Environment::approvals), column<FreezeWindowsCodec>("freezes", &Environment::freezes),
+    column<RequiredRolloutStepsCodec>("steps", &Environment::steps),
     column<NameLinesCodec>("exempt", &Environment::exempt_applications));
 
 struct ConfigTeamsCodec {
@@ -76,10 +76,10 @@ constexpr auto kApplicationTable = make_table<Application, 1>(
     column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
     column<NameLinesCodec>("anonymous_read", &Application::anonymous_read_environments));
 
-constexpr auto kClusterTable = make_table<Cluster>(
-    "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
-    column("name", &Cluster::name), column("description", &Cluster::description),
-    column("revision", &Cluster::revision), column("created", &Cluster::created_at));
+constexpr auto kClusterTable = make_table<ConfigCluster>(
+    "cluster", column("environment", &ConfigCluster::environment), column("application", &ConfigCluster::application),
+    column("name", &ConfigCluster::name), column("description", &ConfigCluster::description),
+    column("revision", &ConfigCluster::revision), column("created", &ConfigCluster::created_at));
 
 // A record that the command creates.
 template <class Record>
@@ -90,9 +90,9 @@ Record new_record(const ApplyContext& context, const std::string& name) {
   return record;
 }
 
-Cluster new_cluster(const ApplyContext& context, const std::string& environment, const std::string& application,
+ConfigCluster new_cluster(const ApplyContext& context, const std::string& environment, const std::string& application,
                     const std::string& name) {
-  auto cluster = new_record<Cluster>(context, name);
+  auto cluster = new_record<ConfigCluster>(context, name);
   cluster.environment = environment;
   cluster.application = application;
   return cluster;
@@ -100,11 +100,11 @@ Cluster new_cluster(const ApplyContext& context, const std::string& environment,
 
 template <const auto& Table>
 void save_record(ApplyContext& context, auto record) {
-  record.revision = context.ensure_revision();
+  record.revision = context.get_or_assign_revision();
   put_row<Table>(context.db, record);
 }
 
-std::string describe(const Cluster& cluster) {
+std::string describe(const ConfigCluster& cluster) {
   return to_json_string({{"description", cluster.description}});
 }
 
@@ -235,7 +235,7 @@ Result<std::vector<FreezeWindow>> merge_freezes(const ApplyContext& context, con
   return freezes;
 }
 
-std::optional<Cluster> find_cluster(Database& db, const std::string& environment, const std::string& application,
+std::optional<ConfigCluster> find_cluster(Database& db, const std::string& environment, const std::string& application,
                                     const std::string& name) {
   return find_row<kClusterTable, "WHERE environment = ? AND application = ? AND name = ?">(db, environment, application,
                                                                                            name);
@@ -303,7 +303,7 @@ Result<> check_application_deletion(ApplyContext& context, const log::DeleteAppl
         return fail(errors::ApplicationHasChangeRequest{.number = request.number, .name = op.name()});
     }
   }
-  const Revision latest = report_application_dependents(context, op.name());
+  const Revision latest = add_application_dependents_to_outcome(context, op.name());
   std::set<std::string> removed;
   for (const log::PublishConfigs::Item& item : op.configs().configs())
     removed.insert(to_config_address(item.address()).to_string());
@@ -337,8 +337,8 @@ void for_each_application(Database& db, const std::string& after_name,
   }
 }
 
-std::vector<Cluster> load_clusters(Database& db, const std::string& environment, const std::string& application) {
-  std::vector<Cluster> found;
+std::vector<ConfigCluster> load_clusters(Database& db, const std::string& environment, const std::string& application) {
+  std::vector<ConfigCluster> found;
   // One range of the primary key for each environment: there are few.
   for (const std::string& entry : environment.empty() ? list_environment_names(db) : std::vector{environment}) {
     RowCursor rows = application.empty()
@@ -351,11 +351,11 @@ std::vector<Cluster> load_clusters(Database& db, const std::string& environment,
   return found;
 }
 
-Result<> require_environment(ApplyContext& context, const std::string& name) {
+Result<> check_environment_exists(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM environment WHERE name = ?", name).next()) return {};
   const auto existing = list_environment_names(context.db);
   return fail(errors::EnvironmentNotFound{
-      .name = name, .names = existing.empty() ? ErrorValue(errors::NoEnvironmentsYet{}) : existing});
+      .name = name, .names = existing.empty() ? MessageArg(errors::NoEnvironmentsYet{}) : existing});
 }
 
 void ensure_application(ApplyContext& context, const std::string& name) {
@@ -377,10 +377,10 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
                        "{}");
 }
 
-void to_proto(const EnvironmentUpdate& change, log::PutEnvironment& out) {
+void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out) {
   // A new member does not compile until it is named here.
   const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes, steps,
-               exempt] = change;
+               exempt] = update;
   out.set_name(name);
   if (description) out.set_description(*description);
   if (order) out.set_order(static_cast<std::uint32_t>(*order));
@@ -395,18 +395,18 @@ void to_proto(const EnvironmentUpdate& change, log::PutEnvironment& out) {
   }
   for (const FreezeWindow& freeze : more_freezes)
     to_proto(freeze, *out.add_add_freezes());
-  if (steps) out.set_steps(RequiredStepsCodec::write(steps->value));
+  if (steps) out.set_steps(RequiredRolloutStepsCodec::write(steps->value));
   if (exempt) out.set_exempt_applications(NameLinesCodec::write(*exempt));
 }
 
-Environment merge_environment_change(const log::PutEnvironment& op, Environment environment) {
+Environment merge_environment_update(const log::PutEnvironment& op, Environment environment) {
   if (op.has_description()) environment.description = op.description();
   if (op.has_order()) environment.sort_order = op.order();
   if (op.has_color()) environment.color = op.color();
   if (op.has_production()) environment.production = op.production();
   if (op.has_refuse_warnings()) environment.refuse_warnings = CommaListCodec::parse(op.refuse_warnings());
   if (op.has_approvals()) environment.approvals = op.approvals();
-  if (op.has_steps()) environment.steps = RequiredStepsCodec::parse(op.steps());
+  if (op.has_steps()) environment.steps = RequiredRolloutStepsCodec::parse(op.steps());
   if (op.has_exempt_applications()) environment.exempt_applications = NameLinesCodec::parse(op.exempt_applications());
   return environment;
 }
@@ -417,7 +417,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
       before && !op.create_only() ? AuditAction::environment_update : AuditAction::environment_create, op.name());
   if (before && op.create_only()) return fail(errors::EnvironmentExists{.name = op.name()});
   context.outcome.set_created(!before);
-  Environment after = merge_environment_change(op, before.value_or(new_record<Environment>(context, op.name())));
+  Environment after = merge_environment_update(op, before.value_or(new_record<Environment>(context, op.name())));
   if (op.has_freezes() || !op.add_freezes().empty()) {
     TRY(after.freezes, merge_freezes(context, op, after.freezes));
   }
@@ -438,14 +438,14 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   const log::PutEnvironment& change = op.rules();
   context.set_audit_action(AuditAction::team_rules, op.team());
-  TRYV(require_team(context, op.team()));
-  TRYV(require_environment(context, change.name()));
+  TRYV(check_team_exists(context, op.team()));
+  TRYV(check_environment_exists(context, change.name()));
   const TeamRules none{.environment = change.name()};
   const TeamRules before =
       find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, op.team(), change.name())
           .value_or(none);
   const Environment earlier{.approvals = before.approvals, .freezes = before.freezes, .steps = before.steps};
-  Environment later = merge_environment_change(change, earlier);
+  Environment later = merge_environment_update(change, earlier);
   TRY(later.freezes, merge_freezes(context, change, later.freezes));
   const TeamRules after{
       .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
@@ -458,7 +458,7 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   } else {
     put_row<kTeamRulesTable, "team">(context.db, after, op.team());
   }
-  touch_team(context, op.team());
+  bump_team_revision(context, op.team());
   context.audit_change(describe(before), describe(after, find_weakened_rules(earlier, later, context.now())));
   return {};
 }
@@ -466,7 +466,7 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   context.set_audit_action(AuditAction::environment_delete, op.name());
   const auto before = find_environment(context.db, op.name());
-  if (!before) return require_environment(context, op.name());
+  if (!before) return check_environment_exists(context, op.name());
   TRYV(require_empty(count_with_prefix(context.db, op.name() + "/"), errors::NamedEnvironment{.name = op.name()}));
   TRYV(require_no_change_requests(context, op.name()));
   context.db.execute("DELETE FROM environment WHERE name = ?", op.name());
@@ -474,7 +474,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   const int teams = context.db.execute(
       "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
       "team FROM team_rule WHERE environment = ?2)",
-      context.ensure_revision(), op.name());
+      context.get_or_assign_revision(), op.name());
   context.db.execute("DELETE FROM team_rule WHERE environment = ?", op.name());
   context.db.execute("DELETE FROM cluster WHERE environment = ?", op.name());
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = 1", op.name() + "/");
@@ -484,12 +484,12 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
     context.apply_state.pending_changes.identity_changed = true;
   }
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
-                     context.ensure_revision(), op.name());
+                     context.get_or_assign_revision(), op.name());
   int grants = context.db.execute("DELETE FROM role_grant WHERE environment = ?", op.name());
   grants += context.db.execute("DELETE FROM team_grant WHERE environment = ?", op.name());
   const int keys =
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE environment = ? AND revoked = 0",
-                         context.ensure_revision(), op.name());
+                         context.get_or_assign_revision(), op.name());
   context.apply_state.pending_changes.identity_changed = context.apply_state.pending_changes.identity_changed ||
                                                          teams + grants + keys != 0 ||
                                                          !before->refuse_warnings.empty() || before->steps;
@@ -503,17 +503,17 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   context.set_audit_action(
       before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create, op.name());
   if (before && op.create_only()) return fail(errors::ApplicationExists{.name = op.name()});
-  if (!op.team().empty()) TRYV(require_team(context, op.team()));
+  if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
   for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
-    if (!entry.team().empty()) TRYV(require_team(context, entry.team()));
+    if (!entry.team().empty()) TRYV(check_team_exists(context, entry.team()));
   }
   for (const std::string& environment : op.allow_anonymous_read())
-    TRYV(require_environment(context, environment));
+    TRYV(check_environment_exists(context, environment));
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, op.name()));
   if (op.has_team()) after.team = op.team();
   if (op.has_description()) after.description = op.description();
-  if (op.has_readers()) after.parsers = CommaListCodec::parse(op.readers());
+  if (op.has_parsers()) after.parsers = CommaListCodec::parse(op.parsers());
   for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
     after.config_teams.erase(entry.config());
     if (!entry.team().empty()) after.config_teams.emplace(entry.config(), entry.team());
@@ -532,7 +532,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   save_record<kApplicationTable>(context, after);
   context.apply_state.pending_changes.identity_changed = true;  // permissions can depend on its team
   if (before && before->team != after.team) {  // a new team can pause or resume its subscriptions
-    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.ensure_revision(),
+    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.get_or_assign_revision(),
                        op.name());
   }
   context.audit_change(before ? describe(*before) : "", describe(after, weakened));
@@ -554,20 +554,20 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + op.name() + "/");
   context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.name());
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
-                     context.ensure_revision(), op.name());
+                     context.get_or_assign_revision(), op.name());
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
-                     context.ensure_revision(), op.name());
+                     context.get_or_assign_revision(), op.name());
   int grants = context.db.execute("DELETE FROM role_grant WHERE application = ?", op.name());
   grants += context.db.execute("DELETE FROM team_grant WHERE application = ?", op.name());
   const int keys =
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE applications = ? AND revoked = 0",
-                         context.ensure_revision(), op.name());
+                         context.get_or_assign_revision(), op.name());
   // A key for several applications keeps the others. Its list cannot become empty: such a key was just revoked.
   context.db.execute(
       "UPDATE access_key SET revision = ?1, applications = trim(replace(char(10) || applications || char(10), char(10) "
       "|| ?2 || char(10), char(10)), char(10)) WHERE revoked = 0 AND instr(char(10) || applications || char(10), "
       "char(10) || ?2 || char(10)) > 0",
-      context.ensure_revision(), op.name());
+      context.get_or_assign_revision(), op.name());
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(describe(*before), describe_revocations(grants, keys));
   end_subscriptions(context, "", op.name());
@@ -579,9 +579,9 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
   context.set_audit_action(before && !op.create_only() ? AuditAction::cluster_update : AuditAction::cluster_create,
                            fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
   if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.audit_target()});
-  TRYV(require_environment(context, op.environment()));
+  TRYV(check_environment_exists(context, op.environment()));
   context.outcome.set_created(!before);
-  Cluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
+  ConfigCluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
   if (op.has_description()) after.description = op.description();
   if (before == after) {
     context.audit_no_op();

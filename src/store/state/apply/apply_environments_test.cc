@@ -52,8 +52,8 @@ class ApplyEnvironments : public StateTest {
     op.set_name(name);
     return command;
   }
-  log::Command grant(const std::string& user, const Scope& scope) {
-    auto command = commands.grant(user, "publisher", scope.environment);
+  log::Command grant(const std::string& user, const AccessScope& scope) {
+    auto command = commands.change_grant(user, "publisher", scope.environment);
     command.mutable_change_grant()->mutable_scope()->set_application(scope.application);
     return command;
   }
@@ -111,8 +111,8 @@ TEST_F(ApplyEnvironments, InitializeTheAppearanceOfEnvironments) {
 
 TEST_F(ApplyEnvironments, InitializeEnvironmentsAndTheAdministrator) {
   EXPECT_THAT(environments(), ElementsAre("dev", "prod", "staging"));
-  EXPECT_EQ(state->position().cluster_id, "01J0000000000000000000CLUS");
-  const IdentityData identity = state->read_identity().value();
+  EXPECT_EQ(state->applied_position().cluster_id, "01J0000000000000000000CLUS");
+  const IdentityData identity = state->read_identity_data().value();
   ASSERT_THAT(identity.users, SizeIs(1));
   EXPECT_EQ(identity.users[0].name, "admin");
   EXPECT_EQ(identity.users[0].password_hash, "$argon2id$of-admin");
@@ -214,7 +214,7 @@ TEST_F(ApplyEnvironments, AddTheTeamOfAnApplicationToTheIdentity) {
   run_ok(commands.put_team("logistics"));
   EXPECT_TRUE(apply(put_application("shop", "sales")).created());
   EXPECT_TRUE(commit().identity_changed);
-  const auto applications = state->read_identity().value().applications;
+  const auto applications = state->read_identity_data().value().applications;
   ASSERT_THAT(applications, SizeIs(1));
   EXPECT_EQ(applications[0].team, "sales");
   EXPECT_FALSE(run_ok(put_application("shop", "logistics")).created());
@@ -232,7 +232,7 @@ TEST_F(ApplyEnvironments, DeleteGrantsWithTheirApplication) {
   run_ok(create_key("ck_2", "ledger"));
   const auto outcome = run_ok(delete_application("shop"));
 
-  const IdentityData identity = state->read_identity().value();
+  const IdentityData identity = state->read_identity_data().value();
   EXPECT_THAT(identity.users.at(1).grants, ElementsAre(Grant{Role::publisher, {.application = "ledger"}}));
   EXPECT_EQ(identity.users.at(1).revision, outcome.revision());
   EXPECT_TRUE(identity.access_keys.at(0).revoked);
@@ -249,7 +249,7 @@ TEST_F(ApplyEnvironments, TakeADeletedApplicationFromItsKeysAndRevokeThemWithThe
   const auto key_after_deleting = [&](const std::string& application) {
     run_ok(put_application(application, ""));
     run_ok(delete_application(application));
-    return state->read_identity().value().access_keys.at(0);
+    return state->read_identity_data().value().access_keys.at(0);
   };
   EXPECT_THAT(key_after_deleting("shop").applications, ElementsAre("my-shop", "shop2"));
   EXPECT_FALSE(key_after_deleting("my-shop").revoked);
@@ -268,7 +268,7 @@ TEST_F(ApplyEnvironments, DeleteGrantsWithTheirEnvironment) {
   apply(delete_environment("staging"));
   EXPECT_TRUE(commit().identity_changed);
 
-  const IdentityData identity = state->read_identity().value();
+  const IdentityData identity = state->read_identity_data().value();
   EXPECT_THAT(identity.users.at(1).grants, ElementsAre(Grant{Role::publisher, {}}));
   EXPECT_TRUE(identity.access_keys.at(0).revoked);
   EXPECT_FALSE(identity.access_keys.at(1).revoked);

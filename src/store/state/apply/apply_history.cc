@@ -45,7 +45,7 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
   db.execute("DELETE FROM gray_content WHERE key = ?", address);
   advance_purge_watermark(db, deletion);
   context.apply_state.latest_releases.erase(address);
-  context.apply_state.gray_addresses.erase(address);
+  context.apply_state.addresses_with_gray_history.erase(address);
   context.apply_state.pending_changes.purged_configs.push_back(
       {.address = std::move(address), .revision = deletion.revision});
 }
@@ -69,7 +69,7 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
   const std::uint64_t max_audit_id =
       std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), op.max_audit_id());
   for (const std::uint64_t id : op.releases()) {
-    if (id <= max_release_id) delete_old_release(context.db, id);
+    if (id <= max_release_id) delete_release_unless_latest(context.db, id);
   }
   for (const std::uint64_t number : op.change_requests())
     purge_change_request(context.db, number);
@@ -89,7 +89,7 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
     context.db.execute("DELETE FROM access_key WHERE id = ? AND (revoked = 1 OR expires IS NOT NULL)", key_id);
   if (op.access_keys_size() + op.tokens_size() > 0) context.apply_state.pending_changes.identity_changed = true;
   if (op.has_elapsed_ms()) {
-    advance_cluster_clock(context.db, {.elapsed = std::chrono::milliseconds(op.elapsed_ms()),
+    advance_cluster_clock(context.db, {.cluster_uptime = std::chrono::milliseconds(op.elapsed_ms()),
                                        .revision = context.apply_state.position.revision,
                                        .last_audit_id = context.apply_state.last_audit_id});
   }

@@ -43,51 +43,51 @@ class HistoryAge : public StateTest {
 };
 
 TEST_F(HistoryAge, KeepsEachReleaseThatWasPublishedWithinIt) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   pass(kAge - std::chrono::hours(1));
-  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(2, 1));
-  run_ok(commands.publish(kAddress, "a: 3\n"));
+  EXPECT_THAT(release_numbers(kTestConfigAddress), testing::ElementsAre(2, 1));
+  run_ok(commands.publish(kTestConfigAddress, "a: 3\n"));
   pass(std::chrono::hours(2));
-  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(3, 2));
+  EXPECT_THAT(release_numbers(kTestConfigAddress), testing::ElementsAre(3, 2));
   pass(100 * kAge);
-  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(3));
+  EXPECT_THAT(release_numbers(kTestConfigAddress), testing::ElementsAre(3));
 }
 
 TEST_F(HistoryAge, ForgetsADeletedConfigWhoseKeyThenBeginsAnew) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
-  const Revision deleted = run_ok(commands.delete_config(kAddress)).revision();
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  const Revision deleted = run_ok(commands.delete_config(kTestConfigAddress)).revision();
   EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty())
       << "the id of the newest release must not be used again";
-  run_ok(commands.publish(kOtherAddress, "a: 1\n"));
-  EXPECT_EQ(pass(kAge).purged_configs.at(0).address, kAddress);
-  EXPECT_FALSE(find_release(kAddress));
+  run_ok(commands.publish(kOtherTestConfigAddress, "a: 1\n"));
+  EXPECT_EQ(pass(kAge).purged_configs.at(0).address, kTestConfigAddress);
+  EXPECT_FALSE(find_release(kTestConfigAddress));
   EXPECT_EQ(queries.get_purge_watermark().value().revision, deleted);
-  run_ok(commands.publish(kAddress, "a: 2\n"));
-  EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(1));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
+  EXPECT_THAT(release_numbers(kTestConfigAddress), testing::ElementsAre(1));
 }
 
 TEST_F(HistoryAge, KeepsADeletedConfigWithADraft) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.delete_config(kAddress));
-  run_ok(commands.save_draft(kAddress, "a: 2\n"));
-  run_ok(commands.publish(kOtherAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  run_ok(commands.delete_config(kTestConfigAddress));
+  run_ok(commands.save_draft(kTestConfigAddress, "a: 2\n"));
+  run_ok(commands.publish(kOtherTestConfigAddress, "a: 1\n"));
   EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty());
-  run_ok(commands.discard_draft(kAddress));
+  run_ok(commands.discard_draft(kTestConfigAddress));
   EXPECT_THAT(pass(kAge).purged_configs, testing::SizeIs(1));
 }
 
 TEST_F(HistoryAge, KeepsAConfigThatWasPublishedAgainMeanwhile) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.delete_config(kAddress));
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  run_ok(commands.delete_config(kTestConfigAddress));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   log::Command late = commands.make_command();
   late.mutable_purge_history()->add_releases(1);
   for (const std::uint64_t id : {2u, 3u})
     late.mutable_purge_history()->add_tombstones(id);
-  run_ok(commands.publish(kOtherAddress, "a: 1\n"));
+  run_ok(commands.publish(kOtherTestConfigAddress, "a: 1\n"));
   run_ok(late);
-  EXPECT_EQ(find_release(kAddress)->number, 2u);
+  EXPECT_EQ(find_release(kTestConfigAddress)->number, 2u);
 }
 
 }  // namespace

@@ -13,9 +13,9 @@ class HistoryRetention : public StateTest {
  protected:
   explicit HistoryRetention(StateOptions options = {}) : StateTest(options) {
     for (int i = 1; i <= 4; ++i)
-      run_ok(commands.publish(kAddress, "a: " + std::to_string(i) + "\n"));
-    run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-    run_ok(commands.delete_config(kOtherAddress));
+      run_ok(commands.publish(kTestConfigAddress, "a: " + std::to_string(i) + "\n"));
+    run_ok(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
+    run_ok(commands.delete_config(kOtherTestConfigAddress));
   }
 
   log::Command purge(std::initializer_list<std::uint64_t> releases, std::uint64_t audit_until = 0) {
@@ -69,13 +69,13 @@ TEST_F(HistoryRetention, ReturnsVersionsBeyondTheLimitOfEachConfig) {
 TEST_F(HistoryRetention, DeletesOldVersionsButNeverTheLatest) {
   run_ok(purge({1, 2, 4, 5, 6}));
   EXPECT_THAT(releases(), ElementsAre(3, 4, 6)) << "4 is published, 6 is the tombstone that the config points to";
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 4\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 4\n");
 }
 
 TEST_F(HistoryRetention, FindsOldAuditRecordsByTheClockOfTheCluster) {
   const auto all = audit_ids();
-  auto ahead = commands.publish(kAddress, "a: 5\n");
-  ahead.set_time_ms(kStartTimeMs + std::chrono::milliseconds(24h * 365).count());
+  auto ahead = commands.publish(kTestConfigAddress, "a: 5\n");
+  ahead.set_time_ms(kTestClockStartMs + std::chrono::milliseconds(24h * 365).count());
   run_ok(at(1h));
   run_ok(ahead);
   EXPECT_EQ(forgettable(100, 1h).max_audit_id, 0u) << "whatever time any record has";
@@ -90,7 +90,7 @@ TEST_F(HistoryRetention, DeletesOldAuditRecordsExceptTheLatestWhichContinuesTheN
   run_ok(purge({}, latest));
   EXPECT_THAT(audit_ids(), ElementsAre(latest));
   reopen();
-  run_ok(commands.publish(kAddress, "a: 5\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 5\n"));
   EXPECT_THAT(audit_ids(), ElementsAre(latest, latest + 1));
 }
 
@@ -124,10 +124,10 @@ TEST_F(ArchivedHistoryRetention, KeepsMoreThanTheLimitWhileTheArchiveIsBehind) {
   EXPECT_THAT(releases(), ElementsAre(3, 4, 5, 6));
   run_ok(with_archive(purge({}), 0, 0));
   for (int i = 5; i <= 8; ++i)
-    run_ok(commands.publish(kAddress, "a: " + std::to_string(i) + "\n"));
+    run_ok(commands.publish(kTestConfigAddress, "a: " + std::to_string(i) + "\n"));
   EXPECT_THAT(releases(), ElementsAre(3, 4, 5, 6, 7, 8, 9, 10));
   run_ok(with_archive(purge({}), 8, 100));
-  run_ok(commands.publish(kAddress, "a: 9\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 9\n"));
   EXPECT_THAT(releases(), ElementsAre(5, 6, 9, 10, 11)) << "5 and 6 are of the other config";
 }
 

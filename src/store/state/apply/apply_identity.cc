@@ -63,15 +63,15 @@ Result<> require_other_administrator(ApplyContext& context, const std::string& u
 void add_user(ApplyContext& context, const std::string& name, const std::string& display_name,
               const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
-  const Revision token_epoch = context.ensure_revision();
+  const Revision token_epoch = context.get_or_assign_revision();
   context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name,
-                     Blob{password_hash}, disabled, context.command.time_ms(), token_epoch, context.ensure_revision(),
+                     Blob{password_hash}, disabled, context.command.time_ms(), token_epoch, context.get_or_assign_revision(),
                      account);
   context.apply_state.pending_changes.identity_changed = true;
 }
 
 void revoke_all_tokens(ApplyContext& context, const std::string& user) {
-  context.db.execute("UPDATE user SET token_epoch = ? WHERE name = ?", context.ensure_revision(), user);
+  context.db.execute("UPDATE user SET token_epoch = ? WHERE name = ?", context.get_or_assign_revision(), user);
   context.db.execute("DELETE FROM revoked_token WHERE user = ?", user);  // the new token epoch rejects them
   context.apply_state.pending_changes.identity_changed = true;
 }
@@ -115,7 +115,7 @@ std::vector<std::string> normalize_groups(const log::PutUser& op) {
 
 void store_groups(ApplyContext& context, const std::string& user, const std::vector<std::string>& groups) {
   context.db.execute("UPDATE user SET group_names = ? WHERE name = ?", LineListCodec::write(groups), user);
-  touch_owned_subscriptions(context, user);
+  bump_owned_subscription_revisions(context, user);
 }
 
 std::string join_lines(const google::protobuf::RepeatedPtrField<std::string>& items) {
@@ -137,7 +137,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   if (!op.keyring().empty()) put_keyring(context, op.keyring());
   for (const std::string& name : op.environments()) {
     context.db.execute("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
-                       name, context.ensure_revision(), context.command.time_ms());
+                       name, context.get_or_assign_revision(), context.command.time_ms());
   }
   for (const log::PutEnvironment& item : op.environment_details()) {
     context.db.execute("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", item.order(),
@@ -145,7 +145,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   }
   TRYV(apply(context, op.token_keys()));
   for (const log::PutMapping& mapping : op.mappings())
-    store_mapping(context, mapping);
+    store_name_mapping(context, mapping);
   add_user(context, op.admin_name(), "Administrator", op.admin_password_hash(), false);
   context.db.execute("INSERT INTO role_grant VALUES (?, 'admin', '', '', '')", op.admin_name());
   context.outcome.set_created(true);
@@ -191,11 +191,11 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   }
   if (disabled && !before->disabled) {
     if (!by_directory) TRYV(require_other_administrator(context, op.name()));  // a person who has left keeps nothing
-    report_user_dependents(context, op.name(), UserDeactivation::disabled);
+    add_user_dependents_to_outcome(context, op.name(), DeactivationReason::disabled);
   }
   context.db.execute(
       "UPDATE user SET display_name = ?, disabled = ?, disabled_by_directory = ?, revision = ? WHERE name = ?",
-      display_name, disabled, by_directory, context.ensure_revision(), op.name());
+      display_name, disabled, by_directory, context.get_or_assign_revision(), op.name());
   if (new_password)
     context.db.execute("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{op.password_hash()},
                        op.name());
@@ -208,8 +208,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   context.audit_change(
       describe(before->display_name, before->disabled, false, before->groups, before->disabled_by_directory),
       describe(display_name, disabled, new_password, groups, by_directory));
-  if (disabled && !before->disabled) deactivate_user_dependents(context, op.name(), UserDeactivation::disabled);
-  if (!disabled && before->disabled) touch_owned_subscriptions(context, op.name());
+  if (disabled && !before->disabled) deactivate_user_dependents(context, op.name(), DeactivationReason::disabled);
+  if (!disabled && before->disabled) bump_owned_subscription_revisions(context, op.name());
   return {};
 }
 
@@ -217,18 +217,18 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
   context.set_audit_action(AuditAction::user_delete, op.name());
   TRY(const StoredUser before, require_user(context, op.name()));
   TRYV(require_other_administrator(context, op.name()));
-  report_user_dependents(context, op.name(), UserDeactivation::deleted);
+  add_user_dependents_to_outcome(context, op.name(), DeactivationReason::deleted);
   context.db.execute("DELETE FROM user WHERE name = ?", op.name());
   context.db.execute("DELETE FROM role_grant WHERE user = ?", op.name());
   context.db.execute(
       "UPDATE team SET revision = ? WHERE name IN (SELECT team FROM team_member WHERE is_group = 0 AND name = ?)",
-      context.ensure_revision(), op.name());
+      context.get_or_assign_revision(), op.name());
   context.db.execute("DELETE FROM team_member WHERE is_group = 0 AND name = ?", op.name());
   context.db.execute("DELETE FROM revoked_token WHERE user = ?", op.name());
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
   if (!before.account.empty()) record_deleted_sso_author(context.db, op.name(), before.account);
-  deactivate_user_dependents(context, op.name(), UserDeactivation::deleted);
+  deactivate_user_dependents(context, op.name(), DeactivationReason::deleted);
   return {};
 }
 
@@ -243,7 +243,7 @@ Result<> apply(ApplyContext& context, const log::SetPassword& op) {
     return fail(errors::ResetUserDisabled{.user = op.name()});
   }
   context.db.execute("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
-                     Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.ensure_revision(),
+                     Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.get_or_assign_revision(),
                      op.name());
   revoke_all_tokens(context, op.name());
   context.apply_state.pending_changes.unlocked_users.push_back(op.name());
@@ -266,13 +266,13 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
     if (!exists) {
       return fail(errors::GrantNotFound{.user = op.user(), .role = op.role(), .scope = localize_scope(grant.scope)});
     }
-    if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, op.user()));
-    report_grant_dependents(context, op.user(), grant);
+    if (role == Role::admin && grant.scope == AccessScope{}) TRYV(require_other_administrator(context, op.user()));
+    add_grant_dependents_to_outcome(context, op.user(), grant);
     context.db.execute(
         "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
         op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   } else {
-    TRYV(require_scope_exists(context, grant.scope));
+    TRYV(check_scope_exists(context, grant.scope));
     if (exists) {
       context.audit_no_op();
       return {};
@@ -281,8 +281,8 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
                        grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
   }
-  context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.ensure_revision(), op.user());
-  if (role_allows(role, Permission::manage_applications)) touch_owned_subscriptions(context, op.user());
+  context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.get_or_assign_revision(), op.user());
+  if (role_allows(role, Permission::manage_applications)) bump_owned_subscription_revisions(context, op.user());
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(op.revoke() ? grant_to_audit_json(grant) : "", op.revoke() ? "" : grant_to_audit_json(grant));
   return {};
@@ -293,15 +293,15 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   TRYV(check_credential_is_encrypted(context, op.encrypted_text()));
   if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", op.id()).next())
     return fail(errors::AccessKeyExists{.id = op.id()});
-  if (!op.environment().empty()) TRYV(require_environment(context, op.environment()));
+  if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
   if (op.delegated()) TRYV(check_delegated_key_quota(context));
   std::optional<std::int64_t> expires;
   if (op.expires_ms() != 0) expires = op.expires_ms();
   const bool secrets = op.role().empty() && !op.exclude_secrets();
   context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)", op.id(),
                      op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
-                     join_lines(op.addresses()), expires, context.command.actor(), context.command.time_ms(),
-                     context.ensure_revision(), Blob{op.encrypted_text()},
+                     join_lines(op.allowed_ips()), expires, context.command.actor(), context.command.time_ms(),
+                     context.get_or_assign_revision(), Blob{op.encrypted_text()},
                      op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name());
   context.apply_state.pending_changes.identity_changed = true;
   context.outcome.set_created(true);
@@ -310,7 +310,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
                               {"secrets", secrets},
                               {"environment", op.environment()},
                               {"description", op.description()},
-                              {"addresses", boost::json::array(op.addresses().begin(), op.addresses().end())},
+                              {"addresses", boost::json::array(op.allowed_ips().begin(), op.allowed_ips().end())},
                               {"expires_ms", op.expires_ms()}};
   if (!op.name().empty()) details["name"] = op.name();
   if (!op.role().empty()) details["role"] = op.role();
@@ -330,8 +330,8 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
       return {};
     }
   }
-  report_access_key_dependents(context, op.id());
-  context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(),
+  add_access_key_dependents_to_outcome(context, op.id());
+  context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.get_or_assign_revision(),
                      op.id());
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(R"({"revoked":false})", R"({"revoked":true})");
@@ -342,7 +342,7 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
 Result<> apply(ApplyContext& context, const log::RevokeToken& op) {
   context.set_audit_action(AuditAction::token_revoke, op.user());
   context.db.execute("INSERT OR REPLACE INTO revoked_token VALUES (?, ?, ?, ?)", op.token_id(), op.user(),
-                     op.expires_ms(), context.ensure_revision());
+                     op.expires_ms(), context.get_or_assign_revision());
   boost::json::object after{{"token_id", op.token_id()}};
   if (count_revoked_tokens(context, op.user()) > context.options.max_revoked_tokens_per_user) {
     revoke_all_tokens(context, op.user());
@@ -373,7 +373,7 @@ Result<> apply(ApplyContext& context, const log::RecordAudit& op) {
                            op.unlocked_user());
   if (!op.unlocked_user().empty()) {
     TRYV(require_user(context, op.unlocked_user()));
-    context.audit_attempt(context.make_audit_record(), std::string(kRetainedAuditBucket));
+    context.audit_non_change(context.make_audit_record(), std::string(kQuotaExemptAuditBucket));
     context.apply_state.pending_changes.unlocked_users.push_back(op.unlocked_user());
   }
   store_audit_records(context, op);

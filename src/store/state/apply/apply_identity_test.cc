@@ -28,7 +28,7 @@ class Users : public StateTest {
     return command;
   }
   User user(const std::string& name) {
-    for (User& entry : state->read_identity().value().users) {
+    for (User& entry : state->read_identity_data().value().users) {
       if (entry.name == name) return entry;
     }
     ADD_FAILURE() << "no user " << name;
@@ -54,7 +54,7 @@ TEST_F(Users, AreCreatedChangedAndDeleted) {
   EXPECT_EQ(user("li").token_epoch, li.token_epoch);
 
   run_ok(delete_user("li"));
-  EXPECT_THAT(state->read_identity().value().users, SizeIs(1));
+  EXPECT_THAT(state->read_identity_data().value().users, SizeIs(1));
   EXPECT_THAT(run(delete_user("li")), IsRejected(Code::not_found));
 }
 
@@ -116,11 +116,11 @@ TEST_F(Users, LoseAllTokensWhenDisabledAndDoNotGetThemBack) {
 
 TEST_F(Users, DoNotInheritTokensOrGrantsOfADeletedUserWithTheSameName) {
   run_ok(commands.put_user("li"));
-  run_ok(commands.grant("li", "publisher", "prod"));
+  run_ok(commands.change_grant("li", "publisher", "prod"));
   const Revision before = user("li").token_epoch;
   run_ok(delete_user("li"));
   auto command = commands.put_user("li");
-  command.set_time_ms(kStartTimeMs);  // the clock was set back
+  command.set_time_ms(kTestClockStartMs);  // the clock was set back
   run_ok(command);
   EXPECT_THAT(user("li").grants, IsEmpty());
   EXPECT_GT(user("li").token_epoch, before);
@@ -128,36 +128,36 @@ TEST_F(Users, DoNotInheritTokensOrGrantsOfADeletedUserWithTheSameName) {
 
 TEST_F(Users, GetAndLoseRoles) {
   run_ok(commands.put_user("li"));
-  EXPECT_TRUE(run_ok(commands.grant("li", "developer", "dev")).created());
-  run_ok(commands.grant("li", "viewer"));
+  EXPECT_TRUE(run_ok(commands.change_grant("li", "developer", "dev")).created());
+  run_ok(commands.change_grant("li", "viewer"));
   EXPECT_THAT(user("li").grants, ElementsAre(Grant{Role::developer, {.environment = "dev"}}, Grant{Role::viewer, {}}));
   EXPECT_EQ(user("li").revision, revision());
 
   const auto was = revision();
-  EXPECT_FALSE(run_ok(commands.grant("li", "viewer")).created());  // the user already has this role
+  EXPECT_FALSE(run_ok(commands.change_grant("li", "viewer")).created());  // the user already has this role
   EXPECT_EQ(revision(), was);
 
-  run_ok(commands.grant("li", "viewer", "", true));
+  run_ok(commands.change_grant("li", "viewer", "", true));
   EXPECT_THAT(user("li").grants, SizeIs(1));
-  EXPECT_THAT(run(commands.grant("li", "viewer", "", true)), IsRejected(Code::not_found));
+  EXPECT_THAT(run(commands.change_grant("li", "viewer", "", true)), IsRejected(Code::not_found));
 }
 
 TEST_F(Users, RejectGrantsForUnknownPlaces) {
-  EXPECT_THAT(run(commands.grant("nobody", "viewer")), IsRejected(Code::not_found));
-  EXPECT_THAT(run(commands.grant("admin", "emperor")), IsRejected(Code::invalid_argument));
-  EXPECT_THAT(run(commands.grant("admin", "viewer", "pord")), IsRejected(Code::not_found));
+  EXPECT_THAT(run(commands.change_grant("nobody", "viewer")), IsRejected(Code::not_found));
+  EXPECT_THAT(run(commands.change_grant("admin", "emperor")), IsRejected(Code::invalid_argument));
+  EXPECT_THAT(run(commands.change_grant("admin", "viewer", "pord")), IsRejected(Code::not_found));
 }
 
 TEST_F(Users, KeepTheLastEnabledAdministrator) {
   EXPECT_THAT(run(delete_user("admin")), IsRejected(Code::conflict));
   EXPECT_THAT(run(disable("admin")), IsRejected(Code::conflict));
-  EXPECT_THAT(run(commands.grant("admin", "admin", "", true)), IsRejected(Code::conflict));
+  EXPECT_THAT(run(commands.change_grant("admin", "admin", "", true)), IsRejected(Code::conflict));
 
   run_ok(commands.put_user("li"));
-  run_ok(commands.grant("li", "admin", "prod"));  // for one environment only
+  run_ok(commands.change_grant("li", "admin", "prod"));  // for one environment only
   EXPECT_THAT(run(delete_user("admin")), IsRejected(Code::conflict));
 
-  run_ok(commands.grant("li", "admin"));
+  run_ok(commands.change_grant("li", "admin"));
   run_ok(disable("li"));
   EXPECT_THAT(run(delete_user("admin")), IsRejected(Code::conflict));
 
@@ -194,7 +194,7 @@ class DirectoryUsers : public Users {
 
 TEST_F(DirectoryUsers, AreDisabledAlthoughTheirRolesHaveJustChanged) {
   create("ldap:1");
-  run_ok(commands.grant("li", "viewer"));
+  run_ok(commands.change_grant("li", "viewer"));
   run_ok(from_directory(true));
   EXPECT_TRUE(user("li").disabled);
   run_ok(from_directory(false));
@@ -234,9 +234,9 @@ class Keys : public StateTest {
     op.set_description("for the pods");
     op.add_applications("shop");
     op.set_environment("prod");
-    op.add_addresses("10.0.0.0/8");
-    op.add_addresses("fd00::/8");
-    op.set_expires_ms(kStartTimeMs + 1'000'000);
+    op.add_allowed_ips("10.0.0.0/8");
+    op.add_allowed_ips("fd00::/8");
+    op.set_expires_ms(kTestClockStartMs + 1'000'000);
     return command;
   }
   log::Command revoke(const std::string& id) {
@@ -249,7 +249,7 @@ class Keys : public StateTest {
 TEST_F(Keys, AreCreatedWithTheirLimits) {
   EXPECT_TRUE(apply(create("ck_1")).created());
   EXPECT_TRUE(commit().identity_changed);
-  const AccessKey key = state->read_identity().value().access_keys.at(0);
+  const AccessKey key = state->read_identity_data().value().access_keys.at(0);
   EXPECT_EQ(key.id, "ck_1");
   EXPECT_EQ(key.secret_hash, "hash-of-ck_1");
   EXPECT_EQ(key.description, "for the pods");
@@ -257,7 +257,7 @@ TEST_F(Keys, AreCreatedWithTheirLimits) {
   EXPECT_TRUE(key.can_read_secrets);
   EXPECT_EQ(key.environment, "prod");
   EXPECT_THAT(key.allowed_ips, ElementsAre("10.0.0.0/8", "fd00::/8"));
-  EXPECT_EQ(key.expires_at->time_since_epoch().count(), kStartTimeMs + 1'000'000);
+  EXPECT_EQ(key.expires_at->time_since_epoch().count(), kTestClockStartMs + 1'000'000);
   EXPECT_EQ(key.created_by, "wang");
   EXPECT_FALSE(key.revoked);
   EXPECT_THAT(audit_records({.action = "key.create"}).at(0).after_json, Not(HasSubstr("hash-of")));
@@ -269,7 +269,7 @@ TEST_F(Keys, CanBeUnlimited) {
   command.mutable_create_access_key()->set_id("ck_2");
   command.mutable_create_access_key()->add_applications("shop");
   run_ok(command);
-  const AccessKey key = state->read_identity().value().access_keys.at(0);
+  const AccessKey key = state->read_identity_data().value().access_keys.at(0);
   EXPECT_THAT(key.allowed_ips, IsEmpty());
   EXPECT_FALSE(key.expires_at);
   command = create("ck_3");
@@ -280,7 +280,7 @@ TEST_F(Keys, CanBeUnlimited) {
 TEST_F(Keys, CanBeRevoked) {
   run_ok(create("ck_1"));
   run_ok(revoke("ck_1"));
-  EXPECT_TRUE(state->read_identity().value().access_keys.at(0).revoked);
+  EXPECT_TRUE(state->read_identity_data().value().access_keys.at(0).revoked);
   const auto was = revision();
   run_ok(revoke("ck_1"));
   EXPECT_EQ(revision(), was);
@@ -292,13 +292,13 @@ TEST_F(Keys, DeleteTheOldestExpiredOnes) {
     run_ok(create(id));
   for (const char* id : {"ck_4", "ck_1", "ck_2"})
     run_ok(revoke(id));
-  const Timestamp year_ahead(std::chrono::milliseconds(kStartTimeMs) + std::chrono::hours(24 * 365));
+  const Timestamp year_ahead(std::chrono::milliseconds(kTestClockStartMs) + std::chrono::hours(24 * 365));
   const auto forgettable = [&] {
     return Queries(file).find_purge_candidates({.max_inactive_access_keys = 2}, year_ahead, 100).value().access_key_ids;
   };
   EXPECT_THAT(forgettable(), ElementsAre("ck_4")) << "the others expire by a clock that may be wrong";
   for (const std::uint64_t elapsed : {1u, 2'000'000u}) {
-    run_ok(commands.publish(kAddress, std::to_string(elapsed), "text"));
+    run_ok(commands.publish(kTestConfigAddress, std::to_string(elapsed), "text"));
     auto command = commands.make_command();
     command.mutable_purge_history()->set_elapsed_ms(elapsed);
     run_ok(command);
@@ -309,7 +309,7 @@ TEST_F(Keys, DeleteTheOldestExpiredOnes) {
   for (const char* id : {"ck_4", "ck_9"})
     command.mutable_purge_history()->add_access_keys(id);
   run_ok(command);
-  EXPECT_THAT(state->read_identity().value().access_keys, SizeIs(4));
+  EXPECT_THAT(state->read_identity_data().value().access_keys, SizeIs(4));
 }
 
 class Tokens : public StateTest {
@@ -333,13 +333,13 @@ TEST_F(Tokens, RemainRevokedUntilTheyExpire) {
   ASSERT_THAT(changes.revoked_tokens, SizeIs(1));
   EXPECT_EQ(changes.revoked_tokens[0].id, "t1");
   EXPECT_EQ(changes.revoked_tokens[0].expires_at.time_since_epoch().count(), command.time_ms() + 500);
-  ASSERT_THAT(state->read_identity().value().revoked_tokens, SizeIs(1));
-  EXPECT_EQ(state->read_identity().value().revoked_tokens[0].id, "t1");
+  ASSERT_THAT(state->read_identity_data().value().revoked_tokens, SizeIs(1));
+  EXPECT_EQ(state->read_identity_data().value().revoked_tokens[0].id, "t1");
 }
 
 TEST_F(Tokens, RemainRevokedDespiteAClockThatIsAhead) {
-  run_ok(revoke("t1", kStartTimeMs + 1'000'000));
-  const Timestamp year_ahead(std::chrono::milliseconds(kStartTimeMs) + std::chrono::hours(24 * 365));
+  run_ok(revoke("t1", kTestClockStartMs + 1'000'000));
+  const Timestamp year_ahead(std::chrono::milliseconds(kTestClockStartMs) + std::chrono::hours(24 * 365));
   const auto forgettable = [&] {
     return Queries(file).find_purge_candidates({}, year_ahead, 100).value().revoked_token_ids;
   };
@@ -349,32 +349,32 @@ TEST_F(Tokens, RemainRevokedDespiteAClockThatIsAhead) {
         static_cast<std::uint64_t>(std::chrono::milliseconds(hours).count()));
     return command;
   };
-  auto late = revoke("t2", kStartTimeMs + 1'000'000'000'000);
+  auto late = revoke("t2", kTestClockStartMs + 1'000'000'000'000);
   late.set_time_ms(year_ahead.time_since_epoch().count());
   run_ok(late);
   run_ok(elapsed(std::chrono::hours(1)));
-  EXPECT_THAT(state->read_identity().value().revoked_tokens, SizeIs(2));
+  EXPECT_THAT(state->read_identity_data().value().revoked_tokens, SizeIs(2));
   EXPECT_THAT(forgettable(), IsEmpty());
   run_ok(elapsed(std::chrono::hours(26)));
   EXPECT_THAT(forgettable(), ElementsAre("t1"));
   auto purge = commands.make_command();
   purge.mutable_purge_history()->add_tokens("t1");
   run_ok(purge);
-  EXPECT_THAT(state->read_identity().value().revoked_tokens, SizeIs(1));
+  EXPECT_THAT(state->read_identity_data().value().revoked_tokens, SizeIs(1));
 }
 
 TEST_F(Tokens, AreDeletedWithTheirUserAndEpoch) {
   for (const char* user : {"li", "wu"}) {
     run_ok(commands.put_user(user));
-    run_ok(revoke(std::string("t1 of ") + user, kStartTimeMs + 1'000'000, user));
-    run_ok(revoke(std::string("t2 of ") + user, kStartTimeMs + 1'000'000, user));
+    run_ok(revoke(std::string("t1 of ") + user, kTestClockStartMs + 1'000'000, user));
+    run_ok(revoke(std::string("t2 of ") + user, kTestClockStartMs + 1'000'000, user));
   }
   auto command = commands.make_command();
   command.mutable_delete_user()->set_name("wu");
   run_ok(command);
-  EXPECT_THAT(state->read_identity().value().revoked_tokens, SizeIs(2));
+  EXPECT_THAT(state->read_identity_data().value().revoked_tokens, SizeIs(2));
   run_ok(commands.put_user("li", "$argon2id$2"));
-  EXPECT_THAT(state->read_identity().value().revoked_tokens, IsEmpty());
+  EXPECT_THAT(state->read_identity_data().value().revoked_tokens, IsEmpty());
 }
 
 class LimitedTokens : public Tokens {
@@ -383,17 +383,17 @@ class LimitedTokens : public Tokens {
 };
 
 TEST_F(LimitedTokens, AllEndWhenOneUserHasRevokedTooMany) {
-  const Revision epoch = state->read_identity().value().users.at(1).token_epoch;
+  const Revision epoch = state->read_identity_data().value().users.at(1).token_epoch;
   for (const char* id : {"t1", "t2", "t3"})
-    run_ok(revoke(id, kStartTimeMs + 1'000'000));
-  EXPECT_THAT(state->read_identity().value().revoked_tokens, SizeIs(3));
-  EXPECT_EQ(state->read_identity().value().users.at(1).token_epoch, epoch);
+    run_ok(revoke(id, kTestClockStartMs + 1'000'000));
+  EXPECT_THAT(state->read_identity_data().value().revoked_tokens, SizeIs(3));
+  EXPECT_EQ(state->read_identity_data().value().users.at(1).token_epoch, epoch);
 
-  apply(revoke("t4", kStartTimeMs + 1'000'000));
+  apply(revoke("t4", kTestClockStartMs + 1'000'000));
   const ChangeSet changes = commit();
   EXPECT_TRUE(changes.identity_changed);
   EXPECT_THAT(changes.revoked_tokens, IsEmpty());
-  const IdentityData identity = state->read_identity().value();
+  const IdentityData identity = state->read_identity_data().value();
   EXPECT_THAT(identity.revoked_tokens, IsEmpty());
   EXPECT_EQ(identity.users.at(1).token_epoch, revision());
   EXPECT_EQ(audit_records({.action = "token.revoke"}).at(0).after_json, R"({"token_id":"t4","all_tokens":"ended"})");
@@ -414,7 +414,7 @@ TEST_F(Audit, RecordsAttemptsWithoutARevision) {
   auto command = commands.make_command();
   for (const char* outcome : {"done", "unauthenticated"}) {
     auto& item = *command.mutable_record_audit()->add_records();
-    item.set_time_ms(kStartTimeMs + 5);
+    item.set_time_ms(kTestClockStartMs + 5);
     item.set_actor("li");
     item.set_client_ip("10.1.1.1");
     item.set_request_id("login-1");
@@ -438,7 +438,7 @@ TEST_F(Audit, RecordsAttemptsWithoutARevision) {
   EXPECT_EQ(records[0].client_ip, "10.1.1.1");
   EXPECT_EQ(records[0].request_id, "login-1");
   EXPECT_EQ(records[0].message, "wrong password");
-  EXPECT_EQ(records[0].time.time_since_epoch().count(), kStartTimeMs + 5);
+  EXPECT_EQ(records[0].time.time_since_epoch().count(), kTestClockStartMs + 5);
   EXPECT_GT(records[0].id, records[1].id);
 }
 

@@ -12,14 +12,14 @@ void put_keyring(ApplyContext& context, const std::string& wrapped_keyring) {
   context.db.execute_script("PRAGMA secure_delete = ON; DELETE FROM keyring; PRAGMA secure_delete = FAST");
   context.db.execute("INSERT INTO keyring VALUES (?, ?)", ++context.apply_state.keyring_generation,
                      Blob{wrapped_keyring});
-  context.apply_state.keyring_key_ids = keyring_key_ids(wrapped_keyring);
+  context.apply_state.keyring_key_ids = extract_packed_key_ids(wrapped_keyring);
   context.apply_state.pending_changes.keyring_changed = true;
 }
 
 Result<> check_encryption_key_active(ApplyContext& context) {
   const std::string& id = context.command.encryption_key_id();
   if (id.empty() || has_key_id(context.apply_state.keyring_key_ids, id)) return {};
-  context.is_outdated = true;  // the same request can be made again
+  context.is_command_outdated = true;  // the same request can be made again
   return fail(errors::KeyRetiredMeanwhile{});
 }
 
@@ -33,7 +33,7 @@ void record_encryption_key_use(ApplyContext& context) {
 
 Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view credential) {
   if (context.apply_state.keyring_generation == 0 || credential.empty() || is_encrypted(credential)) return {};
-  context.is_outdated = true;
+  context.is_command_outdated = true;
   return fail(errors::CredentialNotEncrypted{});
 }
 
@@ -47,7 +47,7 @@ Result<> check_content_encryption(ApplyContext& context, const std::string& addr
 Result<> apply(ApplyContext& context, const log::PutKeyring& op) {
   context.set_audit_action(find_audit_action(op.action()).value_or(AuditAction::encryption_begin), "");
   if (op.expected_generation() != context.apply_state.keyring_generation) {
-    context.is_outdated =
+    context.is_command_outdated =
         context.audit_action() != AuditAction::encryption_rotate;  // the leader tries again, without a record
     return fail(errors::KeyringChangedMeanwhile{});
   }

@@ -28,22 +28,22 @@ std::string describe_mapping(const std::optional<std::string>& target) {
 
 void record_mapping_change(ApplyContext& context, const std::string& kind, const std::string& name,
                            const std::string& old_target) {
-  context.db.execute("INSERT INTO mapping_change VALUES (NULL, ?, ?, ?, ?, ?)", context.ensure_revision(),
+  context.db.execute("INSERT INTO mapping_change VALUES (NULL, ?, ?, ?, ?, ?)", context.get_or_assign_revision(),
                      to_unix_ms(context.now()), kind, name, old_target);
-  context.db.execute("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?", kMaxMappings);
+  context.db.execute("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?", kMaxNameMappings);
 }
 
 // Whether a name with this target leads clients to a published config of the application in the environment.
-bool resolves_to_published_config(Database& database, MappingKind kind, const std::string& target,
+bool resolves_to_published_config(Database& database, NameMappingKind kind, const std::string& target,
                                   const std::string& environment, const std::string& application) {
-  if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
-  if (kind == MappingKind::nacos_namespace && target != environment) return false;
-  if (kind == MappingKind::spring_label && is_default_git_branch(target) &&
+  if (kind == NameMappingKind::consul_datacenter) return false;  // all data centers have the same keys
+  if (kind == NameMappingKind::nacos_namespace && target != environment) return false;
+  if (kind == NameMappingKind::spring_label && is_default_git_branch(target) &&
       resolves_to_published_config(database, kind, "default", environment, application))
     return true;
-  if (kind == MappingKind::nacos_group && target != application) return false;
-  const std::string cluster = kind == MappingKind::spring_label ? target : "default";
-  const bool is_one_name = kind == MappingKind::nacos_data_id;
+  if (kind == NameMappingKind::nacos_group && target != application) return false;
+  const std::string cluster = kind == NameMappingKind::spring_label ? target : "default";
+  const bool is_one_name = kind == NameMappingKind::nacos_data_id;
   const std::string first = is_one_name ? target : "", last = is_one_name ? target : "\U0010FFFF";
   return database
       .query(
@@ -55,16 +55,16 @@ bool resolves_to_published_config(Database& database, MappingKind kind, const st
 }
 
 // The change of a mapping for a part of a group. It can take dataIds from any other part, or give them back.
-class GroupPartChange {
+class GroupPatternChange {
  public:
-  GroupPartChange(Database& database, const Mapping& changed, NacosGroupPattern part)
+  GroupPatternChange(Database& database, const NameMappingEntry& changed, NacosGroupPattern part)
       : database_(database),
         part_(part),
-        before_(load_mappings(database)),
+        before_(load_name_mappings(database)),
         after_(before_.with_mapping(changed)),
         renamed_(before_.list()) {
-    std::erase_if(renamed_, [&](const Mapping& mapping) {
-      return mapping.kind != MappingKind::nacos_data_id || !matches_wildcards(part_.pattern, mapping.name);
+    std::erase_if(renamed_, [&](const NameMappingEntry& mapping) {
+      return mapping.kind != NameMappingKind::nacos_data_id || !matches_wildcards(part_.data_id_pattern, mapping.name);
     });
   }
 
@@ -74,14 +74,14 @@ class GroupPartChange {
       return (before_.resolve_nacos_application(part_.group, data_id) == application) !=
              (after_.resolve_nacos_application(part_.group, data_id) == application);
     };
-    const std::string first = fmt::format("{}/{}/default/{}", environment, application, part_.prefix());
+    const std::string first = fmt::format("{}/{}/default/{}", environment, application, part_.data_id_prefix());
     const std::string last = first + "\U0010FFFF";
     for (RowCursor rows =
              database_.query("SELECT key FROM config WHERE key BETWEEN ? AND ? AND NOT deleted", first, last);
          rows.next();) {
       if (is_moved(split_config_address(rows.get_string_view(0)).name)) return true;
     }
-    return std::ranges::any_of(renamed_, [&](const Mapping& mapping) {
+    return std::ranges::any_of(renamed_, [&](const NameMappingEntry& mapping) {
       return is_moved(mapping.name) &&
              resolves_to_published_config(database_, mapping.kind, mapping.target, environment, application);
     });
@@ -91,16 +91,16 @@ class GroupPartChange {
   Database& database_;
   NacosGroupPattern part_;
   NameMappings before_, after_;
-  std::vector<Mapping> renamed_;  // the mappings of the dataIds that match
+  std::vector<NameMappingEntry> renamed_;  // the mappings of the dataIds that match
 };
 
 // Retargeting a name changes which contents clients get, so the rules for those contents apply. `changed` has no target
 // if it is being deleted. `before` is its previous target, or its name if it had none.
-Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping& changed, const std::string& before) {
+Result<> check_mapping_change_allowed(const ApplyContext& context, const NameMappingEntry& changed, const std::string& before) {
   const std::string& after = changed.target.empty() ? changed.name : changed.target;
   if (before == after) return {};
   const auto part = parse_nacos_group_pattern(changed.kind, changed.name);
-  std::optional<GroupPartChange> part_change;
+  std::optional<GroupPatternChange> part_change;
   const auto affects = [&](const std::string& environment, const std::string& application) {
     if (part && !part_change) part_change.emplace(context.db, changed, *part);
     if (part_change) return part_change->affects(environment, application);
@@ -122,8 +122,8 @@ Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping
 
 }  // namespace
 
-NameMappings load_mappings(Database& database) {
-  std::vector<Mapping> mappings;
+NameMappings load_name_mappings(Database& database) {
+  std::vector<NameMappingEntry> mappings;
   for (RowCursor rows = database.query("SELECT kind, name, target FROM name_mapping"); rows.next();) {
     if (const auto kind = parse_mapping_kind(rows.get_string_view(0)))
       mappings.push_back({.kind = *kind, .name = rows.get_string(1), .target = rows.get_string(2)});
@@ -131,25 +131,25 @@ NameMappings load_mappings(Database& database) {
   return NameMappings(mappings);
 }
 
-void store_mapping(ApplyContext& context, const log::PutMapping& op) {
+void store_name_mapping(ApplyContext& context, const log::PutMapping& op) {
   context.db.execute("INSERT OR REPLACE INTO name_mapping VALUES (?, ?, ?, ?)", op.kind(), op.name(), op.target(),
-                     context.ensure_revision());
+                     context.get_or_assign_revision());
   context.apply_state.pending_changes.mappings_changed = true;
 }
 
 Result<> apply(ApplyContext& context, const log::PutMapping& op) {
   context.set_audit_action(AuditAction::mapping_put, fmt::format("{}/{}", op.kind(), op.name()));
-  TRY(const MappingKind kind, parse_mapping_kind(op.kind()));
-  if (kind == MappingKind::nacos_namespace) TRYV(require_environment(context, op.target()));
+  TRY(const NameMappingKind kind, parse_mapping_kind(op.kind()));
+  if (kind == NameMappingKind::nacos_namespace) TRYV(check_environment_exists(context, op.target()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
   if (before == op.target()) {
     context.audit_no_op();
     return {};
   }
-  if (!before && context.db.query_uint("SELECT count(*) FROM name_mapping") >= kMaxMappings)
-    return fail(errors::TooManyMappings{.limit = kMaxMappings});
+  if (!before && context.db.query_uint("SELECT count(*) FROM name_mapping") >= kMaxNameMappings)
+    return fail(errors::TooManyMappings{.limit = kMaxNameMappings});
   TRYV(check_mapping_change_allowed(context, {kind, op.name(), op.target()}, before.value_or(op.name())));
-  store_mapping(context, op);
+  store_name_mapping(context, op);
   record_mapping_change(context, op.kind(), op.name(), before.value_or(""));
   context.outcome.set_created(!before);
   context.audit_change(describe_mapping(before), describe_mapping(op.target()));
@@ -158,7 +158,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& op) {
 
 Result<> apply(ApplyContext& context, const log::DeleteMapping& op) {
   context.set_audit_action(AuditAction::mapping_delete, fmt::format("{}/{}", op.kind(), op.name()));
-  TRY(const MappingKind kind, parse_mapping_kind(op.kind()));
+  TRY(const NameMappingKind kind, parse_mapping_kind(op.kind()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
   if (!before) return fail(errors::MappingNotFound{.kind = op.kind(), .name = op.name()});
   TRYV(check_mapping_change_allowed(context, {kind, op.name(), ""}, *before));

@@ -25,7 +25,7 @@ std::string describe_promoted(const ApplyContext& context, const PlannedDraft& p
   std::string text = new_draft_to_audit_json(context, planned);
   text.pop_back();
   return text + fmt::format(R"(,"from":{},"from_version":{}}})",
-                            boost::json::serialize(boost::json::string(item.source_environment())),
+                            boost::json::serialize(boost::json::string(item.source_address())),
                             item.source_release());
 }
 
@@ -50,7 +50,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
     context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.application());
   } else {
     context.db.execute("INSERT OR REPLACE INTO environment_keys VALUES (?, ?, ?)", op.application(), after,
-                       context.ensure_revision());
+                       context.get_or_assign_revision());
   }
   context.audit_change(before ? describe_keys(*before) : "", op.reset() ? "" : describe_keys(after));
   return {};

@@ -16,7 +16,7 @@ class PromotedDrafts : public StateTest {
     for (const std::string& address : keys) {
       auto& item = *op.add_configs();
       *item.mutable_draft() = commands.save_draft(address, content).save_draft();
-      item.set_source_environment("staging/shop/default/application.yaml");
+      item.set_source_address("staging/shop/default/application.yaml");
       item.set_source_release(7);
     }
     return command;
@@ -32,61 +32,61 @@ class PromotedDrafts : public StateTest {
 
 TEST_F(PromotedDrafts, AreSavedInOneRevisionWithTheirSource) {
   const Revision before = revision();
-  const log::Outcome outcome = run_ok(promote({kAddress, kOtherAddress}));
+  const log::Outcome outcome = run_ok(promote({kTestConfigAddress, kOtherTestConfigAddress}));
   EXPECT_EQ(outcome.revision(), before + 1);
   ASSERT_EQ(outcome.published_size(), 2);
-  EXPECT_EQ(queries.get_draft(make_address(kAddress)).value().content, "a: 1\n");
-  EXPECT_EQ(queries.get_draft(make_address(kOtherAddress)).value().revision, before + 1);
+  EXPECT_EQ(queries.get_draft(make_address(kTestConfigAddress)).value().content, "a: 1\n");
+  EXPECT_EQ(queries.get_draft(make_address(kOtherTestConfigAddress)).value().revision, before + 1);
   const auto records = audit_records({.action = "draft.promote"});
   ASSERT_THAT(records, SizeIs(2));
-  EXPECT_EQ(records[1].target, kAddress);
+  EXPECT_EQ(records[1].target, kTestConfigAddress);
   EXPECT_THAT(records[1].after_json, HasSubstr(R"("from":"staging/shop/default/application.yaml","from_version":7)"));
 }
 
 TEST_F(PromotedDrafts, AreSavedCompletelyOrNotAtAll) {
-  log::Command other_draft = commands.save_draft(kOtherAddress, "b: 1\n");
+  log::Command other_draft = commands.save_draft(kOtherTestConfigAddress, "b: 1\n");
   other_draft.set_actor("lin");
   run_ok(other_draft);
-  log::Command command = promote({kAddress, kOtherAddress});
+  log::Command command = promote({kTestConfigAddress, kOtherTestConfigAddress});
   for (auto& item : *command.mutable_promote_configs()->mutable_configs())
     item.mutable_draft()->set_require_own_draft(true);
   EXPECT_THAT(run(command), IsRejected(Code::conflict));
-  EXPECT_EQ(queries.get_draft(make_address(kAddress)).error().code, Code::not_found);
-  EXPECT_THAT(run(promote({kAddress, kAddress})), IsRejected(Code::invalid_argument));
-  EXPECT_THAT(run(promote({kAddress, "pord/shop/default/a.yaml"})), IsRejected(Code::not_found));
+  EXPECT_EQ(queries.get_draft(make_address(kTestConfigAddress)).error().code, Code::not_found);
+  EXPECT_THAT(run(promote({kTestConfigAddress, kTestConfigAddress})), IsRejected(Code::invalid_argument));
+  EXPECT_THAT(run(promote({kTestConfigAddress, "pord/shop/default/a.yaml"})), IsRejected(Code::not_found));
 }
 
 TEST_F(PromotedDrafts, ReturnTheFirstResultForARepeatedRequest) {
-  log::Command command = promote({kAddress});
+  log::Command command = promote({kTestConfigAddress});
   command.set_idempotency_key("once");
   const Revision first = run_ok(command).revision();
-  log::Command again = promote({kAddress}, "a: 2\n");
+  log::Command again = promote({kTestConfigAddress}, "a: 2\n");
   again.set_idempotency_key("once");
   const log::Outcome outcome = run_ok(again);
   EXPECT_TRUE(outcome.is_duplicate());
   EXPECT_EQ(outcome.revision(), first);
-  EXPECT_EQ(queries.get_draft(make_address(kAddress)).value().content, "a: 1\n");
+  EXPECT_EQ(queries.get_draft(make_address(kTestConfigAddress)).value().content, "a: 1\n");
 }
 
 TEST_F(PromotedDrafts, MakeTheirConfigSecretIfTheSourceIsSecret) {
-  log::Command command = promote({kAddress});
+  log::Command command = promote({kTestConfigAddress});
   command.mutable_promote_configs()->mutable_configs(0)->set_secret(true);
   run_ok(command);
-  EXPECT_TRUE(queries.get_draft(make_address(kAddress)).value().secret);
+  EXPECT_TRUE(queries.get_draft(make_address(kTestConfigAddress)).value().secret);
   EXPECT_THAT(audit_records({.action = "draft.promote"}).front().after_json, Not(HasSubstr("md5")));
-  run_ok(commands.save_draft(kAddress, "a: 2\n"));
-  EXPECT_TRUE(queries.get_draft(make_address(kAddress)).value().secret) << "also after another user edits it";
-  run_ok(commands.publish_draft(kAddress, "a: 2\n"));
-  EXPECT_TRUE(find_release(kAddress)->secret);
+  run_ok(commands.save_draft(kTestConfigAddress, "a: 2\n"));
+  EXPECT_TRUE(queries.get_draft(make_address(kTestConfigAddress)).value().secret) << "also after another user edits it";
+  run_ok(commands.publish_draft(kTestConfigAddress, "a: 2\n"));
+  EXPECT_TRUE(find_release(kTestConfigAddress)->is_secret);
 }
 
 TEST_F(PromotedDrafts, KeepEnvironmentSpecificKeysByApplication) {
-  EXPECT_THAT(queries.list_environment_keys().value(), IsEmpty());
+  EXPECT_THAT(queries.list_environment_key_patterns().value(), IsEmpty());
   run_ok(put_environment_keys("", {"*.url", "*.password"}));
   EXPECT_THAT(run(put_environment_keys("shop", {"*.region"})), IsRejected(Code::not_found));
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   run_ok(put_environment_keys("shop", {"*.region"}));
-  const auto all = queries.list_environment_keys().value();
+  const auto all = queries.list_environment_key_patterns().value();
   ASSERT_THAT(all, SizeIs(2));
   EXPECT_EQ(all[0].application, "");
   EXPECT_THAT(all[0].patterns, ElementsAre("*.url", "*.password"));
@@ -96,16 +96,16 @@ TEST_F(PromotedDrafts, KeepEnvironmentSpecificKeysByApplication) {
   run_ok(put_environment_keys("shop", {"*.region"}));
   EXPECT_EQ(revision(), before) << "nothing has changed";
   run_ok(put_environment_keys("", {}));
-  EXPECT_THAT(queries.list_environment_keys().value().front().patterns, IsEmpty());
+  EXPECT_THAT(queries.list_environment_key_patterns().value().front().patterns, IsEmpty());
   log::Command reset = commands.make_command();
   reset.mutable_put_environment_keys()->set_reset(true);
   run_ok(reset);
-  EXPECT_THAT(queries.list_environment_keys().value(), SizeIs(1));
-  run_ok(commands.delete_config(kAddress));
+  EXPECT_THAT(queries.list_environment_key_patterns().value(), SizeIs(1));
+  run_ok(commands.delete_config(kTestConfigAddress));
   log::Command gone = commands.make_command();
   gone.mutable_delete_application()->set_name("shop");
   run_ok(gone);
-  EXPECT_THAT(queries.list_environment_keys().value(), IsEmpty());
+  EXPECT_THAT(queries.list_environment_key_patterns().value(), IsEmpty());
 }
 
 }  // namespace

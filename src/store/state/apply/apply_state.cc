@@ -8,7 +8,7 @@
 
 namespace cc::state {
 
-AppliedPosition read_position(Database& database) {
+AppliedPosition read_applied_position(Database& database) {
   AppliedPosition position;
   RowCursor rows =
       database.query("SELECT applied, applied_crc, revision, cluster_id, version, running_hash FROM position");
@@ -23,7 +23,7 @@ AppliedPosition read_position(Database& database) {
   return position;
 }
 
-void write_position(Database& database, const AppliedPosition& position) {
+void write_applied_position(Database& database, const AppliedPosition& position) {
   database.execute(
       "UPDATE position SET applied = ?, applied_crc = ?, revision = ?, cluster_id = ?, version = ?, running_hash = ?",
       position.applied_index, position.last_command_crc, position.revision, position.cluster_id,
@@ -42,18 +42,18 @@ ArchiveProgress read_archive_progress(Database& database) {
 
 ApplyState read_dry_run_apply_state(Database& database) {
   ApplyState apply_state;
-  apply_state.position = read_position(database);
+  apply_state.position = read_applied_position(database);
   apply_state.pending_changes.revision = apply_state.position.revision;
   if (RowCursor rows = database.query("SELECT number, wrapped FROM keyring"); rows.next()) {
     apply_state.keyring_generation = rows.get_uint(0);
-    apply_state.keyring_key_ids = keyring_key_ids(rows.get_string_view(1));
+    apply_state.keyring_key_ids = extract_packed_key_ids(rows.get_string_view(1));
   }
   apply_state.schema_revision = read_latest_schema_revision(database);
   if (RowCursor rows = database.query("SELECT version, change_request, release FROM number_floor"); rows.next())
     apply_state.sequence_floors = {
         .release_number = rows.get_uint(0), .change_request_number = rows.get_uint(1), .release_id = rows.get_uint(2)};
   for (RowCursor rows = database.query("SELECT key FROM gray_history"); rows.next();)
-    apply_state.gray_addresses.insert(rows.get_string(0));
+    apply_state.addresses_with_gray_history.insert(rows.get_string(0));
   return apply_state;
 }
 

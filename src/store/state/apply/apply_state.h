@@ -40,11 +40,11 @@ struct ApplyState {
   LatestReleaseCache latest_releases;
   ChangeRulesCache change_rules;
   ChangeSet pending_changes;             // changes since State::take_changes()
-  std::set<std::string> gray_addresses;  // the configs that have a row in `gray_history`
+  std::set<std::string> addresses_with_gray_history;  // the configs that have a row in `gray_history`
 };
 
-AppliedPosition read_position(Database& database);
-void write_position(Database& database, const AppliedPosition& position);
+AppliedPosition read_applied_position(Database& database);
+void write_applied_position(Database& database, const AppliedPosition& position);
 ApplyState read_apply_state(Database& database);
 // Reads only the members that are needed to check a command, not the counters for writing.
 ApplyState read_dry_run_apply_state(Database& database);

@@ -26,13 +26,13 @@ Result<Team> get_team(ApplyContext& context, const std::string& name) {
   return *std::move(team);
 }
 
-// As touch_owned_subscriptions(), for all members.
+// As bump_owned_subscription_revisions(), for all members.
 void touch_member_subscriptions(ApplyContext& context, const std::string& team) {
   context.db.execute(
       "UPDATE subscription SET revision = ?1 WHERE owner IN (SELECT name FROM team_member WHERE team = ?2 AND is_group "
       "= 0) OR EXISTS (SELECT 1 FROM user u CROSS JOIN team_member m WHERE u.name = subscription.owner AND m.team = ?2 "
       "AND m.is_group = 1 AND instr(char(10) || u.group_names || char(10), char(10) || m.name || char(10)) > 0)",
-      context.ensure_revision(), team);
+      context.get_or_assign_revision(), team);
 }
 
 std::string describe_team_member(bool is_group, const TeamMember& member) {
@@ -60,13 +60,13 @@ Result<> check_new_team_member(ApplyContext& context, const Team& team, const lo
 
 }  // namespace
 
-Result<> require_team(ApplyContext& context, const std::string& name) {
+Result<> check_team_exists(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM team WHERE name = ?", name).next()) return {};
   return fail(errors::TeamNotFound{.name = name});
 }
 
-void touch_team(ApplyContext& context, const std::string& name) {
-  context.db.execute("UPDATE team SET revision = ? WHERE name = ?", context.ensure_revision(), name);
+void bump_team_revision(ApplyContext& context, const std::string& name) {
+  context.db.execute("UPDATE team SET revision = ? WHERE name = ?", context.get_or_assign_revision(), name);
   context.apply_state.pending_changes.identity_changed = true;
 }
 
@@ -79,7 +79,7 @@ Result<> apply(ApplyContext& context, const log::PutTeam& op) {
     context.audit_no_op();
     return {};
   }
-  context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(), context.ensure_revision(),
+  context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(), context.get_or_assign_revision(),
                      to_unix_ms(before ? before->created_at : context.now()));
   context.outcome.set_created(!before);
   context.apply_state.pending_changes.identity_changed = true;
@@ -104,9 +104,9 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
   touch_member_subscriptions(context, name);
   // Grants for its applications would apply to a new team with the same name.
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE team = ?)",
-                     context.ensure_revision(), name);
+                     context.get_or_assign_revision(), name);
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE team = ?)",
-                     context.ensure_revision(), name);
+                     context.get_or_assign_revision(), name);
   int grants = context.db.execute("DELETE FROM role_grant WHERE team = ?", name);
   grants += context.db.execute("DELETE FROM team_grant WHERE holder = ?1 OR team = ?1", name);
   context.db.execute("DELETE FROM team_member WHERE team = ?", name);
@@ -129,7 +129,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
   if (op.remove()) {
     if (!before) return fail(errors::TeamMemberNotFound{.team = team.name, .name = op.name()});
     members.erase(it);
-    report_team_dependents(context, team, changed);
+    add_team_dependents_to_outcome(context, team, changed);
     touch_member_subscriptions(context, team.name);
     context.db.execute("DELETE FROM team_member WHERE team = ? AND is_group = ? AND name = ?", team.name, op.group(),
                        op.name());
@@ -141,12 +141,12 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
     }
     if (before && before->is_admin) {
       *it = after;
-      report_team_dependents(context, team, changed);
+      add_team_dependents_to_outcome(context, team, changed);
     }
     context.db.execute("REPLACE INTO team_member VALUES (?, ?, ?, ?)", team.name, op.group(), op.name(), op.admin());
     touch_member_subscriptions(context, team.name);
   }
-  touch_team(context, team.name);
+  bump_team_revision(context, team.name);
   context.audit_change(before ? describe_team_member(op.group(), *before) : "",
                        op.remove() ? "" : describe_team_member(op.group(), after));
   return {};
@@ -157,19 +157,19 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
   TRY(const Team team, get_team(context, op.team()));
   TRY(const Role role, parse_role(op.role()));
   const Grant grant{.role = role, .scope = scope_from_proto(op.scope())};
-  const Scope& scope = grant.scope;
+  const AccessScope& scope = grant.scope;
   const bool exists = std::ranges::find(team.grants, grant) != team.grants.end();
   if (op.revoke()) {
     if (!exists)
       return fail(errors::TeamGrantNotFound{.name = team.name, .role = op.role(), .scope = localize_scope(scope)});
     Team changed = team;
     std::erase(changed.grants, grant);
-    report_team_dependents(context, team, changed);
+    add_team_dependents_to_outcome(context, team, changed);
     context.db.execute(
         "DELETE FROM team_grant WHERE holder = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
         team.name, op.role(), scope.environment, scope.application, scope.team);
   } else {
-    TRYV(require_scope_exists(context, scope));
+    TRYV(check_scope_exists(context, scope));
     if (exists) {
       context.audit_no_op();
       return {};
@@ -180,7 +180,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
                        scope.application, scope.team);
   }
   if (role_allows(role, Permission::manage_applications)) touch_member_subscriptions(context, team.name);
-  touch_team(context, team.name);
+  bump_team_revision(context, team.name);
   context.audit_change(op.revoke() ? grant_to_audit_json(grant) : "", op.revoke() ? "" : grant_to_audit_json(grant));
   return {};
 }

@@ -49,8 +49,8 @@ class ApplyTeams : public StateTest {
     command.mutable_create_access_key()->set_role("publisher");
     run_ok(command);
   }
-  bool key_is_paused() { return state->read_identity().value().access_keys.at(0).paused; }
-  Team sales() { return state->read_identity().value().teams.at(0); }
+  bool key_is_paused() { return state->read_identity_data().value().access_keys.at(0).paused; }
+  Team sales() { return state->read_identity_data().value().teams.at(0); }
 };
 
 TEST_F(ApplyTeams, PauseAPipelineKeyWhoseCreatorLeavesTheGroup) {
@@ -108,8 +108,8 @@ TEST_F(ApplyTeams, ListWhatDependsOnARevokedRole) {
 
 TEST_F(ApplyTeams, ListTheOwnRolesThatARemovedAdministratorKeeps) {
   run_ok(add_administrator("li", false));
-  run_ok(commands.grant("li", "viewer", "staging"));
-  log::Command own = commands.grant("li", "admin");
+  run_ok(commands.change_grant("li", "viewer", "staging"));
+  log::Command own = commands.change_grant("li", "admin");
   own.mutable_change_grant()->mutable_scope()->set_application("shop");
   run_ok(own);
   log::Command removal = add_administrator("li", false);

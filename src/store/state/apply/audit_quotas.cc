@@ -34,22 +34,22 @@ std::string select_change_audit_bucket(std::string_view quota_owner, AuditAction
   constexpr std::string_view kSecret = R"("secret":true)", kEmergency = R"("emergency":true)";
   if (!is_ordinary_change(action) || before_json.contains(kSecret) || after_json.contains(kSecret) ||
       after_json.contains(kEmergency) || after_json.contains(kEncryptedValues))
-    return std::string(kRetainedAuditBucket);
+    return std::string(kQuotaExemptAuditBucket);
   return fmt::format("{}{} in {}", kChangeBucketPrefix, quota_owner, target.substr(0, target.find('/')));
 }
 
-std::string add_encrypted_values_flag(std::string after_json, std::string_view content) {
-  if (is_encrypted(content) || find_encrypted_value(content).empty()) return after_json;
-  return append_json_members(after_json, std::string(kEncryptedValues));
+std::string add_encrypted_values_flag(std::string audit_json, std::string_view content) {
+  if (is_encrypted(content) || find_encrypted_value(content).empty()) return audit_json;
+  return append_json_members(audit_json, std::string(kEncryptedValues));
 }
 
-std::string select_attempt_audit_bucket(std::string_view quota_owner) {
+std::string select_non_change_audit_bucket(std::string_view quota_owner) {
   return fmt::format("attempts of {}", quota_owner);
 }
 
 AuditQuotas::BucketGroup& AuditQuotas::bucket_group(std::string_view bucket) {
-  if (bucket == kRetainedAuditBucket) return retained_;
-  return bucket.starts_with(kChangeBucketPrefix) ? changes_ : attempts_;
+  if (bucket == kQuotaExemptAuditBucket) return quota_exempt_;
+  return bucket.starts_with(kChangeBucketPrefix) ? changes_ : non_changes_;
 }
 
 void AuditQuotas::load(Database& database) {
@@ -83,20 +83,20 @@ void AuditQuotas::subtract_records(Database& database, const std::string& bucket
   database.execute("DELETE FROM audit_share WHERE name = ?", bucket);
 }
 
-void AuditQuotas::enforce_limits(ApplyContext& context, std::uint64_t previous_audit_id) {
-  enforce_group_limit(context, changes_, context.options.max_change_audit_records, previous_audit_id);
-  enforce_group_limit(context, attempts_, context.options.max_attempt_audit_records, previous_audit_id);
+void AuditQuotas::enforce_limits(ApplyContext& context, std::uint64_t last_audit_id_before_command) {
+  enforce_group_limit(context, changes_, context.options.max_change_audit_records, last_audit_id_before_command);
+  enforce_group_limit(context, non_changes_, context.options.max_non_change_audit_records, last_audit_id_before_command);
 }
 
 void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records,
-                                      std::uint64_t previous_audit_id) {
+                                      std::uint64_t last_audit_id_before_command) {
   if (group.record_count <= max_records) return;
   // Delete in batches, because each deletion writes a retained record.
   const std::uint64_t step = std::clamp<std::uint64_t>(max_records / 100, 1, 1000);
-  if (context.apply_state.last_audit_id / step == previous_audit_id / step) return;
+  if (context.apply_state.last_audit_id / step == last_audit_id_before_command / step) return;
   // Bound the work per command, because the excess is large after an archive outage.
   std::uint64_t excess =
-      std::min(group.record_count - max_records, context.apply_state.last_audit_id - previous_audit_id + 10 * step);
+      std::min(group.record_count - max_records, context.apply_state.last_audit_id - last_audit_id_before_command + 10 * step);
   while (excess > 0) {
     const auto [name, largest] =
         *std::ranges::max_element(group.buckets, {}, [](const auto& entry) { return entry.second.record_count; });
@@ -133,11 +133,11 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
     is_change_bucket ? db.execute("DELETE FROM audit WHERE id = ?", id)
                      : db.execute("DELETE FROM attempt WHERE id = ?", id);
   for (const Revision revision : gray_revisions)
-    purge_gray_from_change_log(db, revision);
+    purge_gray_release_from_change_log(db, revision);
   oldest = ids.size() == count ? ids.back() + 1 : std::max(oldest, max_id + 1);
   subtract_records(db, bucket, ids.size());
   if (ids.empty()) return 0;
-  context.audit_attempt(
+  context.audit_non_change(
       {.time = context.now(),
        .actor = "system",
        .request_id = context.command.request_id(),
@@ -146,7 +146,7 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
        .outcome = "done",
        .after_json = to_json_string({{"records", ids.size()}, {"first_id", ids.front()}, {"last_id", ids.back()}}),
        .node = context.command.proposer()},
-      std::string(kRetainedAuditBucket));
+      std::string(kQuotaExemptAuditBucket));
   return ids.size();
 }
 

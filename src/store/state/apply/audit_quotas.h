@@ -18,14 +18,14 @@ namespace cc::state {
 class ApplyContext;
 class Database;
 
-inline constexpr std::string_view kRetainedAuditBucket = "";
+inline constexpr std::string_view kQuotaExemptAuditBucket = "";
 // Returns the bucket for the audit record of a change. Any action not known to be ordinary is retained.
 std::string select_change_audit_bucket(std::string_view quota_owner, AuditAction action, std::string_view target,
                                        std::string_view before_json, std::string_view after_json);
-// If `content` has encrypted values, adds a member to `after_json` that causes the record to be retained.
-std::string add_encrypted_values_flag(std::string after_json, std::string_view content);
+// If `content` has encrypted values, adds a member to `audit_json` that causes the record to be retained.
+std::string add_encrypted_values_flag(std::string audit_json, std::string_view content);
 // Returns the bucket for the audit record of a request that changed nothing.
-std::string select_attempt_audit_bucket(std::string_view quota_owner);
+std::string select_non_change_audit_bucket(std::string_view quota_owner);
 
 // Counts the records in each bucket, mirroring the table `audit_share`. Not thread-safe.
 class AuditQuotas {
@@ -33,9 +33,9 @@ class AuditQuotas {
   void load(Database& database);
   // Charges a new record to `bucket`.
   void track_record(Database& database, const std::string& bucket, std::uint64_t audit_id);
-  // Deletes excess records at the end of a command, except those that still have to be archived. `previous_audit_id` is
+  // Deletes excess records at the end of a command, except those that still have to be archived. `last_audit_id_before_command` is
   // the latest ID before the command.
-  void enforce_limits(ApplyContext& context, std::uint64_t previous_audit_id);
+  void enforce_limits(ApplyContext& context, std::uint64_t last_audit_id_before_command);
   // Deletes all records up to `audit_id`. Keeps the latest row of each table, because new IDs continue from it.
   void delete_records_up_to(Database& database, std::uint64_t audit_id);
 
@@ -51,12 +51,12 @@ class AuditQuotas {
 
   BucketGroup& bucket_group(std::string_view bucket);
   void enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records,
-                           std::uint64_t previous_audit_id);
+                           std::uint64_t last_audit_id_before_command);
   std::uint64_t delete_oldest(ApplyContext& context, const std::string& bucket, std::uint64_t count);
   void subtract_records(Database& database, const std::string& bucket, std::uint64_t record_count);
   static void store_bucket(Database& database, const std::string& name, const Bucket& bucket);
 
-  BucketGroup retained_, changes_, attempts_;
+  BucketGroup quota_exempt_, changes_, non_changes_;
 };
 
 }  // namespace cc::state

@@ -10,7 +10,7 @@ namespace {
 
 class FullAuditLog : public StateTest {
  protected:
-  FullAuditLog() : StateTest({.max_change_audit_records = 10, .max_attempt_audit_records = 4}) {}
+  FullAuditLog() : StateTest({.max_change_audit_records = 10, .max_non_change_audit_records = 4}) {}
 
   // Each with another access key of the owner.
   void publish_as(const std::string& owner, const std::string& address, int times) {
@@ -53,11 +53,11 @@ TEST(AuditShare, IsLastingForAccessRulesEmergenciesAndSecrets) {
   using enum AuditAction;
   EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/shop/default/a", "", "{}"), "changes of li in dev");
   for (const AuditAction action : {grant_add, key_create, environment_update, schema_delete, change_request_approve})
-    EXPECT_EQ(select_change_audit_bucket("li", action, "dev", "", "{}"), kRetainedAuditBucket) << to_string(action);
+    EXPECT_EQ(select_change_audit_bucket("li", action, "dev", "", "{}"), kQuotaExemptAuditBucket) << to_string(action);
   EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"),
-            kRetainedAuditBucket);
-  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"), kRetainedAuditBucket);
-  EXPECT_EQ(select_change_audit_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""), kRetainedAuditBucket);
+            kQuotaExemptAuditBucket);
+  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"), kQuotaExemptAuditBucket);
+  EXPECT_EQ(select_change_audit_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""), kQuotaExemptAuditBucket);
 }
 
 TEST_F(FullAuditLog, KeepsChangesOfEncryptedValues) {

@@ -54,7 +54,7 @@ void add_release_to_change_log(ApplyContext& context, const Release& release, st
                    .first_release_id = release_id});
 }
 
-void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
+void add_gray_release_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
                             std::string_view comment) {
   std::string failure;
   if (action == AuditAction::gray_abandon) failure = context.command.end_gray_release().reason();
@@ -65,9 +65,9 @@ void add_gray_to_change_log(ApplyContext& context, AuditAction action, const Gra
                                         .action = action,
                                         .comment = std::string(comment),
                                         .change_request_number = gray.change_request,
-                                        .gray_address = gray.address,
+                                        .gray_config_address = gray.address,
                                         .gray_name = gray.name,
-                                        .gray_share = gray.rule.slot_count(),
+                                        .gray_basis_points = gray.rule.slot_count(),
                                         .failure_reason = std::move(failure)});
 }
 
@@ -79,11 +79,11 @@ void write_change_log(ApplyContext& context) {
   if (command.end_gray_release().promote())
     delete_automatic_step(context.db, command.end_gray_release().address(), command.end_gray_release().name());
   for (std::uint64_t number = 0; const ChangeLogEntry& part : context.change_log_entries) {
-    const std::string_view failed_address = part.failure_reason.empty() ? std::string_view("") : part.gray_address;
+    const std::string_view failed_address = part.failure_reason.empty() ? std::string_view("") : part.gray_config_address;
     context.db.defer_insert(
-        "change_log", {context.ensure_revision(), ++number, part.environment, part.application, command.time_ms(),
+        "change_log", {context.get_or_assign_revision(), ++number, part.environment, part.application, command.time_ms(),
                        context.author(), to_string(part.action), command.emergency_reason(), part.change_request_number,
-                       part.first_release_id, part.config_count, part.gray_address, part.gray_name, part.gray_share,
+                       part.first_release_id, part.config_count, part.gray_config_address, part.gray_name, part.gray_basis_points,
                        part.comment, failed_address, part.failure_reason, false});
   }
 }
@@ -115,7 +115,7 @@ void purge_release_from_change_log(Database& db, std::uint64_t release_id, Revis
       release_id, revision);
 }
 
-void purge_gray_from_change_log(Database& db, Revision revision) {
+void purge_gray_release_from_change_log(Database& db, Revision revision) {
   db.execute("DELETE FROM change_log WHERE revision = ? AND first_id = 0", revision);
 }
 

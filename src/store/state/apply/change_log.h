@@ -14,7 +14,7 @@ namespace cc::state {
 
 // These two buffer an entry in ApplyContext::change_log_entries.
 void add_release_to_change_log(ApplyContext& context, const Release& release, std::uint64_t release_id);
-void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
+void add_gray_release_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
                             std::string_view comment);
 // Writes the buffered entries. Call it at the end of a command.
 void write_change_log(ApplyContext& context);
@@ -24,6 +24,6 @@ void purge_release_from_change_log(Database& db, std::uint64_t release_id, Revis
 // Call after deleting old audit records. Deletes the gray release rows that are older than all remaining records.
 void purge_orphaned_gray_changes(Database& db);
 // Deletes the gray release rows of one revision, whose audit record was deleted ahead of older ones.
-void purge_gray_from_change_log(Database& db, Revision revision);
+void purge_gray_release_from_change_log(Database& db, Revision revision);
 
 }  // namespace cc::state

@@ -16,22 +16,22 @@
 namespace cc::state {
 namespace {
 
-std::unexpected<Error> frozen_error(const ChangeRules& rules, const ActiveFreeze& freeze) {
+std::unexpected<Error> frozen_error(const EffectiveChangeRules& rules, const ActiveFreeze& freeze) {
   const std::string until = format_timestamp(freeze.ends_at);
-  ErrorValue end = until;
+  MessageArg end = until;
   if (!freeze.reason.empty())
     end = errors::FreezeEndWithReason{.time = until, .reason = escape_unprintable(freeze.reason)};
   return fail(errors::EnvironmentFrozen{.environment = describe_rules_scope(rules), .until = end},
               to_json_string({{"rule", "freeze"}, {"until", until}, {"reason", freeze.reason}}));
 }
 
-std::unexpected<Error> missing_approvals_error(const ApplyContext& context, const ChangeRules& rules,
+std::unexpected<Error> missing_approvals_error(const ApplyContext& context, const EffectiveChangeRules& rules,
                                                std::uint32_t approvals) {
   const std::uint32_t needed = rules.approvals;
   const std::string details = to_json_string({{"rule", "approvals"}, {"approvals", approvals}, {"needed", needed}});
   if (!context.review)
     return fail(errors::ChangeRequestRequired{.environment = describe_rules_scope(rules), .needed = needed}, details);
-  const std::uint64_t number = context.review->number;
+  const std::uint64_t number = context.review->change_request_number;
   if (context.review->has_hidden_content)
     return fail(errors::ApprovalsOfSecretsMissing{.number = number, .approvals = approvals, .needed = needed}, details);
   return fail(errors::ApprovalsMissing{.number = number, .approvals = approvals, .needed = needed}, details);
@@ -39,7 +39,7 @@ std::unexpected<Error> missing_approvals_error(const ApplyContext& context, cons
 
 }  // namespace
 
-const ChangeRules& ChangeRulesCache::get_for_config(Database& database, const ConfigAddress& address) {
+const EffectiveChangeRules& ChangeRulesCache::get_for_config(Database& database, const ConfigAddress& address) {
   auto known = applications_.find(address.application);
   if (known == applications_.end()) {
     const auto found = find_application(database, address.application);
@@ -47,30 +47,30 @@ const ChangeRules& ChangeRulesCache::get_for_config(Database& database, const Co
     known = applications_.emplace(address.application, *found).first;
   }
   const TeamByConfigName& owners = known->second.config_teams;
-  const ChangeRules& base_rules = get_for_team(database, address.environment, known->second.team);
+  const EffectiveChangeRules& base_rules = get_for_team(database, address.environment, known->second.team);
   const std::string owner_team(find_governing_team(owners, address.name));
   if (base_rules.name.empty() || (address.name.empty() ? owners.empty() : owner_team.empty())) return base_rules;
 
   const std::tuple<std::string, std::string, std::string> cache_key(address.environment, address.application,
                                                                     owner_team);
   if (const auto it = shared_config_rules_.find(cache_key); it != shared_config_rules_.end()) return it->second;
-  ChangeRules rules = base_rules;
+  EffectiveChangeRules rules = base_rules;
   std::set<std::string> done{known->second.team};
   for (const auto& [config, team] : owners) {
     if ((!owner_team.empty() && team != owner_team) || !done.insert(team).second) continue;
     for (const TeamRules& added : load_team_rules(database, team)) {
       if (added.environment != address.environment) continue;
-      const bool had_steps = rules.team_requires_steps;
+      const bool had_steps = rules.team_requires_rollout_steps;
       rules = merge_team_rules(static_cast<const Environment&>(rules), team, added);
-      rules.team_requires_steps = rules.team_requires_steps || had_steps;
+      rules.team_requires_rollout_steps = rules.team_requires_rollout_steps || had_steps;
     }
   }
   return shared_config_rules_.emplace(cache_key, std::move(rules)).first->second;
 }
 
-const ChangeRules& ChangeRulesCache::get_for_team(Database& database, const std::string& environment,
+const EffectiveChangeRules& ChangeRulesCache::get_for_team(Database& database, const std::string& environment,
                                                   const std::string& team) {
-  static const ChangeRules kNoRules{};
+  static const EffectiveChangeRules kNoRules{};
   if (const auto by_team = rules_.find(environment); by_team != rules_.end()) {
     if (const auto known = by_team->second.find(team); known != by_team->second.end()) return known->second;
   }
@@ -78,18 +78,18 @@ const ChangeRules& ChangeRulesCache::get_for_team(Database& database, const std:
     if (entry.name != environment) continue;
     const std::vector<TeamRules> team_rules = load_team_rules(database, team);
     const auto added = std::ranges::find(team_rules, environment, &TeamRules::environment);
-    ChangeRules& rules = rules_[environment][team];
-    rules = added != team_rules.end() ? merge_team_rules(entry, team, *added) : ChangeRules{entry};
+    EffectiveChangeRules& rules = rules_[environment][team];
+    rules = added != team_rules.end() ? merge_team_rules(entry, team, *added) : EffectiveChangeRules{entry};
     return rules;
   }
   return kNoRules;
 }
 
-const ChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address) {
+const EffectiveChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address) {
   return context.apply_state.change_rules.get_for_config(context.db, address);
 }
 
-ErrorValue describe_rules_scope(const ChangeRules& rules) {
+MessageArg describe_rules_scope(const EffectiveChangeRules& rules) {
   if (rules.team.empty()) return rules.name;
   return errors::EnvironmentOfTeam{.environment = rules.name, .team = rules.team};
 }
@@ -101,10 +101,10 @@ std::uint32_t count_approvals(const ApplyContext& context, const std::string& ad
 }
 
 Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address,
-                              std::optional<Timestamp> time) {
+                              std::optional<Timestamp> effective_at) {
   if (!context.command.emergency_reason().empty()) return {};
-  const ChangeRules& rules = get_change_rules(context, address);
-  if (const auto freeze = find_active_freeze(rules.freezes, time.value_or(context.now())))
+  const EffectiveChangeRules& rules = get_change_rules(context, address);
+  if (const auto freeze = find_active_freeze(rules.freezes, effective_at.value_or(context.now())))
     return frozen_error(rules, *freeze);
   if (rules.approvals == 0) return {};
   const std::uint32_t approvals = count_approvals(context, address.to_string());

@@ -26,30 +26,30 @@ class Database;
 class ChangeRulesCache {
  public:
   // Returns the combined rules for a config. An address without a name stands for all configs of its application.
-  const ChangeRules& get_for_config(Database& database, const ConfigAddress& address);
+  const EffectiveChangeRules& get_for_config(Database& database, const ConfigAddress& address);
   // Returns the rules for the team's applications, or for applications without a team if `team` is empty.
-  const ChangeRules& get_for_team(Database& database, const std::string& environment, const std::string& team);
+  const EffectiveChangeRules& get_for_team(Database& database, const std::string& environment, const std::string& team);
 
  private:
   std::unordered_map<std::string, Application> applications_;  // by name
   // Keyed by environment, application and owning team, where "" stands for all owners.
-  std::map<std::tuple<std::string, std::string, std::string>, ChangeRules> shared_config_rules_;
-  std::unordered_map<std::string, std::unordered_map<std::string, ChangeRules>> rules_;  // by environment and team
+  std::map<std::tuple<std::string, std::string, std::string>, EffectiveChangeRules> shared_config_rules_;
+  std::unordered_map<std::string, std::unordered_map<std::string, EffectiveChangeRules>> rules_;  // by environment and team
 };
 
-const ChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address);
+const EffectiveChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address);
 // Returns the environment's name for an error message, with the team's name if the team adds rules.
-ErrorValue describe_rules_scope(const ChangeRules& rules);
+MessageArg describe_rules_scope(const EffectiveChangeRules& rules);
 
 // Returns the number of valid approvals for this config in ApplyContext::review.
 std::uint32_t count_approvals(const ApplyContext& context, const std::string& address);
 
 // Fails with permission_denied, and advice, during a freeze or if the config has too few approvals. Emergencies always
 // pass. Every handler that changes a published config, or which release its instances get, must call this before its
-// first write. An address without a name stands for a change that no change request can contain. `time` defaults to the
+// first write. An address without a name stands for a change that no change request can contain. `effective_at` defaults to the
 // command's time.
 Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address,
-                              std::optional<Timestamp> time = {});
+                              std::optional<Timestamp> effective_at = {});
 
 // Returns the rules that become weaker in any environment when an application moves between these teams, named as by
 // find_weakened_rules().

@@ -43,18 +43,18 @@ LatestChange describe_latest_change(ApplyContext& context, const std::string& ad
 
 }  // namespace
 
-Result<> check_config_precondition(ApplyContext& context, const log::Precondition& expected, const std::string& address,
-                                   const std::optional<LatestRelease>& current) {
-  const Revision revision = is_published(current) ? current->revision : 0;
-  if (expected.must_exist() ? revision != 0 : expected.revision() == revision) return {};
+Result<> check_config_precondition(ApplyContext& context, const log::Precondition& precondition, const std::string& address,
+                                   const std::optional<LatestRelease>& latest_release) {
+  const Revision revision = is_published(latest_release) ? latest_release->revision : 0;
+  if (precondition.must_exist() ? revision != 0 : precondition.revision() == revision) return {};
   auto [change, details] = describe_latest_change(context, address);
-  if (expected.must_exist())
+  if (precondition.must_exist())
     return fail(errors::ExpectedConfigMissing{.key = address, .change = change}, to_json_string(details));
-  details["expected"] = expected.revision();
-  if (expected.revision() == 0) {
+  details["expected"] = precondition.revision();
+  if (precondition.revision() == 0) {
     return fail(errors::ConfigExists{.key = address, .revision = revision, .change = change}, to_json_string(details));
   }
-  return fail(errors::ConfigChanged{.key = address, .expected = expected.revision(), .change = change},
+  return fail(errors::ConfigChanged{.key = address, .expected = precondition.revision(), .change = change},
               to_json_string(details));
 }
 
@@ -68,8 +68,8 @@ Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::
                 to_json_string(details));
   };
   if (!condition.is_prefix()) {
-    const auto current = find_latest_release(context, text);
-    return check(text, current ? current->revision : 0);
+    const auto latest_release = find_latest_release(context, text);
+    return check(text, latest_release ? latest_release->revision : 0);
   }
   RowCursor rows = context.db.query(
       "SELECT c.key, r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key >= ? ORDER BY c.key",
@@ -79,15 +79,15 @@ Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::
   return {};
 }
 
-Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* expected, bool require_own_draft,
+Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* precondition, bool require_own_draft,
                                   const std::string& address, const std::optional<Draft>& draft) {
   const Revision revision = draft ? draft->revision : 0;
-  const bool satisfied = expected == nullptr ? !require_own_draft || !draft || draft->author == context.command.actor()
-                         : expected->must_exist() ? revision != 0
-                                                  : expected->revision() == revision;
+  const bool satisfied = precondition == nullptr ? !require_own_draft || !draft || draft->author == context.command.actor()
+                         : precondition->must_exist() ? revision != 0
+                                                  : precondition->revision() == revision;
   if (satisfied) return {};
   boost::json::object details{{"address", address}, {"revision", revision}};
-  if (expected != nullptr && !expected->must_exist()) details["expected"] = expected->revision();
+  if (precondition != nullptr && !precondition->must_exist()) details["expected"] = precondition->revision();
   if (!draft) return fail(errors::ExpectedDraftMissing{.key = address}, to_json_string(details));
   const std::string time = format_timestamp(draft->saved_at);
   details["author"] = draft->author;
@@ -97,8 +97,8 @@ Result<> check_draft_precondition(ApplyContext& context, const log::Precondition
 }
 
 Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft,
-                                    const std::optional<LatestRelease>& current) {
-  if (draft.base_release == (is_published(current) ? current->number : 0)) return {};
+                                    const std::optional<LatestRelease>& latest_release) {
+  if (draft.base_release == (is_published(latest_release) ? latest_release->number : 0)) return {};
   auto [change, details] = describe_latest_change(context, draft.address);
   details["base_release"] = draft.base_release;
   const LocalizedMessage base = draft.base_release == 0 ? LocalizedMessage(errors::DraftBaseNone{})
@@ -107,8 +107,8 @@ Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft,
 }
 
 Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::string& address,
-                                         const std::optional<LatestRelease>& current, Revision compared_revision) {
-  if (!is_published(current) || current->revision == compared_revision) return {};
+                                         const std::optional<LatestRelease>& latest_release, Revision checked_revision) {
+  if (!is_published(latest_release) || latest_release->revision == checked_revision) return {};
   const bool has_values = context.db
                               .query(
                                   "SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND "

@@ -13,24 +13,24 @@
 namespace cc::state {
 
 // Checks that the config is still in the state that the client has seen.
-Result<> check_config_precondition(ApplyContext& context, const log::Precondition& expected, const std::string& address,
-                                   const std::optional<LatestRelease>& current);
+Result<> check_config_precondition(ApplyContext& context, const log::Precondition& precondition, const std::string& address,
+                                   const std::optional<LatestRelease>& latest_release);
 
 // Checks that configs have not changed since the client has read them.
 Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& condition);
 
-// Checks that the draft is still in the state that the client has seen. If `expected` is null and `require_own_draft`
+// Checks that the draft is still in the state that the client has seen. If `precondition` is null and `require_own_draft`
 // is set, checks instead that the draft does not belong to another user.
-Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* expected, bool require_own_draft,
+Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* precondition, bool require_own_draft,
                                   const std::string& address, const std::optional<Draft>& draft);
 
 // Checks that the config has not changed since the draft was created.
 Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft,
-                                    const std::optional<LatestRelease>& current);
+                                    const std::optional<LatestRelease>& latest_release);
 
-// Rejects the command as outdated if a release newer than `compared_revision` has encrypted values. Otherwise a user
+// Rejects the command as outdated if a release newer than `checked_revision` has encrypted values. Otherwise a user
 // who may reveal those values could publish them as plaintext, because the proposer had not seen that release yet.
 Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::string& address,
-                                         const std::optional<LatestRelease>& current, Revision compared_revision);
+                                         const std::optional<LatestRelease>& latest_release, Revision checked_revision);
 
 }  // namespace cc::state

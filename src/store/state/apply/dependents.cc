@@ -23,7 +23,7 @@ struct PermissionLoss {
   std::function<bool(Permission, std::string_view environment, std::string_view application, std::string_view config)>
       includes = [](Permission, std::string_view, std::string_view, std::string_view) { return true; };
   // Whether the user lacked a permission before the command.
-  std::function<bool(Permission, const Scope&)> was_missing = [](Permission, const Scope&) { return false; };
+  std::function<bool(Permission, const AccessScope&)> was_missing = [](Permission, const AccessScope&) { return false; };
   // The effects that depend on the command.
   std::string_view dependent_keys = "paused", schedules = "ended", approvals = "paused";
 };
@@ -91,21 +91,21 @@ std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::st
 
 void report_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   std::vector<AccessKey> keys = find_keys_created_by(context, user);
-  const auto is_lost = [&](Permission permission, const Scope& scope) {
+  const auto is_lost = [&](Permission permission, const AccessScope& scope) {
     return loss.includes(permission, scope.environment, scope.application, {});
   };
   std::erase_if(keys, [&](const AccessKey& key) {
-    return !is_missing_key_creation_permission(key, is_lost) ||
-           is_missing_key_creation_permission(key, loss.was_missing);
+    return !is_access_key_creation_denied(key, is_lost) ||
+           is_access_key_creation_denied(key, loss.was_missing);
   });
   for (const AccessKey& key : keys) {
     std::string scopes;
-    for (const Scope& scope : access_key_scopes(key.environment, key.applications))
+    for (const AccessScope& scope : access_key_scopes(key.environment, key.applications))
       scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope.environment, scope.application);
-    report_dependent(context, "access_key", key.id, scopes, key.depends_on_creator() ? loss.dependent_keys : "kept");
+    report_dependent(context, "access_key", key.id, scopes, key.requires_creator_permissions() ? loss.dependent_keys : "kept");
   }
   for (const AccessKey& key : keys) {
-    if (key.depends_on_creator())
+    if (key.requires_creator_permissions())
       report_automatic_changes(context, stored_key_actor(context, key.id), {.schedules = loss.schedules});
   }
 }
@@ -142,13 +142,13 @@ void report_dependents(ApplyContext& context, const std::string& user, const Per
 void report_permission_change_dependents(ApplyContext& context, const User& changed, const std::vector<Team>& teams) {
   const std::string& user = changed.name;
   const std::vector<Grant> before = load_effective_grants(context.db, user);
-  const std::vector<Grant> after = MembershipIndex(teams).effective_grants(changed);
+  const std::vector<Grant> after = TeamMembershipIndex(teams).effective_grants(changed);
   const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application,
                            std::string_view config) {
     return is_granted(context.db, before, permission, environment, application, config) &&
            !is_granted(context.db, after, permission, environment, application, config);
   };
-  const auto was_missing = [&](Permission permission, const Scope& scope) {
+  const auto was_missing = [&](Permission permission, const AccessScope& scope) {
     return !is_granted(context.db, before, permission, scope.environment, scope.application);
   };
   // Nothing is cancelled, because a role is often revoked just before another one is granted.
@@ -173,7 +173,7 @@ std::set<std::string> find_users_with_dependents(Database& database) {
 // An administrator of a team can grant roles to itself. They do not end with its membership.
 void report_direct_team_roles(ApplyContext& context, const User& user, const std::string& team) {
   for (const Grant& grant : user.grants) {
-    const Scope& scope = grant.scope;
+    const AccessScope& scope = grant.scope;
     if (scope.team != team &&
         !context.db.query("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team).next())
       continue;
@@ -190,35 +190,35 @@ void cancel_actor_schedules(ApplyContext& context, const std::string& actor, std
 
 }  // namespace
 
-void report_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation) {
-  const std::string_view effect = deactivation == UserDeactivation::deleted ? "ended" : "paused";
+void add_user_dependents_to_outcome(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason) {
+  const std::string_view effect = deactivation_reason == DeactivationReason::deleted ? "ended" : "paused";
   report_dependent(context, "sessions", user, "", "ended");
   report_dependents(context, user, {.dependent_keys = effect, .approvals = effect});
 }
 
-void report_access_key_dependents(ApplyContext& context, const std::string& access_key_id) {
+void add_access_key_dependents_to_outcome(ApplyContext& context, const std::string& access_key_id) {
   report_dependent(context, "sessions", access_key_id, "", "ended");
   report_automatic_changes(context, stored_key_actor(context, access_key_id), {});
 }
 
-void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked_grant) {
+void add_grant_dependents_to_outcome(ApplyContext& context, const std::string& user, const Grant& revoked_grant) {
   std::optional<User> after = find_enabled_user(context.db, user);
   if (!after) return;
   std::erase(after->grants, revoked_grant);
   report_permission_change_dependents(context, *after, load_user_teams(context.db, *after));
 }
 
-void report_team_dependents(ApplyContext& context, const Team& before, const Team& after) {
+void add_team_dependents_to_outcome(ApplyContext& context, const Team& before, const Team& after) {
   const std::vector<Team> only_before(1, before), only_after(1, after);
-  const MembershipIndex earlier(only_before), later(only_after);
+  const TeamMembershipIndex earlier(only_before), later(only_after);
   for (const std::string& name : find_users_with_dependents(context.db)) {
     const std::optional<User> user = find_enabled_user(context.db, name);
     if (!user) continue;
-    const std::vector<MembershipIndex::Membership> had = earlier.find_memberships(*user),
+    const std::vector<TeamMembershipIndex::Membership> had = earlier.find_memberships(*user),
                                                    has = later.find_memberships(*user);
     const bool is_demoted =
-        (!had.empty() && has.empty()) || (std::ranges::any_of(had, &MembershipIndex::Membership::is_admin) &&
-                                          std::ranges::none_of(has, &MembershipIndex::Membership::is_admin));
+        (!had.empty() && has.empty()) || (std::ranges::any_of(had, &TeamMembershipIndex::Membership::is_admin) &&
+                                          std::ranges::none_of(has, &TeamMembershipIndex::Membership::is_admin));
     if (!is_demoted && (had.empty() || before.grants == after.grants)) continue;
     std::vector<Team> teams = load_user_teams(context.db, *user);
     std::erase_if(teams, [&](const Team& team) { return team.name == after.name; });
@@ -228,7 +228,7 @@ void report_team_dependents(ApplyContext& context, const Team& before, const Tea
   }
 }
 
-Revision report_application_dependents(ApplyContext& context, const std::string& application) {
+Revision add_application_dependents_to_outcome(ApplyContext& context, const std::string& application) {
   Revision latest = 0;
   // The columns: name, scope, effect, revision.
   const auto list = [&](std::string_view kind, RowCursor rows) {
@@ -275,18 +275,18 @@ Revision report_application_dependents(ApplyContext& context, const std::string&
   return latest;
 }
 
-void deactivate_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation) {
-  const bool is_deleted = deactivation == UserDeactivation::deleted;
+void deactivate_user_dependents(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason) {
+  const bool is_deleted = deactivation_reason == DeactivationReason::deleted;
   for (const AccessKey& key : find_keys_created_by(context, user)) {
-    if (!key.depends_on_creator()) continue;
+    if (!key.requires_creator_permissions()) continue;
     if (is_deleted) {
-      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(),
+      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.get_or_assign_revision(),
                          key.id);
       context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
     cancel_actor_schedules(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");
   }
-  touch_owned_subscriptions(context, user);
+  bump_owned_subscription_revisions(context, user);
   cancel_actor_schedules(context, user, is_deleted ? "deleted" : "disabled");
   if (is_deleted) detach_deleted_user(context, user);
 }
@@ -295,8 +295,8 @@ void deactivate_access_key_dependents(ApplyContext& context, const std::string& 
   cancel_actor_schedules(context, stored_key_actor(context, access_key_id), "revoked");
 }
 
-void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {
-  context.db.execute("UPDATE subscription SET revision = ? WHERE owner = ?", context.ensure_revision(), user);
+void bump_owned_subscription_revisions(ApplyContext& context, const std::string& user) {
+  context.db.execute("UPDATE subscription SET revision = ? WHERE owner = ?", context.get_or_assign_revision(), user);
 }
 
 }  // namespace cc::state

@@ -24,24 +24,24 @@
 
 namespace cc::state {
 
-enum class UserDeactivation { disabled, deleted };
+enum class DeactivationReason { disabled, deleted };
 
 // The report functions add the dependents to the outcome. Call them before the first write, so a dry run lists them
 // too.
-void report_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
-void report_access_key_dependents(ApplyContext& context, const std::string& access_key_id);
-void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked_grant);
+void add_user_dependents_to_outcome(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason);
+void add_access_key_dependents_to_outcome(ApplyContext& context, const std::string& access_key_id);
+void add_grant_dependents_to_outcome(ApplyContext& context, const std::string& user, const Grant& revoked_grant);
 // Covers all users who lose roles through this change. For users who leave the team or stop administering it, also
 // lists their direct roles for its applications.
-void report_team_dependents(ApplyContext& context, const Team& before, const Team& after);
+void add_team_dependents_to_outcome(ApplyContext& context, const Team& before, const Team& after);
 // Returns the latest revision among the dependents that end with the application.
-Revision report_application_dependents(ApplyContext& context, const std::string& application);
+Revision add_application_dependents_to_outcome(ApplyContext& context, const std::string& application);
 
 // These end or pause the dependents as in the table above. Call them after auditing the change.
-void deactivate_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
+void deactivate_user_dependents(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason);
 void deactivate_access_key_dependents(ApplyContext& context, const std::string& access_key_id);
 
 // Makes the leader reload the user's subscriptions. Call it for every change that can pause or resume them.
-void touch_owned_subscriptions(ApplyContext& context, const std::string& user);
+void bump_owned_subscription_revisions(ApplyContext& context, const std::string& user);
 
 }  // namespace cc::state

@@ -15,8 +15,8 @@ using testing::IsEmpty;
 class Dependents : public ChangeRequests {
  protected:
   Dependents() {
-    run_ok(commands.grant("zhang", "admin"));
-    run_ok(commands.grant("li", "admin"));
+    run_ok(commands.change_grant("zhang", "admin"));
+    run_ok(commands.change_grant("li", "admin"));
     run_ok(create_key("ck_app", ""));
     run_ok(create_key("ck_ci", "publisher"));
     run_ok(subscribe("li", "chat", "slack"));
@@ -44,7 +44,7 @@ class Dependents : public ChangeRequests {
     op.set_events("publish");
     op.set_receiver_type(form);
     op.set_language("en");
-    op.set_url(std::string(kEncryptedMagic) + address);
+    op.set_url(std::string(kEncryptedContentMagic) + address);
     op.set_expected_revision(after);
     return command;
   }
@@ -66,8 +66,8 @@ class Dependents : public ChangeRequests {
       lines.push_back(item.kind() + " " + item.name() + " (" + item.scope() + ") " + item.effect());
     return lines;
   }
-  AccessKey application_key() { return state->read_identity().value().access_keys.at(0); }
-  AccessKey pipeline_key() { return state->read_identity().value().access_keys.at(1); }
+  AccessKey application_key() { return state->read_identity_data().value().access_keys.at(0); }
+  AccessKey pipeline_key() { return state->read_identity_data().value().access_keys.at(1); }
   Subscription chat() const { return queries.list_subscriptions().value().at(0); }
 };
 
@@ -108,21 +108,21 @@ TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
 TEST_F(Dependents, DelegatedKeyNeedsEachPermissionOfItsCreator) {
   run_ok(commands.put_user("sun"));
   for (const char* role : {"viewer", "secrets", "keys"})
-    run_ok(commands.grant("sun", role));
+    run_ok(commands.change_grant("sun", role));
   log::Command command = create_key("ck_sun", "");
   command.set_actor("sun");
   command.mutable_create_access_key()->set_delegated(true);
   run_ok(command);
-  const auto key = [&] { return state->read_identity().value().access_keys.at(2); };
+  const auto key = [&] { return state->read_identity_data().value().access_keys.at(2); };
   for (const char* role : {"viewer", "secrets", "keys"}) {
     EXPECT_FALSE(key().paused) << role;
-    EXPECT_THAT(dependents_after(commands.grant("sun", role, "", true)),
+    EXPECT_THAT(dependents_after(commands.change_grant("sun", role, "", true)),
                 ElementsAre("access_key ck_sun (*/shop) paused"));
     EXPECT_TRUE(key().paused) << role;
-    run_ok(commands.grant("sun", role));
+    run_ok(commands.change_grant("sun", role));
   }
-  run_ok(commands.grant("sun", "secrets", "", true));
-  EXPECT_THAT(dependents_after(commands.grant("sun", "keys", "", true)), IsEmpty()) << "it is paused already";
+  run_ok(commands.change_grant("sun", "secrets", "", true));
+  EXPECT_THAT(dependents_after(commands.change_grant("sun", "keys", "", true)), IsEmpty()) << "it is paused already";
   log::Command deletion = commands.make_command();
   deletion.mutable_delete_user()->set_name("sun");
   run_ok(deletion);
@@ -130,20 +130,20 @@ TEST_F(Dependents, DelegatedKeyNeedsEachPermissionOfItsCreator) {
 }
 
 TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
-  run_ok(commands.grant("li", "admin", "prod"));
+  run_ok(commands.change_grant("li", "admin", "prod"));
   const Revision before = chat().revision;
-  EXPECT_THAT(dependents_after(commands.grant("li", "admin", "", true)),
+  EXPECT_THAT(dependents_after(commands.change_grant("li", "admin", "", true)),
               ElementsAre("access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) paused",
                           "subscription chat (*/*) paused", "subscription refresh (*/*) kept"));
   EXPECT_FALSE(application_key().paused);
   EXPECT_TRUE(pipeline_key().paused);
   EXPECT_TRUE(chat().paused);
   EXPECT_GT(chat().revision, before) << "the leader must read it again";
-  EXPECT_THAT(dependents_after(commands.grant("li", "admin", "prod", true)), IsEmpty()) << "li is still a publisher";
-  EXPECT_THAT(dependents_after(commands.grant("li", "publisher", "", true)),
+  EXPECT_THAT(dependents_after(commands.change_grant("li", "admin", "prod", true)), IsEmpty()) << "li is still a publisher";
+  EXPECT_THAT(dependents_after(commands.change_grant("li", "publisher", "", true)),
               ElementsAre("scheduled_publish 1 (prod) paused", "approval 1 (prod) paused"));
 
-  run_ok(commands.grant("li", "admin"));
+  run_ok(commands.change_grant("li", "admin"));
   EXPECT_FALSE(pipeline_key().paused);
   EXPECT_FALSE(chat().paused);
   EXPECT_TRUE(request().publish_at);
@@ -158,13 +158,13 @@ TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheTeam) {
     run_ok(command);
   };
   move_to("sales");
-  log::Command grant = commands.grant("li", "admin");
+  log::Command grant = commands.change_grant("li", "admin");
   grant.mutable_change_grant()->mutable_scope()->set_team("sales");
   run_ok(grant);
   log::Command narrowed = subscribe("li", "chat", "slack", chat().revision);
   narrowed.mutable_put_subscription()->set_application("shop");
   run_ok(narrowed);
-  run_ok(commands.grant("li", "admin", "", true));
+  run_ok(commands.change_grant("li", "admin", "", true));
   EXPECT_FALSE(pipeline_key().paused);
   EXPECT_FALSE(chat().paused);
   const Revision before = chat().revision;

@@ -13,9 +13,9 @@ class IdempotencyTest : public StateTest {
 };
 
 TEST_F(IdempotencyTest, ReturnTheFirstResultAndChangeNothing) {
-  auto command = commands.publish(kAddress, "a: 1\n");
+  auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   const auto first = run_ok(command);
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   const auto was = revision();
 
   command.set_time_ms(command.time_ms() + 60'000);  // time of the repeated request
@@ -25,13 +25,13 @@ TEST_F(IdempotencyTest, ReturnTheFirstResultAndChangeNothing) {
   EXPECT_EQ(again.published(0).release_number(), 1);
   EXPECT_TRUE(again.created());
   EXPECT_THAT(commit().events, IsEmpty());
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(revision(), was);
   EXPECT_THAT(audit_records({.action = "config.publish"}), SizeIs(2));
 }
 
 TEST_F(IdempotencyTest, AreRecognisedWithinABatchAndAfterARestart) {
-  const auto command = commands.publish(kAddress, "a: 1\n");
+  const auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   EXPECT_FALSE(apply(command).is_duplicate());
   EXPECT_TRUE(apply(command).is_duplicate());
   commit();
@@ -40,13 +40,13 @@ TEST_F(IdempotencyTest, AreRecognisedWithinABatchAndAfterARestart) {
 }
 
 TEST_F(IdempotencyTest, RemainRejectedAfterTheReasonIsGone) {
-  const auto command = commands.delete_config(kAddress);
+  const auto command = commands.delete_config(kTestConfigAddress);
   EXPECT_THAT(run(command), IsRejected(Code::not_found));
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const auto again = run(command);
   EXPECT_THAT(again, IsRejected(Code::not_found));
   EXPECT_TRUE(again.is_duplicate());
-  EXPECT_FALSE(find_release(kAddress)->deleted);
+  EXPECT_FALSE(find_release(kTestConfigAddress)->deleted);
 }
 
 TEST_F(IdempotencyTest, AreRecognisedDespiteDifferentHashesAndIds) {
@@ -56,15 +56,15 @@ TEST_F(IdempotencyTest, AreRecognisedDespiteDifferentHashesAndIds) {
   run_ok(command);
   command.mutable_create_access_key()->set_id("ck_2");
   EXPECT_TRUE(run(command).is_duplicate());
-  EXPECT_THAT(state->read_identity().value().access_keys, SizeIs(1));
+  EXPECT_THAT(state->read_identity_data().value().access_keys, SizeIs(1));
 }
 
 TEST_F(IdempotencyTest, BelongToOneActor) {
-  auto command = commands.publish(kAddress, "a: 1\n");
+  auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   run_ok(command);
   command.set_actor("li");
   EXPECT_FALSE(run_ok(command).is_duplicate());
-  EXPECT_EQ(find_release(kAddress)->number, 2);
+  EXPECT_EQ(find_release(kTestConfigAddress)->number, 2);
 }
 
 log::Command with_fingerprint(log::Command command, std::uint64_t fingerprint) {
@@ -74,28 +74,28 @@ log::Command with_fingerprint(log::Command command, std::uint64_t fingerprint) {
 }
 
 TEST_F(IdempotencyTest, RejectTheKeyOfAnotherRequest) {
-  const auto first = with_fingerprint(commands.publish(kAddress, "a: 1\n"), 1);
+  const auto first = with_fingerprint(commands.publish(kTestConfigAddress, "a: 1\n"), 1);
   run_ok(first);
-  EXPECT_THAT(run(with_fingerprint(commands.publish(kAddress, "a: 2\n"), 2)), IsRejected(Code::invalid_argument));
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_THAT(run(with_fingerprint(commands.publish(kTestConfigAddress, "a: 2\n"), 2)), IsRejected(Code::invalid_argument));
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_TRUE(run(first).is_duplicate());
 }
 
 TEST_F(IdempotencyTest, NeverGiveACommandTheOutcomeOfAnotherType) {
-  run_ok(with_fingerprint(commands.publish(kAddress, "a: 1\n"), 1));
-  EXPECT_THAT(run(with_fingerprint(commands.delete_config(kAddress), 1)), IsRejected(Code::invalid_argument));
+  run_ok(with_fingerprint(commands.publish(kTestConfigAddress, "a: 1\n"), 1));
+  EXPECT_THAT(run(with_fingerprint(commands.delete_config(kTestConfigAddress), 1)), IsRejected(Code::invalid_argument));
 }
 
 TEST_F(IdempotencyTest, NeedAKey) {
-  auto command = commands.publish(kAddress, "a: 1\n");
+  auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   command.clear_request_id();
   run_ok(command);
   EXPECT_FALSE(run_ok(command).is_duplicate());
-  EXPECT_EQ(find_release(kAddress)->number, 2);
+  EXPECT_EQ(find_release(kTestConfigAddress)->number, 2);
 }
 
 TEST_F(IdempotencyTest, AreRecognisedDespiteAClockJump) {
-  auto command = commands.publish(kAddress, "a: 1\n");
+  auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   run_ok(command);
   const auto time = command.time_ms();
   for (const int hours : {1, -1, 72, -72, 24 * 366}) {
@@ -105,7 +105,7 @@ TEST_F(IdempotencyTest, AreRecognisedDespiteAClockJump) {
     command.set_time_ms(other.time_ms());
     EXPECT_TRUE(run(command).is_duplicate()) << hours;
   }
-  EXPECT_EQ(find_release(kAddress)->number, 1);
+  EXPECT_EQ(find_release(kTestConfigAddress)->number, 1);
 }
 
 class ShortIdempotencyTest : public IdempotencyTest {
@@ -114,7 +114,7 @@ class ShortIdempotencyTest : public IdempotencyTest {
 };
 
 TEST_F(ShortIdempotencyTest, ExpireWithClockGapsCountedAsOneSecond) {
-  auto command = commands.publish(kAddress, "a: 1\n");
+  auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   run_ok(command);
   const auto again = [&](std::int64_t after_ms) {
     auto later = command;
@@ -132,12 +132,12 @@ TEST_F(ShortIdempotencyTest, ExpireWithClockGapsCountedAsOneSecond) {
 }
 
 TEST_F(IdempotencyTest, EndWithTheHistoryButLastAMinute) {
-  auto command = commands.publish(kAddress, "a: 1\n");
+  auto command = commands.publish(kTestConfigAddress, "a: 1\n");
   run_ok(command);
   const auto pass_seconds = [&](int seconds) {
     for (int second = 0; second < seconds; ++second) {
       command.set_time_ms(command.time_ms() + 1000);
-      auto other = commands.publish(kOtherAddress, "a: 1\n");
+      auto other = commands.publish(kOtherTestConfigAddress, "a: 1\n");
       other.set_time_ms(command.time_ms());
       run_ok(other);
     }
@@ -160,8 +160,8 @@ class LimitedIdempotencyTest : public IdempotencyTest {
       : IdempotencyTest({.max_idempotency_keys = 3, .min_idempotency_ttl = std::chrono::milliseconds(kShort)}) {}
 
   log::Command publish(std::int64_t after_ms) {
-    log::Command command = commands.publish(kAddress, "a: 1\n");
-    command.set_time_ms(kStartTimeMs + after_ms);
+    log::Command command = commands.publish(kTestConfigAddress, "a: 1\n");
+    command.set_time_ms(kTestClockStartMs + after_ms);
     return command;
   }
   void publish_at(std::int64_t after_ms) {
@@ -170,7 +170,7 @@ class LimitedIdempotencyTest : public IdempotencyTest {
   }
   // Whether the command is recognized as repeated at this time.
   bool repeated(log::Command command, std::int64_t after_ms) {
-    command.set_time_ms(kStartTimeMs + after_ms);
+    command.set_time_ms(kTestClockStartMs + after_ms);
     return run(command).is_duplicate();
   }
   std::uint64_t rows() {

@@ -26,9 +26,9 @@ void store_history_release(ApplyContext& context, const Release& current, const 
   Release release;
   release.address = current.address;
   release.address_text = current.address_text;
-  release.secret = current.secret;
+  release.is_secret = current.is_secret;
   release.declared_type = current.declared_type;
-  release.format = parse_format(item.format()).value_or(Format::text);
+  release.format = parse_format(item.format()).value_or(ConfigFormat::text);
   release.content = item.content();
   release.md5 = item.md5();
   release.sha256 = item.sha256();
@@ -41,33 +41,33 @@ void store_history_release(ApplyContext& context, const Release& current, const 
 
 }  // namespace
 
-Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned) {
+Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned_release) {
   for (const log::PublishConfigs::Item& entry : item.history())
-    TRYV(check_content_encryption(context, planned.release.address_text, entry.content(), planned.release.secret));
-  if (!item.origin().comment().empty()) planned.release.comment = item.origin().comment();
-  if (item.has_origin()) planned.imported = &item;
+    TRYV(check_content_encryption(context, planned_release.release.address_text, entry.content(), planned_release.release.is_secret));
+  if (!item.origin().comment().empty()) planned_release.release.comment = item.origin().comment();
+  if (item.has_origin()) planned_release.imported = &item;
   return {};
 }
 
-void store_imported_history(ApplyContext& context, PlannedRelease& planned) {
+void store_imported_history(ApplyContext& context, PlannedRelease& planned_release) {
   // A rollback skips the rollout steps, so a content that would need them must not enter the history.
-  if (planned.imported == nullptr || planned.unchanged || planned.rolls_out ||
-      planned.immediate_reason == "same_content")
+  if (planned_release.imported == nullptr || planned_release.unchanged || planned_release.rolls_out ||
+      planned_release.immediate_reason == "same_content")
     return;
-  const Timestamp known = latest_release_time(context.db, planned.before);
+  const Timestamp known = latest_release_time(context.db, planned_release.before);
   Timestamp time = known;
   const auto advance_to = [&](Timestamp target) { time = std::min(std::max(time, target), context.now()); };
-  for (const log::PublishConfigs::Item& entry : planned.imported->history()) {
+  for (const log::PublishConfigs::Item& entry : planned_release.imported->history()) {
     if (from_unix_ms(entry.origin().time_ms()) <= known) continue;
     advance_to(from_unix_ms(entry.origin().time_ms()));
-    store_history_release(context, planned.release, entry, time);
+    store_history_release(context, planned_release.release, entry, time);
   }
-  const log::PublishConfigs::Item::Origin& origin = planned.imported->origin();
+  const log::PublishConfigs::Item::Origin& origin = planned_release.imported->origin();
   if (origin.author().empty()) return;
   // After a rollback, Apollo serves an old release again, since an unknown time.
   const Timestamp origin_time = from_unix_ms(origin.time_ms());
   advance_to(origin_time <= known || origin_time < time ? context.now() : origin_time);
-  planned.authorship = Authorship{origin.author(), time};
+  planned_release.authorship = Authorship{origin.author(), time};
 }
 
 void record_import(ApplyContext& context, const std::string& address, const std::string& source) {
@@ -128,14 +128,14 @@ Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& a
   });
 }
 
-Result<Page<ImportMark>> Queries::list_import_marks(const std::string& address_prefix, const PageRequest& page) const {
+Result<Page<ImportCheckpoint>> Queries::list_import_marks(const std::string& name_prefix, const PageRequest& page) const {
   TRY(const std::string after, decode_cursor(page, kMigrationCursor));
-  return query([&](Database& db) -> Result<Page<ImportMark>> {
-    Page<ImportMark> found;
+  return query([&](Database& db) -> Result<Page<ImportCheckpoint>> {
+    Page<ImportCheckpoint> found;
     RowCursor rows = db.query("SELECT name, value FROM import_mark WHERE name >= ? AND name <> ? ORDER BY name",
-                              std::max(address_prefix, after), after);
-    while (rows.next() && rows.get_string_view(0).starts_with(address_prefix)) {
-      ImportMark item{.name = rows.get_string(0), .value = rows.get_string(1)};
+                              std::max(name_prefix, after), after);
+    while (rows.next() && rows.get_string_view(0).starts_with(name_prefix)) {
+      ImportCheckpoint item{.name = rows.get_string(0), .value = rows.get_string(1)};
       if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item),
                            [](const auto& last) { return last.name; }))
         break;

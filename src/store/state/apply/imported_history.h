@@ -10,11 +10,11 @@
 
 namespace cc::state {
 
-// Checks the origin and the earlier releases of `item`, which must outlive `planned`.
-Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned);
+// Checks the origin and the earlier releases of `item`, which must outlive `planned_release`.
+Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned_release);
 // Writes the imported releases that are newer than the local history, and sets PlannedRelease::authorship. Their times
 // are clamped so that they never decrease or exceed the command's time. Call it after RolloutGate::plan().
-void store_imported_history(ApplyContext& context, PlannedRelease& planned);
+void store_imported_history(ApplyContext& context, PlannedRelease& planned_release);
 
 // Records the config's latest release as its last import, or removes that record if the config is deleted.
 void record_import(ApplyContext& context, const std::string& address, const std::string& source);

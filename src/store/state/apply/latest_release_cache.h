@@ -18,9 +18,9 @@ struct LatestRelease {
   std::uint64_t release_id = 0;  // release.id
   ReleaseNumber number = 0;
   Revision revision = 0, created_revision = 0;
-  bool deleted = false, secret = false;
+  bool deleted = false, is_secret = false;
   std::string format, md5, sha256;
-  std::uint64_t size = 0, flags = 0;
+  std::uint64_t size_bytes = 0, consul_flags = 0;
   std::string declared_type{}, encrypted_data_key{};
 };
 

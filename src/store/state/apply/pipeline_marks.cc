@@ -32,7 +32,7 @@ Revision last_manual_revision(Database& db, const std::string& address) {
 
 }  // namespace
 
-Result<> check_pipeline_is_current(ApplyContext& context, const std::string& address) {
+Result<> check_unchanged_since_ci_check(ApplyContext& context, const std::string& address) {
   const log::Command& command = context.command;
   if (!command.has_pipeline_checked_revision() ||
       last_manual_revision(context.db, address) <= command.pipeline_checked_revision())
@@ -40,14 +40,14 @@ Result<> check_pipeline_is_current(ApplyContext& context, const std::string& add
   return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
 }
 
-void mark_pipeline_in_sync(ApplyContext& context, const std::string& address) {
+void record_ci_sync(ApplyContext& context, const std::string& address) {
   if (!context.command.has_pipeline_checked_revision() || context.command.source().empty()) return;
   const Revision last = last_manual_revision(context.db, address);
   if (last > find_pipeline_mark(context.db, address))
     context.db.execute("REPLACE INTO pipeline_mark VALUES (?, ?)", address, last);
 }
 
-Result<Revision> Queries::get_pipeline_synced_revision(const std::string& address) const {
+Result<Revision> Queries::get_last_ci_sync_revision(const std::string& address) const {
   return query([&](Database& db) -> Result<Revision> { return find_pipeline_mark(db, address); });
 }
 

@@ -13,10 +13,10 @@ class ApplyContext;
 
 // Rejects the command as outdated if, since the proposer's check, the config was changed manually or rolled back, or
 // one of its gray releases was abandoned.
-Result<> check_pipeline_is_current(ApplyContext& context, const std::string& address);
+Result<> check_unchanged_since_ci_check(ApplyContext& context, const std::string& address);
 
 // Records that the pipeline's file includes all changes so far. Call it for a config that gets no release because it
 // already equals the file.
-void mark_pipeline_in_sync(ApplyContext& context, const std::string& address);
+void record_ci_sync(ApplyContext& context, const std::string& address);
 
 }  // namespace cc::state

@@ -15,7 +15,7 @@ constexpr auto kOtherWords = "the words of another release";
 class StoredRejections : public StateTest {
  protected:
   StoredRejections() {
-    run_ok(commands.publish(kAddress, "a: 1\n"));
+    run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
     refused.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(0);
     first = run(refused);
   }
@@ -39,14 +39,14 @@ class StoredRejections : public StateTest {
     return State::open(other_file).value();
   }
 
-  log::Command refused = commands.publish(kAddress, "a: 2\n");
+  log::Command refused = commands.publish(kTestConfigAddress, "a: 2\n");
   log::Outcome first;
   Path other_file = directory.path() / "other.db";
 };
 
 TEST_F(StoredRejections, KeepTheirMessageForRepeatedRequestsAndTheAuditLog) {
   ASSERT_THAT(first, IsRejected(Code::conflict));
-  EXPECT_THAT(error_message(first), HasSubstr(kAddress));
+  EXPECT_THAT(error_message(first), HasSubstr(kTestConfigAddress));
   reopen();
   EXPECT_EQ(audit_records().front().message, error_message(first));
   const log::Outcome again = run(refused);
@@ -58,13 +58,13 @@ TEST_F(StoredRejections, KeepTheirMessageForRepeatedRequestsAndTheAuditLog) {
 TEST_F(StoredRejections, HaveReasonAndValuesButNoSentence) {
   const Error again = outcome_to_error(run(refused));
   EXPECT_TRUE(again.is<errors::ConfigExists>());
-  EXPECT_EQ(again.values.at("key").as_string(), kAddress);
+  EXPECT_EQ(again.values.at("key").as_string(), kTestConfigAddress);
   EXPECT_THAT(again.message, HasSubstr("already exists"));
   EXPECT_THAT(first.SerializeAsString(), testing::Not(HasSubstr("already exists")));
 }
 
 TEST_F(StoredRejections, WithOtherMessagesAreTheSameState) {
-  log::Command anonymous = commands.delete_config(kOtherAddress);
+  log::Command anonymous = commands.delete_config(kOtherTestConfigAddress);
   anonymous.set_actor("anonymous");
   const log::Outcome latest = run(anonymous);
   ASSERT_THAT(latest, IsRejected(Code::not_found));
@@ -80,7 +80,7 @@ TEST_F(StoredRejections, WithOtherMessagesAreTheSameState) {
     return outcome;
   };
   EXPECT_EQ(error_message(apply_to_both(anonymous)), kOtherWords);
-  EXPECT_EQ(apply_to_both(commands.publish(kAddress, "a: 3\n")).code(), 0);
+  EXPECT_EQ(apply_to_both(commands.publish(kTestConfigAddress, "a: 3\n")).code(), 0);
 }
 
 TEST_F(StoredRejections, WithAnotherCodeOrOtherDetailsAreAnotherState) {

@@ -102,9 +102,9 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
   if (item.remove() && !is_published(current)) return fail(errors::ConfigNotFound{.key = address});
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, current));
   item.set_author(context.command.actor());
-  TRYV(check_pipeline_is_current(context, address));
+  TRYV(check_unchanged_since_ci_check(context, address));
   item.set_source(context.command.source());
-  item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)));
+  item.set_hidden(!item.remove() && (item.secret() || (current && current->is_secret)));
   if (item.draft_revision() != 0) {
     const auto draft = find_draft(context.db, address);
     log::Precondition seen;
@@ -166,7 +166,7 @@ Result<> check_owner_quota(ApplyContext& context, const StoredChangeRequest& req
                  : item.content().size();
   }
   if (bytes <= kMaxOpenBytes) return {};
-  return fail(errors::OpenChangeRequestsTooLarge{.author = request.owner, .limit = format_size(kMaxOpenBytes)},
+  return fail(errors::OpenChangeRequestsTooLarge{.author = request.owner, .limit = format_byte_size(kMaxOpenBytes)},
               to_json_string({{"limit_bytes", kMaxOpenBytes}}));
 }
 
@@ -264,7 +264,7 @@ Revision correct_draft(ApplyContext& context, const log::ChangeItem& old, const 
   }
   PlannedDraft planned{.address = address, .previous_draft = draft, .draft = *draft};
   Draft& corrected = planned.draft;
-  corrected.format = parse_format(item.format()).value_or(Format::text);
+  corrected.format = parse_format(item.format()).value_or(ConfigFormat::text);
   corrected.content = item.content();
   corrected.size_bytes = item.content().size();
   corrected.md5 = item.md5();
@@ -296,7 +296,7 @@ void replace_contents(ApplyContext& context, const log::PutChangeRequest& op, co
     }
   }
   move_comments(context.db, request, replaced, op);
-  request.revision = context.ensure_revision();
+  request.revision = context.get_or_assign_revision();
 }
 
 void purge_old_requests(ApplyContext& context, std::uint64_t latest) {
@@ -335,7 +335,7 @@ std::string with_approvals(ApplyContext& context, const StoredChangeRequest& req
 void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
   close_request(request, kPublished);
   const auto is_new = [](const log::ChangeItem& item) { return item.release_number() != item.base_release(); };
-  if (std::ranges::any_of(request.body.items(), is_new)) request.body.set_published_revision(context.ensure_revision());
+  if (std::ranges::any_of(request.body.items(), is_new)) request.body.set_published_revision(context.get_or_assign_revision());
 }
 
 // Writes the change request, and an audit record.
@@ -490,7 +490,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& op) {
     if (op.items().empty()) return fail(errors::ChangeRequestWithoutConfigs{});
     request.environment = op.items(0).address().environment();
     context.set_audit_action(AuditAction::change_request_open, request.environment);
-    TRYV(require_environment(context, request.environment));
+    TRYV(check_environment_exists(context, request.environment));
     request.author = context.command.actor();
     request.owner = context.quota_owner();
     request.created_ms = context.command.time_ms();
@@ -541,7 +541,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& op) {
 
 Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op) {
   const std::string& verdict = op.verdict();
-  const auto action = find_review_action(verdict);
+  const auto action = verdict_to_audit_action(verdict);
   if (!action) return fail(errors::ReviewVerdictUnknown{.verdict = escape_unprintable(verdict)});
   context.set_audit_action(*action, std::to_string(op.number()));
   TRY(StoredChangeRequest request, require_request(context, op.number()));

@@ -16,7 +16,7 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
   EXPECT_THAT(run(publish("li")), IsRejected(Code::permission_denied));
   run_ok(review("zhang", "approve"));
   run_ok(publish("li"));
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(request().configs.at(0).release_number, 2u);
   EXPECT_THAT(request().configs.at(0).content, IsEmpty()) << "the release has it";
@@ -28,7 +28,7 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
 TEST_F(ChangeRequests, ReadOnlyTheWantedContents) {
   open_for_two_configs();
   const ChangeRequest item =
-      queries.get_change_request(1, [](const ConfigAddress& entry) { return entry.to_string() == kOtherAddress; })
+      queries.get_change_request(1, [](const ConfigAddress& entry) { return entry.to_string() == kOtherTestConfigAddress; })
           .value();
   EXPECT_EQ(item.configs.at(0).content, "");
   EXPECT_EQ(item.configs.at(0).size, 5u);
@@ -39,7 +39,7 @@ TEST_F(ChangeRequests, ReplaceKeepAndRemoveSingleContents) {
   open_for_two_configs();
   log::Command update = put("li", "a: 3\n", 1);
   log::ChangeItem& kept = *update.mutable_put_change_request()->add_items();
-  set_address(*kept.mutable_address(), kOtherAddress);
+  set_address(*kept.mutable_address(), kOtherTestConfigAddress);
   kept.set_keep(true);
   run_ok(update);
   EXPECT_EQ(request().configs.at(0).content, "a: 3\n");
@@ -71,7 +71,7 @@ TEST_F(ChangeRequests, CannotBeApprovedByTheirAuthors) {
   EXPECT_THAT(run(review("zhang", "approve")), IsRejected(Code::permission_denied));
   EXPECT_THAT(run(review("key:ck_1", "approve")), IsRejected(Code::permission_denied));
   run_ok(review("li", "approve"));
-  run_ok(commands.grant("li", "publisher", "", true));
+  run_ok(commands.change_grant("li", "publisher", "", true));
   EXPECT_THAT(run(publish("zhang")), IsRejected(Code::permission_denied)) << "li may not publish any more";
 }
 
@@ -89,13 +89,13 @@ TEST_F(ChangeRequests, LoseTheirApprovalsWhenTheirContentChanges) {
 TEST_F(ChangeRequests, MustBeUpdatedAfterAPublishOfTheirConfig) {
   run_ok(put("li", "a: 2\n"));
   run_ok(review("zhang", "approve"));
-  auto hotfix = commands.publish(kAddress, "a: 9\n");
+  auto hotfix = commands.publish(kTestConfigAddress, "a: 9\n");
   hotfix.set_emergency_reason("the shop is down");
   run_ok(hotfix);
   const log::Outcome refused = run(publish("li"));
   EXPECT_THAT(refused, IsRejected(Code::conflict));
   EXPECT_THAT(error_message(refused), HasReason("update_change_request", {{"number", 1}}));
-  EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.at(0).emergency_reason, "the shop is down");
+  EXPECT_EQ(queries.list_releases(make_address(kTestConfigAddress), {}).value().items.at(0).emergency_reason, "the shop is down");
 }
 
 TEST_F(ChangeRequests, AreDueUntilPublishedOrChanged) {
@@ -104,12 +104,12 @@ TEST_F(ChangeRequests, AreDueUntilPublishedOrChanged) {
   schedule.set_actor("li");
   schedule.mutable_schedule_change_request()->set_number(1);
   schedule.mutable_schedule_change_request()->set_revision(request().revision);
-  schedule.mutable_schedule_change_request()->set_at_ms(kStartTimeMs + 1'000'000);
+  schedule.mutable_schedule_change_request()->set_at_ms(kTestClockStartMs + 1'000'000);
   EXPECT_THAT(run(schedule), IsRejected(Code::permission_denied)) << "nobody has approved it";
   run_ok(review("zhang", "approve"));
   schedule.set_request_id("another");
   run_ok(schedule);
-  const Timestamp due(std::chrono::milliseconds(kStartTimeMs + 1'000'000));
+  const Timestamp due(std::chrono::milliseconds(kTestClockStartMs + 1'000'000));
   EXPECT_THAT(queries.list_due_change_requests(due - std::chrono::milliseconds(1)).value(), IsEmpty());
   EXPECT_EQ(queries.list_due_change_requests(due).value().size(), 1u);
   EXPECT_EQ(request().scheduled_by, "li");
@@ -132,14 +132,14 @@ TEST_F(ChangeRequests, ShowThatARestoreHasCancelledTheirSchedule) {
   filter.action = "change_request.unschedule";
   const std::vector<AuditRecord> recorded = audit_records(filter);
   ASSERT_EQ(recorded.size(), 1u);
-  EXPECT_THAT(recorded.front().after_json, HasSubstr(kAddress)) << "subscriptions to the application are notified";
+  EXPECT_THAT(recorded.front().after_json, HasSubstr(kTestConfigAddress)) << "subscriptions to the application are notified";
 }
 
 TEST_F(ChangeRequests, ReturnOnlyValidApprovals) {
   run_ok(put("li", "a: 2\n"));
   run_ok(review("zhang", "approve"));
   EXPECT_THAT(request().approvals, ElementsAre("zhang"));
-  run_ok(commands.grant("zhang", "publisher", "", true));
+  run_ok(commands.change_grant("zhang", "publisher", "", true));
   EXPECT_THAT(request().approvals, IsEmpty());
   EXPECT_THAT(request().ignored_approvals, ElementsAre("zhang"));
   EXPECT_THAT(queries.list_change_requests({}, {}, {}).value().items.at(0).approvals, IsEmpty());
@@ -159,10 +159,10 @@ TEST_F(ChangeRequests, RequireAccessToSecretContentForAnApproval) {
 
 TEST_F(ChangeRequests, KeepSecretContentHiddenWhenTheConfigIsNoLongerSecret) {
   run_ok(publish_as(true, "a: 5\n"));
-  run_ok(commands.save_draft(kAddress, "a: 6\n"));
+  run_ok(commands.save_draft(kTestConfigAddress, "a: 6\n"));
   run_ok(put("li", "a: 6\n"));
   run_ok(publish_as(false, "a: 7\n"));
-  EXPECT_TRUE(queries.get_draft(make_address(kAddress)).value().secret);
+  EXPECT_TRUE(queries.get_draft(make_address(kTestConfigAddress)).value().secret);
   EXPECT_TRUE(request().configs.at(0).masked);
   run_ok(put("li", "a: 8\n", 1));
   EXPECT_FALSE(request().configs.at(0).masked) << "it was written for a config that everybody sees";
@@ -178,7 +178,7 @@ TEST_F(ChangeRequests, DoNotPassToANewUserWithTheNameOfADeletedOne) {
   EXPECT_EQ(request().events.back().action, "unschedule");
   EXPECT_THAT(run(publish("zhang")), IsRejected(Code::permission_denied));
 
-  auto save = commands.save_draft(kOtherAddress, "b: 1\n");
+  auto save = commands.save_draft(kOtherTestConfigAddress, "b: 1\n");
   save.set_actor("zhang");
   run_ok(save);
   replace_user("zhang");
@@ -186,7 +186,7 @@ TEST_F(ChangeRequests, DoNotPassToANewUserWithTheNameOfADeletedOne) {
   EXPECT_THAT(request().authors, ElementsAre("deleted/zhang"));
   EXPECT_EQ(request().configs.at(0).author, "deleted/zhang");
   run_ok(review("zhang", "approve"));
-  EXPECT_EQ(queries.get_draft(make_address(kOtherAddress)).value().author, "deleted/zhang");
+  EXPECT_EQ(queries.get_draft(make_address(kOtherTestConfigAddress)).value().author, "deleted/zhang");
 }
 
 TEST_F(ChangeRequests, AreNotApprovedByAnotherUserOfTheAuthorsAccount) {
@@ -202,7 +202,7 @@ TEST_F(ChangeRequests, AreNotApprovedByAnotherUserOfTheAuthorsAccount) {
   deletion.mutable_delete_user()->set_name("mei");
   run_ok(deletion);
   run_ok(sign_on("mei.lin"));
-  run_ok(commands.grant("mei.lin", "publisher"));
+  run_ok(commands.change_grant("mei.lin", "publisher"));
   EXPECT_THAT(run(review("mei.lin", "approve")), IsRejected(Code::permission_denied));
 }
 
@@ -224,7 +224,7 @@ TEST_F(ChangeRequests, MoveCommentsOnlyByAComparisonWithTheirCurrentContent) {
   run_ok(put("li", "a: 2\n"));
   const Revision first = request().revision;
   log::Command comment = review("zhang", "comment");
-  comment.mutable_review_change_request()->set_address(kAddress);
+  comment.mutable_review_change_request()->set_address(kTestConfigAddress);
   comment.mutable_review_change_request()->set_line(1);
   run_ok(comment);
   const auto move_to = [&](std::uint32_t line, const std::string& content) {
@@ -245,7 +245,7 @@ TEST_F(ChangeRequests, CanStartAGrayRelease) {
   EXPECT_THAT(run(publish_gray("li", 20)), IsRejected(Code::permission_denied)) << "without an approval";
   run_ok(review("zhang", "approve"));
   run_ok(publish_gray("li", 20));
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 1\n");
   ASSERT_EQ(gray_releases().size(), 1u);
   EXPECT_EQ(gray_releases()[0].rule.slot_count(), 2000u);
   EXPECT_EQ(gray_releases()[0].change_request, 1u);
@@ -256,7 +256,7 @@ TEST_F(ChangeRequests, CanStartAGrayRelease) {
   run_ok(publish_gray("li", 50));
   EXPECT_EQ(gray_releases()[0].rule.slot_count(), 5000u);
   run_ok(publish("li"));
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_THAT(gray_releases(), IsEmpty());
   EXPECT_EQ(audit_records({.action = "gray.promote"}).size(), 1u);
 }
@@ -266,12 +266,12 @@ TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   run_ok(review("zhang", "approve"));
   run_ok(publish_gray("li", 20));
   log::Command wider = commands.make_command();
-  set_address(*wider.mutable_put_gray_release()->mutable_address(), kAddress);
+  set_address(*wider.mutable_put_gray_release()->mutable_address(), kTestConfigAddress);
   wider.mutable_put_gray_release()->set_name("canary");
   wider.mutable_put_gray_release()->set_share(5000);
   run_ok(wider);
   run_ok(review("zhang", "send_back"));
-  EXPECT_THAT(run(end_gray(kAddress, true)), IsRejected(Code::permission_denied)) << "the approval was taken back";
+  EXPECT_THAT(run(end_gray(kTestConfigAddress, true)), IsRejected(Code::permission_denied)) << "the approval was taken back";
   log::Command again = put("li", "a: 2\n", 1);
   run_ok(again);
   EXPECT_EQ(request().status, "sent_back") << "the contents are the same";
@@ -279,12 +279,12 @@ TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   again.mutable_put_change_request()->clear_items();
   run_ok(again);
   run_ok(review("zhang", "approve"));
-  run_ok(end_gray(kAddress, true));
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  run_ok(end_gray(kTestConfigAddress, true));
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(request().configs.at(0).release_number, 2u);
   EXPECT_EQ(request().configs.at(0).base_release, 1u);
-  EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.at(0).change_request_id, 1u);
+  EXPECT_EQ(queries.list_releases(make_address(kTestConfigAddress), {}).value().items.at(0).change_request_id, 1u);
 }
 
 TEST_F(ChangeRequests, ApproveTheEmergencyContentOfAGrayRelease) {
@@ -298,10 +298,10 @@ TEST_F(ChangeRequests, ApproveTheEmergencyContentOfAGrayRelease) {
   log::Command fix = commands.make_command();
   fix.set_emergency_reason("the shop is down");
   log::PutGrayRelease& op = *fix.mutable_put_gray_release();
-  set_address(*op.mutable_address(), kAddress);
+  set_address(*op.mutable_address(), kTestConfigAddress);
   op.set_name("canary");
   log::PublishConfigs fixed;
-  *op.mutable_content() = CommandFactory::add_config(fixed, kAddress, "a: 3\n");
+  *op.mutable_content() = TestCommandFactory::add_config(fixed, kTestConfigAddress, "a: 3\n");
   run_ok(fix);
   EXPECT_TRUE(gray_releases()[0].paused) << "nobody has approved what the steps would give to more instances";
   EXPECT_THAT(gray_releases()[0].problem, HasSubstr("no approvals"));
@@ -315,7 +315,7 @@ TEST_F(ChangeRequests, ApproveTheEmergencyContentOfAGrayRelease) {
   EXPECT_THAT(gray_releases()[0].problem, IsEmpty());
   EXPECT_EQ(gray_releases()[0].change_request, 1u);
   log::Command step = commands.make_command();
-  set_address(*step.mutable_step_gray_release()->mutable_address(), kAddress);
+  set_address(*step.mutable_step_gray_release()->mutable_address(), kTestConfigAddress);
   step.mutable_step_gray_release()->set_name("canary");
   step.mutable_step_gray_release()->set_revision(gray_releases()[0].revision);
   run_ok(step);
@@ -326,10 +326,10 @@ TEST_F(ChangeRequests, DoNotReplaceAnotherGrayReleaseWithTheSameName) {
   run_ok(require_approvals(0));
   log::Command other = commands.make_command();
   log::PutGrayRelease& op = *other.mutable_put_gray_release();
-  set_address(*op.mutable_address(), kAddress);
+  set_address(*op.mutable_address(), kTestConfigAddress);
   op.set_name("canary");
   log::PublishConfigs content;
-  *op.mutable_content() = CommandFactory::add_config(content, kAddress, "a: 3\n");
+  *op.mutable_content() = TestCommandFactory::add_config(content, kTestConfigAddress, "a: 3\n");
   run_ok(other);
   run_ok(put("li", "a: 2\n"));
   EXPECT_THAT(run(publish_gray("li", 20)), IsRejected(Code::conflict));
@@ -360,7 +360,7 @@ TEST_F(ChangeRequests, NameTheirApplicationsInEachAuditRecord) {
 
 TEST_F(ChangeRequests, PreventDeletionOfTheirEnvironment) {
   run_ok(put("li", "a: 2\n"));
-  auto remove = commands.delete_config(kAddress);
+  auto remove = commands.delete_config(kTestConfigAddress);
   remove.set_emergency_reason("x");
   run_ok(remove);
   auto command = commands.make_command();
@@ -373,28 +373,28 @@ TEST_F(ChangeRequests, PreventDeletionOfTheirEnvironment) {
 
 TEST_F(ChangeRequests, KeepTheRulesOfEnvironmentsAfterARestartAndARollback) {
   reopen();
-  EXPECT_THAT(run(commands.publish(kAddress, "a: 2\n")), IsRejected(Code::permission_denied));
+  EXPECT_THAT(run(commands.publish(kTestConfigAddress, "a: 2\n")), IsRejected(Code::permission_denied));
   ASSERT_TRUE(state->apply(++index_, require_approvals(0).SerializeAsString()));
   state->roll_back();
   --index_;
-  EXPECT_THAT(run(commands.publish(kAddress, "a: 2\n")), IsRejected(Code::permission_denied));
+  EXPECT_THAT(run(commands.publish(kTestConfigAddress, "a: 2\n")), IsRejected(Code::permission_denied));
   run_ok(require_approvals(0));
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
 }
 
 TEST_F(ChangeRequests, FollowFreezeTimesByTheTimeOfTheCommand) {
   auto freeze = require_approvals(0);
-  const Timestamp from(std::chrono::milliseconds(kStartTimeMs + 1'000'000));
+  const Timestamp from(std::chrono::milliseconds(kTestClockStartMs + 1'000'000));
   put_freeze(freeze, {.starts_at = from, .ends_at = from + std::chrono::hours(1), .reason = "Christmas"});
   run_ok(freeze);
-  run_ok(commands.publish(kAddress, "a: 2\n"));
-  auto later = commands.publish(kAddress, "a: 3\n");
-  later.set_time_ms(kStartTimeMs + 1'000'000);
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
+  auto later = commands.publish(kTestConfigAddress, "a: 3\n");
+  later.set_time_ms(kTestClockStartMs + 1'000'000);
   const log::Outcome refused = run(later);
   EXPECT_THAT(refused, IsRejected(Code::permission_denied));
   EXPECT_THAT(error_message(refused), HasSubstr("Christmas"));
-  later = commands.publish(kAddress, "a: 3\n");
-  later.set_time_ms(kStartTimeMs + 1'000'000 + 3'600'000);
+  later = commands.publish(kTestConfigAddress, "a: 3\n");
+  later.set_time_ms(kTestClockStartMs + 1'000'000 + 3'600'000);
   run_ok(later);
 }
 

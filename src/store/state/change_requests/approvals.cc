@@ -32,7 +32,7 @@ std::set<std::string> find_likely_publishers(Database& database, const StoredCha
       owners.insert(team);
   }
   const auto can_help = [&](const Grant& grant) {
-    const Scope& scope = grant.scope;
+    const AccessScope& scope = grant.scope;
     return role_allows(grant.role, Permission::publish) &&
            (scope.environment.empty() || scope.environment == request.environment) &&
            applications.contains(scope.application) && owners.contains(scope.team);
@@ -49,7 +49,7 @@ std::set<std::string> find_likely_publishers(Database& database, const StoredCha
   std::erase_if(teams,
                 [&](const Team& team) { return std::ranges::none_of(team_member_grants(team, true), can_help); });
   if (teams.empty()) return users;
-  const MembershipIndex memberships(teams);
+  const TeamMembershipIndex memberships(teams);
   for (RowCursor rows = database.query("SELECT name, group_names FROM user"); rows.next();) {
     User user;
     user.name = rows.get_string(0);
@@ -210,7 +210,7 @@ std::string content_author(const ApplyContext& context, const Release& release) 
 
 ChangeRequestReview build_review(ApplyContext& context, const StoredChangeRequest& request) {
   auto approvals = valid_approvals(context.db, request.body);
-  ChangeRequestReview reviewed{.number = request.number,
+  ChangeRequestReview reviewed{.change_request_number = request.number,
                                .content_revision = request.revision,
                                .has_hidden_content = false,
                                .author_by_address = {}};
@@ -218,7 +218,7 @@ ChangeRequestReview build_review(ApplyContext& context, const StoredChangeReques
     reviewed.has_hidden_content = reviewed.has_hidden_content || item.hidden();
     const std::string address = to_config_address(item.address()).to_string();
     reviewed.author_by_address.emplace(address, item.author());
-    reviewed.source_by_address.emplace(address, item.source());
+    reviewed.provenance_by_address.emplace(address, item.source());
     reviewed.approvers_by_address.emplace(address, std::move(approvals[i++]));
   }
   return reviewed;

@@ -13,11 +13,11 @@ class ComparedContents : public ChangeRequests {
     log::Command command = commands.make_command();
     command.mutable_put_keyring()->set_wrapped_keyring("keys");
     run_ok(command);
-    return std::string(kEncryptedMagic);
+    return std::string(kEncryptedContentMagic);
   }
   // As the service sends it for a user who may see the contents.
   log::Command opened(log::Command command) {
-    command.add_revealed_configs(std::string(kAddress));
+    command.add_revealed_configs(std::string(kTestConfigAddress));
     return command;
   }
   log::Command publish_as_canary(const std::string& actor, const std::string& content) {
@@ -29,13 +29,13 @@ class ComparedContents : public ChangeRequests {
 
 TEST_F(ComparedContents, DoNotConfirmAGuessOfADraft) {
   run_ok(publish_as(true, "pin: 1\n"));
-  log::Command save = commands.save_draft(kAddress, "pin: 4711\n", find_release(kAddress)->number);
+  log::Command save = commands.save_draft(kTestConfigAddress, "pin: 4711\n", find_release(kTestConfigAddress)->number);
   save.set_actor("admin");
   run_ok(save);
   const auto put_draft = [&](std::uint64_t number) {
     log::Command command = put("li", "pin: 4711\n", number);
     command.mutable_put_change_request()->mutable_items(0)->set_draft_revision(
-        queries.get_draft(make_address(kAddress)).value().revision);
+        queries.get_draft(make_address(kTestConfigAddress)).value().revision);
     return command;
   };
   run_ok(put_draft(0));
@@ -65,10 +65,10 @@ TEST_F(ComparedContents, DoNotConfirmAGuessOfAGrayRelease) {
   log::Command other = commands.make_command();
   other.set_actor("admin");
   log::PutGrayRelease& op = *other.mutable_put_gray_release();
-  set_address(*op.mutable_address(), kAddress);
+  set_address(*op.mutable_address(), kTestConfigAddress);
   op.set_name("canary");
   log::PublishConfigs content;
-  *op.mutable_content() = CommandFactory::add_config(content, kAddress, encrypted + "4711");
+  *op.mutable_content() = TestCommandFactory::add_config(content, kTestConfigAddress, encrypted + "4711");
   run_ok(other);
   run_ok(put("li", encrypted + "4711"));
   EXPECT_THAT(run(publish_as_canary("li", encrypted + "4711")), IsRejected(Code::conflict)) << "as for a wrong guess";
@@ -79,19 +79,19 @@ TEST_F(ComparedContents, DoNotConfirmAGuessByARollback) {
   const std::string encrypted = encrypt();
   run_ok(require_approvals(0));
   run_ok(publish_as(true, encrypted + "4711"));
-  log::Command back = commands.roll_back(kAddress, find_release(kAddress)->number);
+  log::Command back = commands.roll_back(kTestConfigAddress, find_release(kTestConfigAddress)->number);
   back.set_actor("li");
   run_ok(publish_as(true, encrypted + "2"));
   log::Command guess = commands.make_command();
   guess.set_actor("li");
   log::PutGrayRelease& op = *guess.mutable_put_gray_release();
-  set_address(*op.mutable_address(), kAddress);
+  set_address(*op.mutable_address(), kTestConfigAddress);
   op.set_name("canary");
   log::PublishConfigs content;
-  *op.mutable_content() = CommandFactory::add_config(content, kAddress, encrypted + "4711");
+  *op.mutable_content() = TestCommandFactory::add_config(content, kTestConfigAddress, encrypted + "4711");
   run_ok(guess);
   run_ok(back);
-  const ReleasePtr now = find_release(kAddress);
+  const ReleasePtr now = find_release(kTestConfigAddress);
   EXPECT_EQ(now->gray_releases->published_content(), now->revision) << "instances are notified as for another content";
 }
 

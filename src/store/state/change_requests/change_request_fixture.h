@@ -15,9 +15,9 @@ class ChangeRequests : public StateTest {
   ChangeRequests() {
     for (const char* user : {"li", "zhang"}) {
       run_ok(commands.put_user(user));
-      run_ok(commands.grant(user, "publisher"));
+      run_ok(commands.change_grant(user, "publisher"));
     }
-    run_ok(commands.publish(kAddress, "a: 1\n"));
+    run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
     run_ok(require_approvals(1));
   }
   log::Command require_approvals(std::uint32_t approvals) {
@@ -33,7 +33,7 @@ class ChangeRequests : public StateTest {
     op.set_number(number);
     op.set_title("Raise a");
     auto& item = *op.add_items();
-    set_address(*item.mutable_address(), kAddress);
+    set_address(*item.mutable_address(), kTestConfigAddress);
     item.set_format("yaml");
     item.set_content(content);
     item.set_md5(md5_hex(content));
@@ -54,18 +54,18 @@ class ChangeRequests : public StateTest {
     auto& op = *command.mutable_publish_change_request();
     op.set_number(1);
     op.set_revision(request().revision);
-    CommandFactory::add_config(*op.mutable_configs(), kAddress, content);
+    TestCommandFactory::add_config(*op.mutable_configs(), kTestConfigAddress, content);
     return command;
   }
   // Opens a change request with the same content for two configs, and has it approved.
   void open_for_two_configs(const std::string& content = "a: 2\n") {
-    log::Command other = commands.publish(kOtherAddress, "b: 1\n");
+    log::Command other = commands.publish(kOtherTestConfigAddress, "b: 1\n");
     other.set_emergency_reason("a test");
     run_ok(other);
     log::Command open = put("li", content);
     log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
     item = open.put_change_request().items(0);
-    set_address(*item.mutable_address(), kOtherAddress);
+    set_address(*item.mutable_address(), kOtherTestConfigAddress);
     run_ok(open);
     run_ok(review("zhang", "approve"));
   }
@@ -74,7 +74,7 @@ class ChangeRequests : public StateTest {
                                  const std::string& content = "a: 2\n") {
     log::Command command = publish("li", content);
     log::PublishChangeRequest& op = *command.mutable_publish_change_request();
-    CommandFactory::add_config(*op.mutable_configs(), kOtherAddress, content);
+    TestCommandFactory::add_config(*op.mutable_configs(), kOtherTestConfigAddress, content);
     op.mutable_gray()->set_name("canary");
     op.mutable_gray()->set_share(percent * 100);
     if (steps != GraySteps()) op.mutable_gray()->set_steps(serialize(steps));
@@ -99,7 +99,7 @@ class ChangeRequests : public StateTest {
     return command;
   }
   log::Command publish_as(bool secret, const std::string& content) {
-    log::Command command = commands.publish(kAddress, content);
+    log::Command command = commands.publish(kTestConfigAddress, content);
     command.mutable_publish_configs()->mutable_configs(0)->set_secret(secret);
     command.set_emergency_reason("a test");
     return command;
@@ -110,7 +110,7 @@ class ChangeRequests : public StateTest {
     auto& op = *command.mutable_schedule_change_request();
     op.set_number(1);
     op.set_revision(request().revision);
-    op.set_at_ms(kStartTimeMs + 1'000'000);
+    op.set_at_ms(kTestClockStartMs + 1'000'000);
     return command;
   }
   // Deletes the user, and creates another user with the same name.
@@ -119,9 +119,9 @@ class ChangeRequests : public StateTest {
     remove.mutable_delete_user()->set_name(name);
     run_ok(remove);
     run_ok(commands.put_user(name));
-    run_ok(commands.grant(name, "publisher"));
+    run_ok(commands.change_grant(name, "publisher"));
   }
-  std::vector<GrayRelease> gray_releases(const std::string& address = kAddress) const {
+  std::vector<GrayRelease> gray_releases(const std::string& address = kTestConfigAddress) const {
     return queries.list_gray_releases(address, false, {}).value();
   }
   static void put_freeze(log::Command& command, const FreezeWindow& freeze) {

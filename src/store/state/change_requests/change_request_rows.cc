@@ -24,7 +24,7 @@ ProposedConfig to_proposed_config(const log::ChangeItem& item) {
   ProposedConfig config{
       .address = to_config_address(item.address()),
       .remove = item.remove(),
-      .format = parse_format(item.format()).value_or(Format::text),
+      .format = parse_format(item.format()).value_or(ConfigFormat::text),
       .author = item.author(),
       .base_release = item.base_release(),
       .base_revision = item.base_revision(),

@@ -64,7 +64,7 @@ Result<Page<ChangeRequest>> Queries::list_change_requests(const ChangeRequestFil
   });
 }
 
-Result<ChangeRequest> Queries::get_change_request(std::uint64_t number, const VisibilityFilter& content_filter) const {
+Result<ChangeRequest> Queries::get_change_request(std::uint64_t number, const VisibilityFilter& content_visibility) const {
   return query([&](Database& db) -> Result<ChangeRequest> {
     RowCursor rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return fail(errors::ChangeRequestNotFound{.number = number});
@@ -73,7 +73,7 @@ Result<ChangeRequest> Queries::get_change_request(std::uint64_t number, const Vi
     ChangeRulesCache rules;
     fill_review(db, rules, body, request);
     fill_events(db, request);
-    fill_contents(db, content_filter, request);  // `rows` is still open, so this reads the same commit
+    fill_contents(db, content_visibility, request);  // `rows` is still open, so this reads the same commit
     return request;
   });
 }

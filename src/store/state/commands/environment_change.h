@@ -9,9 +9,9 @@ class PutEnvironment;
 
 namespace cc::state {
 
-// `change` must be validated, and its weekly freezes must have their UTC offsets.
-void to_proto(const EnvironmentUpdate& change, log::PutEnvironment& out);
+// `update` must be validated, and its weekly freezes must have their UTC offsets.
+void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out);
 // Returns `environment` with the fields that `op` sets. Skips the freezes, because merging them depends on the time.
-Environment merge_environment_change(const log::PutEnvironment& op, Environment environment);
+Environment merge_environment_update(const log::PutEnvironment& op, Environment environment);
 
 }  // namespace cc::state

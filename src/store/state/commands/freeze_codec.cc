@@ -14,8 +14,8 @@ FreezeWindow from_proto(const log::Freeze& proto) {
   weekly.end = std::chrono::minutes(proto.weekly().end_minute());
   weekly.time_zone = proto.weekly().zone();
   for (const auto& offset : proto.weekly().offsets())
-    weekly.utc_offsets.push_back(
-        {.starts_at = from_unix_ms(offset.start_ms()), .offset = std::chrono::seconds(offset.seconds())});
+    weekly.zone_transitions.push_back(
+        {.starts_at = from_unix_ms(offset.start_ms()), .utc_offset = std::chrono::seconds(offset.seconds())});
   return freeze;
 }
 
@@ -30,14 +30,14 @@ void to_proto(const FreezeWindow& freeze, log::Freeze& out) {
   weekly.set_start_minute(static_cast<std::uint32_t>(freeze.weekly->start.count()));
   weekly.set_end_minute(static_cast<std::uint32_t>(freeze.weekly->end.count()));
   weekly.set_zone(freeze.weekly->time_zone);
-  for (const UtcOffset& offset : freeze.weekly->utc_offsets) {
+  for (const TimeZoneTransition& offset : freeze.weekly->zone_transitions) {
     auto& item = *weekly.add_offsets();
     item.set_start_ms(to_unix_ms(offset.starts_at));
-    item.set_seconds(static_cast<std::int32_t>(offset.offset.count()));
+    item.set_seconds(static_cast<std::int32_t>(offset.utc_offset.count()));
   }
 }
 
-std::vector<FreezeWindow> decode_freezes(std::string_view bytes) {
+std::vector<FreezeWindow> decode_freeze_windows(std::string_view bytes) {
   std::vector<FreezeWindow> freezes;
   log::FreezeList stored;
   if (bytes.empty() || !stored.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return freezes;
@@ -46,7 +46,7 @@ std::vector<FreezeWindow> decode_freezes(std::string_view bytes) {
   return freezes;
 }
 
-std::string encode_freezes(const std::vector<FreezeWindow>& freezes) {
+std::string encode_freeze_windows(const std::vector<FreezeWindow>& freezes) {
   log::FreezeList stored;
   for (const FreezeWindow& entry : freezes)
     to_proto(entry, *stored.add_items());

@@ -16,7 +16,7 @@ namespace cc::state {
 FreezeWindow from_proto(const log::Freeze& proto);
 void to_proto(const FreezeWindow& freeze, log::Freeze& out);
 // The stored form is a serialized log::FreezeList. Invalid bytes decode to an empty list.
-std::vector<FreezeWindow> decode_freezes(std::string_view bytes);
-std::string encode_freezes(const std::vector<FreezeWindow>& freezes);
+std::vector<FreezeWindow> decode_freeze_windows(std::string_view bytes);
+std::string encode_freeze_windows(const std::vector<FreezeWindow>& freezes);
 
 }  // namespace cc::state

@@ -5,9 +5,9 @@
 namespace cc::state {
 
 bool is_allowed_on_full_disk(std::string_view bytes) {
-  log::Command command;
-  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return false;
-  switch (command.operation_case()) {
+  log::Command encoded_command;
+  if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return false;
+  switch (encoded_command.operation_case()) {
     case log::Command::kPurgeHistory:
     case log::Command::kDiscardDraft:
     case log::Command::kDeleteConfig:
@@ -24,19 +24,19 @@ bool is_allowed_on_full_disk(std::string_view bytes) {
     case log::Command::kDeleteSubscription:
       return true;
     case log::Command::kEndGrayRelease:
-      return !command.end_gray_release().promote();
+      return !encoded_command.end_gray_release().promote();
     case log::Command::kPutUser:
-      return command.put_user().disabled() || command.put_user().has_groups();
+      return encoded_command.put_user().disabled() || encoded_command.put_user().has_groups();
     case log::Command::kPutApplication:
-      return command.put_application().deny_anonymous_read_size() != 0;
+      return encoded_command.put_application().deny_anonymous_read_size() != 0;
     case log::Command::kChangeGrant:
-      return command.change_grant().revoke();
+      return encoded_command.change_grant().revoke();
     case log::Command::kChangeTeamMember:
-      return command.change_team_member().remove();
+      return encoded_command.change_team_member().remove();
     case log::Command::kChangeTeamGrant:
-      return command.change_team_grant().revoke();
+      return encoded_command.change_team_grant().revoke();
     case log::Command::kRecordAudit:
-      return !command.record_audit().unlocked_user().empty();
+      return !encoded_command.record_audit().unlocked_user().empty();
     case log::Command::kInitializeCluster:
     case log::Command::kPutEnvironment:
     case log::Command::kPutImportMarks:

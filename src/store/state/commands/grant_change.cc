@@ -5,13 +5,13 @@
 
 namespace cc::state {
 
-void scope_to_proto(const Scope& scope, log::Scope& out) {
+void scope_to_proto(const AccessScope& scope, log::Scope& out) {
   out.set_environment(scope.environment);
   out.set_application(scope.application);
   out.set_team(scope.team);
 }
 
-Scope scope_from_proto(const log::Scope& scope) {
+AccessScope scope_from_proto(const log::Scope& scope) {
   return {.environment = scope.environment(), .application = scope.application(), .team = scope.team()};
 }
 
@@ -23,9 +23,9 @@ std::string grant_to_audit_json(const Grant& grant) {
   return to_json_string(object);
 }
 
-Result<> require_scope_exists(ApplyContext& context, const Scope& scope) {
-  if (!scope.environment.empty()) TRYV(require_environment(context, scope.environment));
-  if (!scope.team.empty()) TRYV(require_team(context, scope.team));
+Result<> check_scope_exists(ApplyContext& context, const AccessScope& scope) {
+  if (!scope.environment.empty()) TRYV(check_environment_exists(context, scope.environment));
+  if (!scope.team.empty()) TRYV(check_team_exists(context, scope.team));
   return {};
 }
 

@@ -13,12 +13,12 @@ namespace cc::state {
 
 class ApplyContext;
 
-void scope_to_proto(const Scope& scope, log::Scope& out);
-Scope scope_from_proto(const log::Scope& scope);
+void scope_to_proto(const AccessScope& scope, log::Scope& out);
+AccessScope scope_from_proto(const log::Scope& scope);
 
 std::string grant_to_audit_json(const Grant& grant);
 
 // Fails with not_found unless the scope's environment and team exist. Its application may be created later.
-Result<> require_scope_exists(ApplyContext& context, const Scope& scope);
+Result<> check_scope_exists(ApplyContext& context, const AccessScope& scope);
 
 }  // namespace cc::state

@@ -40,13 +40,13 @@ std::optional<Timestamp> peek_command_time(std::string_view command) {
 
 }  // namespace
 
-std::optional<std::string> restamp_command_if_skewed(std::string_view command, Timestamp now) {
-  const auto time = peek_command_time(command);
+std::optional<std::string> restamp_command_if_skewed(std::string_view encoded_command, Timestamp now) {
+  const auto time = peek_command_time(encoded_command);
   if (!time || (*time >= now - kMaxClockSkew && *time <= now + kMaxClockSkew)) return std::nullopt;
   // Appending is enough: if a scalar field occurs twice, protobuf uses the last value.
   log::Command correction;
   correction.set_time_ms(now.time_since_epoch().count());
-  return std::string(command) + correction.SerializeAsString();
+  return std::string(encoded_command) + correction.SerializeAsString();
 }
 
 }  // namespace cc::state

@@ -19,8 +19,8 @@ class LeaderTimeTest : public testing::Test {
     return result;
   }
 
-  CommandFactory commands;
-  const log::Command command = commands.publish(kAddress, "a: 1\n");
+  TestCommandFactory commands;
+  const log::Command command = commands.publish(kTestConfigAddress, "a: 1\n");
   const Timestamp time{std::chrono::milliseconds(command.time_ms())};
 };
 

@@ -38,13 +38,13 @@ void mark_unconfirmed(log::RecordAudit::Record& record, std::string_view observe
 
 }  // namespace
 
-std::string encode_proposer_suffix(std::string_view node_id) {
+std::string encode_proposer_field(std::string_view node_id) {
   log::Command stamp;
   stamp.set_proposer(std::string(node_id));
   return stamp.SerializeAsString();
 }
 
-std::string format_audit_node(const log::Command& command, std::string_view forwarded_by) {
+std::string format_audit_node_name(const log::Command& command, std::string_view forwarded_by) {
   if (forwarded_by.empty()) forwarded_by = command.forwarded_by();
   return forwarded_by.empty() ? command.proposer() : fmt::format("{} for {}", command.proposer(), forwarded_by);
 }

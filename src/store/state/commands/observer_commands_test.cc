@@ -83,9 +83,9 @@ TEST(ObserverCommands, ReportChangesAndLoginsOnlyInTheNameOfTheObserver) {
 
 TEST(NodeOfACommand, IsItsLastStampAndTheObserverThatForwardedIt) {
   log::Command command;
-  ASSERT_TRUE(command.ParseFromString(encode_proposer_suffix("2") + encode_proposer_suffix("1")));
-  EXPECT_EQ(format_audit_node(command), "1");
-  EXPECT_EQ(format_audit_node(command, "far"), "1 for far");
+  ASSERT_TRUE(command.ParseFromString(encode_proposer_field("2") + encode_proposer_field("1")));
+  EXPECT_EQ(format_audit_node_name(command), "1");
+  EXPECT_EQ(format_audit_node_name(command, "far"), "1 for far");
 }
 
 }  // namespace

@@ -61,7 +61,7 @@ void read_audits(Database& db, FeedBatch& batch, std::uint64_t after, const Feed
     for (GrayContentInfo& entry : find_gray_contents_changed_at(db, record.target, record.revision)) {
       if (!gray_contents.emplace(entry.address, entry.revision).second) continue;
       batch.gray_contents.push_back({find_gray_content(db, entry.address, entry.revision), std::move(entry.status)});
-      bytes += batch.gray_contents.back().content->content.size();
+      bytes += batch.gray_contents.back().release->content.size();
     }
   }
   batch.end_position.audit_id = std::max(after, batch.head_position.audit_id);
@@ -108,7 +108,7 @@ Result<FeedBatch> ChangeFeed::read_batch(const FeedPosition& after, const FeedRe
                                          const Deadline& deadline) const {
   return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedBatch> {
     const auto db = impl_->connections.acquire(deadline);
-    const AppliedPosition position = read_position(*db);
+    const AppliedPosition position = read_applied_position(*db);
     FeedBatch batch{.end_position = after, .head_position = read_head_position(*db), .cluster_id = position.cluster_id};
     const ArchiveProgress archived = read_archive_progress(*db);
     batch.last_purged_release_id = read_purge_watermark(*db).release_id;
@@ -124,7 +124,7 @@ Result<FeedBatch> ChangeFeed::read_batch(const FeedPosition& after, const FeedRe
 Result<FeedHead> ChangeFeed::read_head(const Deadline& deadline) const {
   return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedHead> {
     const auto db = impl_->connections.acquire(deadline);
-    AppliedPosition position = read_position(*db);
+    AppliedPosition position = read_applied_position(*db);
     const ArchiveProgress archived = read_archive_progress(*db);
     return FeedHead{.position = read_head_position(*db),
                     .cluster_id = std::move(position.cluster_id),

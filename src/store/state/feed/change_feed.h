@@ -35,14 +35,14 @@ struct FeedRelease {
 };
 
 struct FeedGrayContent {
-  ReleasePtr content;  // as find_gray_content() returns it
+  ReleasePtr release;  // as find_gray_content() returns it
   std::string status;  // as in GrayContentInfo
 };
 
 struct ConfigHierarchy {
   std::vector<Environment> environments;
   std::vector<Application> applications;
-  std::vector<Cluster> clusters;
+  std::vector<ConfigCluster> clusters;
 };
 
 struct FeedReadOptions {

@@ -73,14 +73,14 @@ TEST_F(Feeds, MarkImportedHistoryAndGiveTheTimeOfItsCommit) {
 }
 
 TEST_F(Feeds, ReturnReleasesAndAuditRecordsInCommitOrder) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   attempt();
-  run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-  run_ok(commands.publish(kAddress, "a: 2\n"));
-  run_ok(commands.delete_config(kOtherAddress));
+  run_ok(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
+  run_ok(commands.delete_config(kOtherTestConfigAddress));
   const auto batch = read();
   EXPECT_THAT(contents(batch), ElementsAre("a: 1\n", "b: 1\n", "a: 2\n", "(deleted)"));
-  EXPECT_EQ(batch.releases.back().release->address_text, kOtherAddress);
+  EXPECT_EQ(batch.releases.back().release->address_text, kOtherTestConfigAddress);
   std::vector<std::uint64_t> numbers(batch.audit_records.size());
   std::iota(numbers.begin(), numbers.end(), 1);
   EXPECT_EQ(ids(batch), numbers);
@@ -93,28 +93,28 @@ TEST_F(Feeds, ReturnReleasesAndAuditRecordsInCommitOrder) {
 }
 
 TEST_F(Feeds, ContinueAtTheirPosition) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const auto first = read();
   EXPECT_THAT(contents(read(first.end_position)), IsEmpty());
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   const auto second = read(first.end_position);
   EXPECT_THAT(contents(second), ElementsAre("a: 2\n"));
   EXPECT_THAT(second.audit_records, SizeIs(1));
 }
 
 TEST_F(Feeds, ReturnOnlyCommittedChanges) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const auto before = read();
-  apply(commands.publish(kAddress, "a: 2\n"));
+  apply(commands.publish(kTestConfigAddress, "a: 2\n"));
   EXPECT_EQ(read(before.end_position).head_position, before.head_position);
 }
 
 TEST_F(Feeds, LimitTheSizeAndReportTheLastCompleteRevision) {
   log::Command both = commands.make_command();
-  CommandFactory::add_config(*both.mutable_publish_configs(), kAddress, "a: 1\n");
-  CommandFactory::add_config(*both.mutable_publish_configs(), kOtherAddress, "b: 1\n");
+  TestCommandFactory::add_config(*both.mutable_publish_configs(), kTestConfigAddress, "a: 1\n");
+  TestCommandFactory::add_config(*both.mutable_publish_configs(), kOtherTestConfigAddress, "b: 1\n");
   const auto shared_revision = run_ok(both).revision();
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
 
   const auto half = read({}, {.max_releases = 1});
   EXPECT_THAT(contents(half), ElementsAre("a: 1\n"));
@@ -132,12 +132,12 @@ TEST_F(Feeds, ReturnAllPlacesIfSomeMayHaveChanged) {
   const auto first = read();
   ASSERT_TRUE(first.hierarchy);
   EXPECT_THAT(first.hierarchy->environments, SizeIs(3));
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const auto created = read(first.end_position);
   ASSERT_TRUE(created.hierarchy);
   EXPECT_THAT(created.hierarchy->clusters, SizeIs(1));
   EXPECT_THAT(created.hierarchy->applications, SizeIs(1));
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   EXPECT_FALSE(read(created.end_position).hierarchy);
 }
 
@@ -148,10 +148,10 @@ TEST_F(Feeds, AreEmptyForAReaderAheadOfThisState) {
 }
 
 TEST_F(Feeds, ReturnPublishedConfigs) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-  run_ok(commands.publish(kAddress, "a: 2\n"));
-  run_ok(commands.delete_config(kOtherAddress));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  run_ok(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
+  run_ok(commands.delete_config(kOtherTestConfigAddress));
   std::vector<std::string> found;
   const auto end_position = feed.for_each_published_config(
       [&](const FeedRelease& entry) -> Result<> {
@@ -171,7 +171,7 @@ class TruncatedFeeds : public Feeds {
 
 TEST_F(TruncatedFeeds, SkipDeletedHistory) {
   for (int i = 1; i <= 4; ++i)
-    run_ok(commands.publish(kAddress, "a: " + std::to_string(i) + "\n"));
+    run_ok(commands.publish(kTestConfigAddress, "a: " + std::to_string(i) + "\n"));
   EXPECT_THAT(contents(read()), ElementsAre("a: 3\n", "a: 4\n"));
   EXPECT_THAT(contents(read({.release_id = 1})), ElementsAre("a: 3\n", "a: 4\n"));
 }

@@ -29,12 +29,12 @@ NotificationFeed::NotificationFeed(Path state_file, std::size_t max_connections)
     : impl_(std::make_unique<Impl>(std::move(state_file), max_connections)) {}
 NotificationFeed::~NotificationFeed() = default;
 
-Result<NotificationFeed::SubscriptionsGeneration> NotificationFeed::read_subscriptions_generation(
+Result<NotificationFeed::SubscriptionsFingerprint> NotificationFeed::read_subscriptions_fingerprint(
     const Deadline& deadline) const {
-  return impl_->query(deadline, [](Database& db) -> Result<SubscriptionsGeneration> {
+  return impl_->query(deadline, [](Database& db) -> Result<SubscriptionsFingerprint> {
     RowCursor rows = db.query("SELECT count(*), ifnull(max(revision), 0) FROM subscription");
-    if (!rows.next()) return SubscriptionsGeneration{};
-    return SubscriptionsGeneration{.subscription_count = rows.get_uint(0), .revision = rows.get_uint(1)};
+    if (!rows.next()) return SubscriptionsFingerprint{};
+    return SubscriptionsFingerprint{.subscription_count = rows.get_uint(0), .revision = rows.get_uint(1)};
   });
 }
 
@@ -98,7 +98,7 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const
         db, address, revision);
     while (rows.next()) {
       ReleasePtr release = read_release(db, rows, address);
-      change.secret = change.secret || release->secret || rows.get_bool(kReleaseColumnCount);
+      change.is_secret = change.is_secret || release->is_secret || rows.get_bool(kReleaseColumnCount);
       if (release->revision == revision) {
         change.after = std::move(release);
       } else if (change.after && !change.before && !release->deleted) {

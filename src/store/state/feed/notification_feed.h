@@ -26,12 +26,12 @@ class NotificationFeed {
   ~NotificationFeed();
 
   // Changes when a subscription is created, changed or deleted, or when a retry is requested.
-  struct SubscriptionsGeneration {
+  struct SubscriptionsFingerprint {
     std::uint64_t subscription_count = 0;
     Revision revision = 0;
-    bool operator==(const SubscriptionsGeneration&) const = default;
+    bool operator==(const SubscriptionsFingerprint&) const = default;
   };
-  Result<SubscriptionsGeneration> read_subscriptions_generation(const Deadline& deadline) const;
+  Result<SubscriptionsFingerprint> read_subscriptions_fingerprint(const Deadline& deadline) const;
   // Returns the subscriptions by name, including those of deleted scopes that have yet to send their last message.
   Result<std::vector<Subscription>> list_subscriptions(const Deadline& deadline) const;
   // Returns, in commit order, the deliveries for which a retry was requested and the one that is currently failing.
@@ -54,7 +54,7 @@ class NotificationFeed {
   // did not exist.
   struct ConfigChange {
     ReleasePtr after{}, before{};
-    bool secret = false;  // the config is secret now, or was in either release
+    bool is_secret = false;  // the config is secret now, or was in either release
   };
   Result<ConfigChange> get_config_change(const std::string& address, Revision revision, const Deadline& deadline) const;
 

@@ -21,18 +21,18 @@ class ProjectionThrottle {
   explicit ProjectionThrottle(std::chrono::milliseconds normal_interval) : normal_interval_(normal_interval) {}
 
   // Returns when the next batch may start, given the start of the current batch and the latest release at that time.
-  SteadyTime schedule_next_batch(SteadyTime started_at, std::uint64_t latest_release_id) {
+  SteadyTime schedule_next_batch(SteadyTime batch_started_at, std::uint64_t latest_release_id) {
     if (!last_sample_ || latest_release_id < last_sample_->latest_release_id) {
-      last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};
+      last_sample_ = Sample{.time = batch_started_at, .latest_release_id = latest_release_id};
       throttled_ = false;
     }
     // Shorter measurements would be inaccurate: commits come in groups.
-    if (const std::chrono::duration<double> elapsed = started_at - last_sample_->time; elapsed >= kSampleWindow) {
+    if (const std::chrono::duration<double> elapsed = batch_started_at - last_sample_->time; elapsed >= kSampleWindow) {
       throttled_ = static_cast<double>(latest_release_id - last_sample_->latest_release_id) >
                    kMaxReleasesPerSecond * elapsed.count();
-      last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};
+      last_sample_ = Sample{.time = batch_started_at, .latest_release_id = latest_release_id};
     }
-    return started_at + (throttled_ ? kThrottledInterval : normal_interval_);
+    return batch_started_at + (throttled_ ? kThrottledInterval : normal_interval_);
   }
 
  private:

@@ -61,8 +61,8 @@ Result<std::uint32_t> compute_share(const log::PutGrayRelease& op, const GraySte
 Result<> assign_content(ApplyContext& context, const log::PublishConfigs::Item& item, const ConfigWithGray& gray_config,
                         GrayRelease& gray) {
   TRY(gray.format, parse_format(item.format()));
-  TRYV(check_pipeline_is_current(context, gray_config.address));
-  gray.secret = gray_config.current.secret;
+  TRYV(check_unchanged_since_ci_check(context, gray_config.address));
+  gray.secret = gray_config.current.is_secret;
   if (gray.secret && context.apply_state.keyring_generation == 0) return fail(errors::NoKeyringYet{});
   TRYV(check_content_encryption(context, gray_config.address, item.content(), gray.secret));
   TRYV(check_schemas_unchanged(context, gray_config.address, item.schema_revision()));
@@ -172,8 +172,8 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   if (content != nullptr) {
     TRYV(assign_content(context, *content, gray_config, gray));
     gray.author = context.command.actor();
-    gray.source = context.release_source(gray_config.address);
-    gray.change_request = context.review ? context.review->number : 0;
+    gray.source = context.release_provenance(gray_config.address);
+    gray.change_request = context.review ? context.review->change_request_number : 0;
     gray.reviewed_revision = context.review ? context.review->content_revision : 0;
     if (context.review) {
       const auto author = context.review->author_by_address.find(gray_config.address);
@@ -190,7 +190,7 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
 void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   const bool starts = !planned.before;
   GrayRelease& gray = planned.release;
-  gray.revision = context.ensure_revision();
+  gray.revision = context.get_or_assign_revision();
   if (starts) {
     gray.start_revision = gray.revision;
     gray.started_at = context.now();
@@ -205,7 +205,7 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   }
   record_gray_period(context, gray);
   context.outcome.set_created(starts);
-  add_gray_to_change_log(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
+  add_gray_release_to_change_log(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
   notify_gray_change(context, gray.address, planned.content != nullptr);
   const std::string_view content = planned.content != nullptr ? planned.content->content() : std::string_view();
   context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.address,

@@ -37,22 +37,22 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
   load_gray_review(context, gray);
   if (auto allowed = check_can_expand(context, gray, gray_config.current, op.schema_revision()); !allowed) {
     // The leader retries, and each attempt would write an audit record.
-    context.is_outdated = context.is_outdated || !op.reason().empty();
+    context.is_command_outdated = context.is_command_outdated || !op.reason().empty();
     return fail(std::move(allowed).error());
   }
   Release release;
   release.address = ConfigAddress::from_parts(split_config_address(gray.address));
   release.address_text = gray.address;
   release.format = gray.format;
-  release.secret = gray.secret || gray_config.current.secret;
+  release.is_secret = gray.secret || gray_config.current.is_secret;
   release.md5 = gray.md5;
   release.sha256 = gray.sha256;
-  release.source_json = gray.source;
+  release.provenance_json = gray.source;
   if (RowCursor rows =
           context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
       rows.next())
     release.content = rows.get_string(0);
-  TRYV(check_content_encryption(context, gray.address, release.content.unchecked_bytes(), release.secret));
+  TRYV(check_content_encryption(context, gray.address, release.content.unchecked_bytes(), release.is_secret));
   release.comment = op.comment().empty() ? gray.comment : op.comment();
   return PlannedPromotion{.gray = gray, .current = std::move(gray_config.current), .release = std::move(release)};
 }
@@ -87,7 +87,7 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& op, const GrayRel
   if (!op.comment().empty()) after["comment"] = op.comment();
   delete_gray_release(context, gray, GrayOutcome::abandoned);
   notify_gray_change(context, gray.address);
-  add_gray_to_change_log(context, AuditAction::gray_abandon, gray, op.comment().empty() ? op.reason() : op.comment());
+  add_gray_release_to_change_log(context, AuditAction::gray_abandon, gray, op.comment().empty() ? op.reason() : op.comment());
   context.audit_change(AuditAction::gray_abandon, gray.address, state::to_audit_json(gray), to_json_string(after));
 }
 
@@ -104,13 +104,13 @@ void audit_waiting(ApplyContext& context, const GrayRelease& gray, const std::st
 // Refuses a step that a user could not take either. The leader tries again, and each refusal would write an audit
 // record.
 Result<> check_step_allowed(ApplyContext& context, const GrayGroup& group, Revision schema_revision) {
-  context.is_outdated = true;
+  context.is_command_outdated = true;
   for (const GrayRelease& member : group.members) {
     TRY(const ConfigWithGray gray_config, find_config_with_gray(context, member.address, member.name));
     load_gray_review(context, member);
     TRYV(check_can_expand(context, member, gray_config.current, schema_revision));
   }
-  context.is_outdated = false;
+  context.is_command_outdated = false;
   return {};
 }
 
@@ -215,11 +215,11 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& op) {
     GrayRelease changed = member;
     tie_shared_fields(changed) = tie_shared_fields(gray);
     if (!op.hold()) load_gray_review(context, member);
-    changed.revision = context.ensure_revision();
+    changed.revision = context.get_or_assign_revision();
     update_gray_metadata(context, changed);
     record_gray_period(context, changed);
     notify_gray_change(context, member.address);
-    if (!op.has_members()) add_gray_to_change_log(context, AuditAction::gray_change, changed, changed.comment);
+    if (!op.has_members()) add_gray_release_to_change_log(context, AuditAction::gray_change, changed, changed.comment);
     context.audit_change(AuditAction::gray_change, member.address, to_audit_json(member), to_audit_json(changed));
   }
   if (op.hold()) record_gray_stopped(context, group.members, AuditAction::change_request_gray_hold, op.problem());

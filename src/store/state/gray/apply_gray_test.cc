@@ -9,12 +9,12 @@ namespace {
 
 class ApplyGray : public StateTest {
  protected:
-  ApplyGray() { run_ok(commands.publish(kAddress, "a: 1\n")); }
+  ApplyGray() { run_ok(commands.publish(kTestConfigAddress, "a: 1\n")); }
 
   log::Command put(const std::string& name, std::uint32_t percent, const std::string& content = "") {
     log::Command command = commands.make_command();
     auto& op = *command.mutable_put_gray_release();
-    set_address(*op.mutable_address(), kAddress);
+    set_address(*op.mutable_address(), kTestConfigAddress);
     op.set_name(name);
     op.set_share(percent * 100);
     if (content.empty()) return command;
@@ -28,7 +28,7 @@ class ApplyGray : public StateTest {
   log::Command end(const std::string& name, bool promote) {
     log::Command command = commands.make_command();
     auto& op = *command.mutable_end_gray_release();
-    set_address(*op.mutable_address(), kAddress);
+    set_address(*op.mutable_address(), kTestConfigAddress);
     op.set_name(name);
     op.set_promote(promote);
     return command;
@@ -36,14 +36,14 @@ class ApplyGray : public StateTest {
   log::Command step(const GrayRelease& gray) {
     log::Command command = commands.make_command();
     auto& op = *command.mutable_step_gray_release();
-    set_address(*op.mutable_address(), kAddress);
+    set_address(*op.mutable_address(), kTestConfigAddress);
     op.set_name(gray.name);
     op.set_revision(gray.revision);
     return command;
   }
   // The revisions with which 100 instances got their content.
   std::vector<Revision> revisions() const {
-    const ReleasePtr main = find_release(kAddress);
+    const ReleasePtr main = find_release(kTestConfigAddress);
     std::vector<Revision> all;
     for (int i = 0; i < 100; ++i) {
       const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
@@ -51,10 +51,10 @@ class ApplyGray : public StateTest {
     }
     return all;
   }
-  std::vector<GrayRelease> all() const { return queries.list_gray_releases(kAddress, false, {}).value(); }
+  std::vector<GrayRelease> all() const { return queries.list_gray_releases(kTestConfigAddress, false, {}).value(); }
   // The content that instance `i` gets after a restart.
   std::string instance_content(int i) const {
-    const ReleasePtr main = find_release(kAddress);
+    const ReleasePtr main = find_release(kTestConfigAddress);
     const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
     return main->gray_releases ? main->gray_releases->select_release(main, who)->content.unchecked_bytes()
                                : main->content.unchecked_bytes();
@@ -68,7 +68,7 @@ class ApplyGray : public StateTest {
 };
 
 TEST_F(ApplyGray, NotifiesViewsAndIsRestoredAfterARestart) {
-  const Revision published = find_release(kAddress)->revision;
+  const Revision published = find_release(kTestConfigAddress)->revision;
   apply(put("canary", 20, "a: 2\n"));
   const ChangeSet changes = commit();
   ASSERT_EQ(changes.events.size(), 1u);
@@ -77,14 +77,14 @@ TEST_F(ApplyGray, NotifiesViewsAndIsRestoredAfterARestart) {
   EXPECT_EQ(changes.events[0].release->gray_releases->last_change_revision(), revision());
   reopen();
   EXPECT_NEAR(count("a: 2\n"), 20, 2);
-  EXPECT_EQ(find_release(kAddress)->revision, published);
-  EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.size(), 1u)
+  EXPECT_EQ(find_release(kTestConfigAddress)->revision, published);
+  EXPECT_EQ(queries.list_releases(make_address(kTestConfigAddress), {}).value().items.size(), 1u)
       << "the history has what was published";
 }
 
 TEST_F(ApplyGray, ContinuesBesideANewRelease) {
   run_ok(put("canary", 20, "a: 2\n"));
-  run_ok(commands.publish(kAddress, "a: 3\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 3\n"));
   EXPECT_NEAR(count("a: 2\n"), 20, 2);
   EXPECT_NEAR(count("a: 3\n"), 80, 2);
 }
@@ -95,7 +95,7 @@ TEST_F(ApplyGray, IsNotExtendedAfterALaterPublish) {
   command.mutable_put_gray_release()->set_steps(
       serialize(GraySteps{.shares = {kGraySlotCount}, .interval = std::chrono::minutes(1)}));
   run_ok(command);
-  run_ok(commands.publish(kAddress, "a: 3\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 3\n"));
   EXPECT_THAT(run(step(all().front())), IsRejected(Code::conflict));
   EXPECT_THAT(run(put("canary", 50)), IsRejected(Code::conflict));
   EXPECT_NEAR(count("a: 3\n"), 80, 2);
@@ -111,7 +111,7 @@ TEST_F(ApplyGray, ReachesMoreInstancesOnlyAfterACheckWithTheNewestSchema) {
       serialize(GraySteps{.shares = {kGraySlotCount}, .interval = std::chrono::minutes(1)}));
   run_ok(start);
   log::Command schema = commands.make_command();
-  schema.mutable_put_schema()->set_pattern(kAddress);
+  schema.mutable_put_schema()->set_pattern(kTestConfigAddress);
   schema.mutable_put_schema()->set_content("{}");
   const Revision saved = run_ok(schema).revision();
   log::Command labelled = put("canary", 20);
@@ -155,26 +155,26 @@ TEST_F(ApplyGray, BecomesTheNextReleaseWhenPromoted) {
   EXPECT_EQ(count("a: 2\n"), 100);
   EXPECT_THAT(all(), testing::IsEmpty());
   EXPECT_EQ(audit_records()[0].action, "gray.promote");
-  EXPECT_EQ(audit_records()[0].target, kAddress);
-  run_ok(commands.publish(kAddress, "a: 3\n"));
-  EXPECT_EQ(find_release(kAddress)->gray_releases, nullptr) << "nothing is left of it";
+  EXPECT_EQ(audit_records()[0].target, kTestConfigAddress);
+  run_ok(commands.publish(kTestConfigAddress, "a: 3\n"));
+  EXPECT_EQ(find_release(kTestConfigAddress)->gray_releases, nullptr) << "nothing is left of it";
 }
 
 TEST_F(ApplyGray, EndsWhenAbandoned) {
   run_ok(put("canary", 20, "a: 2\n"));
   run_ok(end("canary", false));
   EXPECT_EQ(count("a: 1\n"), 100);
-  EXPECT_NE(find_release(kAddress)->gray_releases, nullptr) << "those who had it are to be told";
-  run_ok(commands.publish(kAddress, "a: 3\n"));
-  EXPECT_EQ(find_release(kAddress)->gray_releases, nullptr);
+  EXPECT_NE(find_release(kTestConfigAddress)->gray_releases, nullptr) << "those who had it are to be told";
+  run_ok(commands.publish(kTestConfigAddress, "a: 3\n"));
+  EXPECT_EQ(find_release(kTestConfigAddress)->gray_releases, nullptr);
   EXPECT_THAT(run(end("canary", false)), IsRejected(Code::not_found));
 }
 
 TEST_F(ApplyGray, EndsWhenItsConfigIsDeleted) {
   run_ok(put("canary", 20, "a: 2\n"));
-  run_ok(commands.delete_config(kAddress));
+  run_ok(commands.delete_config(kTestConfigAddress));
   EXPECT_THAT(all(), testing::IsEmpty());
-  EXPECT_EQ(find_release(kAddress)->gray_releases, nullptr);
+  EXPECT_EQ(find_release(kTestConfigAddress)->gray_releases, nullptr);
   EXPECT_EQ(audit_records({.action = "gray.abandon"}).size(), 1u);
   EXPECT_THAT(run(put("canary", 20, "a: 2\n")), IsRejected(Code::not_found));
 }
@@ -261,7 +261,7 @@ TEST_F(ApplyGray, StartsWithTheFirstStep) {
 // For example after a publish, so that the gray release can be extended again.
 TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItGetsTheSameContentAgain) {
   run_ok(put("canary", 20, "a: 2\n"));
-  run_ok(commands.publish(kAddress, "a: 3\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 3\n"));
   const auto before = revisions();
   apply(put("canary", 20, "a: 2\n"));
   const ChangeSet changes = commit();
@@ -277,7 +277,7 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
   run_ok(put("canary", 20, "a: 2\n"));
   log::Command blue = put("blue", 100, "a: 2\n");
   blue.mutable_put_gray_release()->mutable_rule()->add_addresses("10.0.0.0/8");
-  const ReleasePtr main = find_release(kAddress);
+  const ReleasePtr main = find_release(kTestConfigAddress);
   std::vector<InstanceIdentity> have;
   for (int i = 0; i < 100; ++i) {
     const InstanceIdentity who = make_instance_identity("", "", "10.0.0." + std::to_string(i));
@@ -285,7 +285,7 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
   }
   ASSERT_FALSE(have.empty());
   run_ok(blue);
-  const ReleasePtr now = find_release(kAddress);
+  const ReleasePtr now = find_release(kTestConfigAddress);
   for (const InstanceIdentity& who : have) {
     EXPECT_EQ(now->gray_releases->select_release(now, who)->gray_name, "blue");
     EXPECT_EQ(now->gray_releases->select_release(now, who)->revision,
@@ -295,7 +295,7 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
 
 TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItEndsWithThePublishedContent) {
   run_ok(put("canary", 20, "a: 2\n"));
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   const auto before = revisions();
   run_ok(end("canary", false));
   EXPECT_EQ(revisions(), before);
@@ -303,17 +303,17 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItEndsWithThePublishedContent) {
 
 TEST_F(ApplyGray, NotifiesAllInstancesAfterARestore) {
   run_ok(put("canary", 20, "a: 2\n"));
-  const AppliedPosition earlier = state->position();
+  const AppliedPosition earlier = state->applied_position();
   const Path backup = directory.path() / "backup.db";
   ASSERT_TRUE(state->begin_snapshot().value()->write_to(backup));
   run_ok(put("canary", 20, "a: 4\n"));  // instances have received it
   const ChangesSinceBackup since = compute_changes_since_backup(file, earlier, Timestamp{}).value();
   ASSERT_EQ(since.config_changes.size(), 1u);
-  ASSERT_TRUE(restore_state(backup, {.later_changes = RestoreOptions::LaterChanges::known, .known_changes = since}));
-  const auto restored = read_configs_from_file(backup, kAddress).value();
+  ASSERT_TRUE(restore_state(backup, {.post_backup_changes = RestoreOptions::PostBackupChanges::known, .known_changes = since}));
+  const auto restored = read_configs_from_file(backup, kTestConfigAddress).value();
   ASSERT_EQ(restored.size(), 1u);
   ASSERT_TRUE(state->restore(backup));
-  const ReleasePtr main = find_release(kAddress);
+  const ReleasePtr main = find_release(kTestConfigAddress);
   for (int i = 0; i < 20; ++i) {
     const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
     EXPECT_GT(main->gray_releases->select_release(main, who)->revision, since.revision);
@@ -340,7 +340,7 @@ TEST_F(ApplyGray, PausesAutomaticStepsAfterARestoreAndRecordsIt) {
 TEST_F(ApplyGray, PreventsASecretConfigWithPlainTextContent) {
   run_ok(put("canary", 20, "a: 2\n"));
   const auto publish_secret = [&] {
-    log::Command command = commands.publish(kAddress, "a: 3\n");
+    log::Command command = commands.publish(kTestConfigAddress, "a: 3\n");
     command.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
     return command;
   };

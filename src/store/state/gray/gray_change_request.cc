@@ -35,7 +35,7 @@ Result<> check_gray_item(ApplyContext& context, const StoredChangeRequest& reque
     return fail(errors::GrayCannotDelete{.number = request.number, .key = address});
   }
   const auto current = find_latest_release(context, address);
-  if (is_published(current) && item.has_secret() && item.secret() != current->secret) {
+  if (is_published(current) && item.has_secret() && item.secret() != current->is_secret) {
     return fail(errors::GrayCannotChangeSecrecy{.number = request.number, .key = address});
   }
   for (const GrayRelease& gray : find_gray_releases(context.db, address)) {

@@ -81,7 +81,7 @@ Result<> check_known_members(ApplyContext& context, const google::protobuf::Repe
 }
 
 void load_gray_review(ApplyContext& context, const GrayRelease& gray) {
-  const bool is_known = context.review && context.review->number == gray.change_request &&
+  const bool is_known = context.review && context.review->change_request_number == gray.change_request &&
                         context.review->content_revision == gray.reviewed_revision;  // from another member of the group
   if (is_known) return;
   context.review.reset();

@@ -29,7 +29,7 @@ void end_gray_period(ApplyContext& context, const GrayRelease& gray, AuditAction
   context.db.execute(
       "UPDATE gray_period SET ended = ?, ended_time = ?, ended_how = ?, ended_by = ? WHERE key = ? AND ended = 0 "
       "AND name = ?",
-      context.ensure_revision(), to_unix_ms(context.now()), std::string(to_string(action)), context.command.actor(),
+      context.get_or_assign_revision(), to_unix_ms(context.now()), std::string(to_string(action)), context.command.actor(),
       gray.address, gray.name);
 }
 
@@ -79,7 +79,7 @@ void record_gray_period(ApplyContext& context, const GrayRelease& gray) {
   end_gray_period(context, gray, AuditAction::gray_change);
   put_row<kGrayPeriodTable>(context.db, GrayPeriod{.address = gray.address,
                                                    .name = gray.name,
-                                                   .revision = context.ensure_revision(),
+                                                   .revision = context.get_or_assign_revision(),
                                                    .time = context.now(),
                                                    .start_revision = gray.start_revision,
                                                    .content_revision = gray.content_revision,
@@ -111,8 +111,8 @@ ReleasePtr find_gray_content(Database& db, const std::string& address, Revision 
   release->etag = fmt::format("\"{}\"", revision);
   release->gray_name = rows.get_string(0);
   release->number = rows.get_uint(1);
-  release->format = parse_format(rows.get_string_view(2)).value_or(Format::text);
-  release->secret = rows.get_bool(3);
+  release->format = parse_format(rows.get_string_view(2)).value_or(ConfigFormat::text);
+  release->is_secret = rows.get_bool(3);
   release->md5 = rows.get_string(4);
   release->sha256 = rows.get_string(5);
   release->author = rows.get_string(6);
@@ -120,7 +120,7 @@ ReleasePtr find_gray_content(Database& db, const std::string& address, Revision 
   release->published_at = rows.get_timestamp(8);
   release->change_request_id = rows.get_uint(9);
   release->content = rows.get_string_view(10);
-  release->source_json = rows.get_string(11);
+  release->provenance_json = rows.get_string(11);
   release->size_bytes = release->content.size();
   if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
     throw SQLite::Exception(
@@ -175,7 +175,7 @@ Result<std::vector<GrayContentInfo>> Queries::list_gray_contents(const ConfigAdd
   });
 }
 
-Result<std::vector<GrayContentInfo>> Queries::list_revision_gray_contents(Revision revision) const {
+Result<std::vector<GrayContentInfo>> Queries::list_gray_contents_in_revision(Revision revision) const {
   return query([&](Database& db) -> Result<std::vector<GrayContentInfo>> {
     return read_gray_content_infos(db.query(CC_GRAY_CONTENT_INFO
                                             "WHERE g.revision = ?1 AND g.key IN (SELECT gray_key FROM change_log "

@@ -35,12 +35,12 @@ void write_history(ApplyContext& context, const std::string& address, const Gray
       "= "
       "excluded.history",
       address, history.latest().revision, history.serialize());
-  context.apply_state.gray_addresses.insert(address);
+  context.apply_state.addresses_with_gray_history.insert(address);
 }
 
 void delete_history(ApplyContext& context, const std::string& address) {
   context.db.execute("DELETE FROM gray_history WHERE key = ?", address);
-  context.apply_state.gray_addresses.erase(address);
+  context.apply_state.addresses_with_gray_history.erase(address);
 }
 
 std::vector<GrayHistory::Entry> to_history_entries(const std::vector<GrayRelease>& releases) {
@@ -58,7 +58,7 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
   release->revision = gray.content_revision;
   release->number = gray.base_release;
   release->format = gray.format;
-  release->secret = gray.secret;
+  release->is_secret = gray.secret;
   if (RowCursor rows = database.query("SELECT content FROM gray_release WHERE key = ? AND name = ?",
                                       published.address_text, gray.name);
       rows.next())
@@ -69,7 +69,7 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
   release->etag = fmt::format("\"{}\"", gray.content_revision);
   release->author = gray.author;
   release->comment = gray.comment;
-  release->source_json = gray.source;
+  release->provenance_json = gray.source;
   release->published_at = gray.started_at;
   release->create_revision = published.create_revision;
   release->consul_flags = published.consul_flags;
@@ -87,7 +87,7 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
 // Whether the gray release has the content of this release, as far as the user of the command may know.
 bool has_same_content(const ApplyContext& context, const GrayRelease& gray, const Release& release) {
   return gray.sha256 == release.sha256 && gray.format == release.format &&
-         (!release.secret ||
+         (!release.is_secret ||
           can_compare_secrets(context, release.address, gray.author, content_author(context, release)));
 }
 
@@ -96,7 +96,7 @@ bool has_same_content(const ApplyContext& context, const GrayRelease& gray, cons
 Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
   Revision promoted_content_id = 0;
   for (const GrayRelease& entry : find_gray_releases(context.db, release.address_text)) {
-    if (entry.change_request != context.review->number) continue;
+    if (entry.change_request != context.review->change_request_number) continue;
     const bool is_same = has_same_content(context, entry, release);
     if (is_same) promoted_content_id = entry.content_id;
     context.audit_change(is_same ? AuditAction::gray_promote : AuditAction::gray_abandon, release.address_text,
@@ -189,7 +189,7 @@ Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray) {
       return entry.content_id;
   }
   const auto current = find_latest_release(context, gray.address);
-  const bool has_live_release = is_published(current) && !gray.secret && !current->secret &&
+  const bool has_live_release = is_published(current) && !gray.secret && !current->is_secret &&
                                 current->sha256 == gray.sha256 && current->format == to_string(gray.format);
   if (!has_live_release) return gray.content_revision;
   const auto history = find_history(context.db, gray.address);
@@ -205,19 +205,19 @@ void notify_gray_change(ApplyContext& context, const std::string& address, bool 
   release->create_revision = rows.get_uint(kReleaseColumnCount);
   release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
   GrayHistory history = find_history(context.db, address).value_or(GrayHistory(release->revision));
-  if (!history.add(context.ensure_revision(), history.latest().main,
+  if (!history.add(context.get_or_assign_revision(), history.latest().main,
                    to_history_entries(find_gray_releases(context.db, address)))) {
     if (!has_content) return;
-    history.add_unchanged(context.ensure_revision());
+    history.add_unchanged(context.get_or_assign_revision());
   }
   write_history(context, address, history);
   release->gray_releases = load_gray_releases(context.db, *release);
   // The views take only one event of a config for each revision. This command may have published it before.
-  std::vector<ConfigEvent>& events = context.apply_state.pending_changes.events;
-  std::erase_if(events, [&](const ConfigEvent& entry) {
-    return entry.revision == context.ensure_revision() && entry.release->address_text == address;
+  std::vector<ConfigChangeEvent>& events = context.apply_state.pending_changes.events;
+  std::erase_if(events, [&](const ConfigChangeEvent& entry) {
+    return entry.revision == context.get_or_assign_revision() && entry.release->address_text == address;
   });
-  events.push_back({.revision = context.ensure_revision(), .release = release});
+  events.push_back({.revision = context.get_or_assign_revision(), .release = release});
 }
 
 std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
@@ -253,7 +253,7 @@ std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, 
 }
 
 void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request) {
-  if (!context.apply_state.gray_addresses.contains(address)) return;
+  if (!context.apply_state.addresses_with_gray_history.contains(address)) return;
   auto ending = find_gray_releases(context.db, address);
   std::erase_if(ending, [&](const GrayRelease& entry) { return entry.change_request != change_request; });
   for (const GrayRelease& entry : ending)
@@ -262,16 +262,16 @@ void end_request_gray_releases(ApplyContext& context, const std::string& address
 }
 
 void renotify_gray_releases(ApplyContext& context) {
-  for (const std::string& address : std::set(context.apply_state.gray_addresses)) {
+  for (const std::string& address : std::set(context.apply_state.addresses_with_gray_history)) {
     auto history = find_history(context.db, address);
     if (!history) continue;
-    history->restart(context.ensure_revision());
+    history->restart(context.get_or_assign_revision());
     write_history(context, address, *history);
   }
 }
 
 Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& address) {
-  if (!context.apply_state.gray_addresses.contains(address) ||
+  if (!context.apply_state.addresses_with_gray_history.contains(address) ||
       !context.db.query("SELECT 1 FROM gray_release WHERE key = ? AND secret = 0 LIMIT 1", address).next())
     return {};
   return fail(errors::GrayReleasesNotSecret{.key = address});

@@ -24,7 +24,7 @@ void fill_other_members(Database& database, const VisibilityFilter& visibility_f
 
 }  // namespace
 
-Result<std::vector<GrayRelease>> Queries::list_gray_releases(const std::string& address, bool is_prefix,
+Result<std::vector<GrayRelease>> Queries::list_gray_releases(const std::string& address_or_prefix, bool is_prefix,
                                                              const VisibilityFilter& visibility_filter) const {
   return query([&](Database& db) -> Result<std::vector<GrayRelease>> {
     std::vector<GrayRelease> found, config_grays;
@@ -34,9 +34,9 @@ Result<std::vector<GrayRelease>> Queries::list_gray_releases(const std::string& 
                    std::make_move_iterator(config_grays.end()));
       config_grays.clear();
     };
-    for (RowCursor rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, address); rows.next();) {
+    for (RowCursor rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, address_or_prefix); rows.next();) {
       const std::string_view row_address = rows.get_string_view(0);
-      if (is_prefix ? !row_address.starts_with(address) : row_address != address) break;
+      if (is_prefix ? !row_address.starts_with(address_or_prefix) : row_address != address_or_prefix) break;
       if (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(row_address))))
         continue;
       if (!config_grays.empty() && config_grays.front().address != row_address) take_config();

@@ -22,14 +22,14 @@ constexpr std::size_t kMaxConfigsPerRollout = 1000;
 constexpr const char* kStepsRuleDetails = R"({"rule":"steps"})";
 
 // Null if the config needs no steps, or the command is an emergency.
-const ChangeRules* rules_with_steps(const ApplyContext& context, const ConfigAddress& address) {
-  const ChangeRules& rules = get_change_rules(context, address);
+const EffectiveChangeRules* rules_with_steps(const ApplyContext& context, const ConfigAddress& address) {
+  const EffectiveChangeRules& rules = get_change_rules(context, address);
   return rules.steps && context.command.emergency_reason().empty() ? &rules : nullptr;
 }
 
 std::unexpected<Error> compat_protocol_error(const ApplyContext& context, const ConfigAddress& address) {
-  const ChangeRules& rules = get_change_rules(context, address);
-  if (rules.team_requires_steps)
+  const EffectiveChangeRules& rules = get_change_rules(context, address);
+  if (rules.team_requires_rollout_steps)
     return fail(errors::TeamStepsRequiredOfOtherProtocol{.environment = describe_rules_scope(rules)},
                 kStepsRuleDetails);
   return fail(
@@ -38,7 +38,7 @@ std::unexpected<Error> compat_protocol_error(const ApplyContext& context, const 
 }
 
 std::optional<GrayRelease> find_running_rollout(ApplyContext& context, const std::string& address) {
-  if (!context.apply_state.gray_addresses.contains(address)) return std::nullopt;
+  if (!context.apply_state.addresses_with_gray_history.contains(address)) return std::nullopt;
   for (GrayRelease& entry : find_gray_releases(context.db, address)) {
     if (parse_rollout_revision(entry.name)) return std::move(entry);
   }
@@ -97,7 +97,7 @@ std::uint32_t manual_share(ApplyContext& context, const GrayRelease& changed) {
 }
 
 void record_abandoned_rollout(ApplyContext& context, const GrayRelease& gray, const std::string& reason) {
-  add_gray_to_change_log(context, AuditAction::gray_abandon, gray, reason);
+  add_gray_release_to_change_log(context, AuditAction::gray_abandon, gray, reason);
   context.audit_change(AuditAction::gray_abandon, gray.address, state::to_audit_json(gray),
                        to_json_string({{"name", gray.name}, {"comment", reason}}));
 }
@@ -105,7 +105,7 @@ void record_abandoned_rollout(ApplyContext& context, const GrayRelease& gray, co
 }  // namespace
 
 const RequiredRolloutSteps* RolloutGate::required_steps(const ConfigAddress& address) const {
-  const ChangeRules* const rules = rules_with_steps(context_, address);
+  const EffectiveChangeRules* const rules = rules_with_steps(context_, address);
   if (rules == nullptr || commit_.is_rollback) return nullptr;
   const bool is_exempt =
       std::ranges::find(rules->exempt_applications, address.application) != rules->exempt_applications.end();
@@ -128,7 +128,7 @@ Result<> RolloutGate::plan_config(PlannedRelease& planned) {
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
   if (!planned.unchanged) TRYV(check_change_allowed(context_, release.address));
-  if (!planned.unchanged && context_.apply_state.gray_addresses.contains(address)) released_.insert(address);
+  if (!planned.unchanged && context_.apply_state.addresses_with_gray_history.contains(address)) released_.insert(address);
   // Jobs that synchronize by other protocols write the published content again and again.
   if (running && !(planned.unchanged && commit_.from_compat_protocol)) replace(*running);
   if (!planned.abandon_gray_revisions.empty()) {
@@ -141,10 +141,10 @@ Result<> RolloutGate::plan_config(PlannedRelease& planned) {
   if (!planned.immediate_reason.empty()) return {};
 
   if (commit_.from_compat_protocol) return compat_protocol_error(context_, release.address);
-  const ErrorValue environment = describe_rules_scope(*rules_with_steps(context_, release.address));
+  const MessageArg environment = describe_rules_scope(*rules_with_steps(context_, release.address));
   if (release.deleted)
     return fail(errors::StepsCannotDelete{.environment = environment, .key = address}, kStepsRuleDetails);
-  if (release.secret != planned.before->secret)
+  if (release.is_secret != planned.before->is_secret)
     return fail(errors::StepsCannotChangeSecrecy{.environment = environment, .key = address}, kStepsRuleDetails);
   if (!release.encrypted_data_key.empty()) return fail(errors::DataKeyWouldBeLost{.key = address}, kStepsRuleDetails);
   planned.rolls_out = true;
@@ -242,7 +242,7 @@ void RolloutGate::finish() {
   }
   // The command that publishes a change request writes that request itself.
   if (context_.review)
-    std::erase_if(replaced_, [&](const GrayRelease& entry) { return entry.change_request == context_.review->number; });
+    std::erase_if(replaced_, [&](const GrayRelease& entry) { return entry.change_request == context_.review->change_request_number; });
   record_gray_stopped(context_, replaced_, AuditAction::change_request_gray_abandon, reason);
 }
 
@@ -266,10 +266,10 @@ Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelea
   const GrayRelease& gray = planned.release;
   const bool starts = !planned.before, is_rollout = parse_rollout_revision(gray.name).has_value();
   if (starts && is_rollout) return fail(errors::GrayNameOfRollout{.name = gray.name});
-  const ChangeRules* const rules =
+  const EffectiveChangeRules* const rules =
       rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
   if (rules == nullptr) return {};
-  const ErrorValue environment = describe_rules_scope(*rules);
+  const MessageArg environment = describe_rules_scope(*rules);
   const bool has_content = planned.content != nullptr;
   if (is_rollout) {
     if (!has_content && !op.has_rule() && !op.has_share() && !op.has_steps()) return {};
@@ -305,10 +305,10 @@ Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelea
 }
 
 Result<> check_manual_promotion(const ApplyContext& context, const GrayRelease& gray) {
-  const ChangeRules* const rules =
+  const EffectiveChangeRules* const rules =
       rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
   if (rules == nullptr) return {};
-  const ErrorValue environment = describe_rules_scope(*rules);
+  const MessageArg environment = describe_rules_scope(*rules);
   if (!parse_rollout_revision(gray.name))
     return fail(errors::GrayPromotionNeedsSteps{.environment = environment, .name = gray.name}, kStepsRuleDetails);
   // A user who pauses it gives no problem.

@@ -6,8 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "store/state/index/index_reader.h"
-#include "store/state/index/index_writer.h"
+#include "store/state/index/search_index_reader.h"
+#include "store/state/index/search_index_writer.h"
 #include "store/state/queries/recent_changes.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
@@ -22,7 +22,7 @@ class SearchIndex : public StateTest {
  protected:
   void catch_up() {
     for (int steps = 0; steps < 1000; ++steps) {
-      const IndexWriter::Progress progress = writer.index_next_batch().value();
+      const SearchIndexWriter::Progress progress = writer.index_next_batch().value();
       if (progress.pending_entry_count == 0 && !progress.is_rebuilding) return;
     }
     FAIL() << "it does not catch up";
@@ -60,10 +60,10 @@ class SearchIndex : public StateTest {
             .search_target = in};
   }
 
-  std::size_t candidates(const IndexReader::CandidateFilter& selection) {
-    Database index(index_file_path(file), Database::OpenMode::read), database(file, Database::OpenMode::read);
-    const IndexReader reader(index, database);
-    const std::uint64_t latest = reader.last_indexed_id(selection.list);
+  std::size_t candidates(const SearchIndexReader::CandidateFilter& selection) {
+    Database index(search_index_path(file), Database::OpenMode::read), database(file, Database::OpenMode::read);
+    const SearchIndexReader reader(index, database);
+    const std::uint64_t latest = reader.last_indexed_id(selection.table);
     std::size_t count = 0;
     reader.for_each_candidate_range(selection, [&](std::uint64_t first, std::uint64_t last) {
       count += std::min(last, latest) + 1 - std::min(first, latest + 1);
@@ -78,7 +78,7 @@ class SearchIndex : public StateTest {
     commit();
   }
 
-  IndexWriter writer{file, 0};
+  SearchIndexWriter writer{file, 0};
   std::size_t scanned = 0;
 
  private:
@@ -130,18 +130,18 @@ TEST_F(SearchIndex, LooksOnlyAtConfigsWithTheWords) {
 }
 
 TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
-  run_ok(commands.publish(kAddress, "password: swordfish\n"));
+  run_ok(commands.publish(kTestConfigAddress, "password: swordfish\n"));
   catch_up();
-  const IndexReader::CandidateFilter password{.list = IndexedList::releases, .fts_query = "swordf"};
+  const SearchIndexReader::CandidateFilter password{.table = IndexedTable::releases, .fts_query = "swordf"};
   EXPECT_EQ(candidates(password), 1u);
 
-  run_ok(commands.publish_uncompressed(kAddress, "password: swordfish\n"));
+  run_ok(commands.publish_uncompressed(kTestConfigAddress, "password: swordfish\n"));
   catch_up();
   EXPECT_EQ(candidates(password), 0u);
-  EXPECT_THAT(search("application.yaml"), ElementsAre(kAddress));
-  EXPECT_THAT(search("swordfish"), ElementsAre(kAddress)) << "it is opened";
+  EXPECT_THAT(search("application.yaml"), ElementsAre(kTestConfigAddress));
+  EXPECT_THAT(search("swordfish"), ElementsAre(kTestConfigAddress)) << "it is opened";
   for (const char* suffix : {"", "-wal"})
-    EXPECT_FALSE(read_file(index_file_path(file).string() + suffix).value().contains("ordfi")) << suffix;
+    EXPECT_FALSE(read_file(search_index_path(file).string() + suffix).value().contains("ordfi")) << suffix;
 }
 
 TEST_F(SearchIndex, DropsReplacedReleases) {
@@ -153,36 +153,36 @@ TEST_F(SearchIndex, DropsReplacedReleases) {
     purge.mutable_purge_history()->set_max_audit_id(audit_records().at(1).id);
     run_ok(purge);
   }
-  EXPECT_LT(candidates({.list = IndexedList::releases, .fts_query = "timeou"}), 150u);
+  EXPECT_LT(candidates({.table = IndexedTable::releases, .fts_query = "timeou"}), 150u);
   EXPECT_EQ(search("timeout").size(), 10u);
 }
 
 TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
   const Path before = directory.path() / "before.db";
   ASSERT_TRUE(state->begin_snapshot().value()->write_to(before));
-  run_ok(commands.publish(kAddress, "color: green\n"));
+  run_ok(commands.publish(kTestConfigAddress, "color: green\n"));
   catch_up();
   ASSERT_TRUE(state->restore(before));
-  run_ok(commands.publish(kAddress, "color: yellow\n"));  // with the same id
-  EXPECT_THAT(search("yellow"), ElementsAre(kAddress));
+  run_ok(commands.publish(kTestConfigAddress, "color: yellow\n"));  // with the same id
+  EXPECT_THAT(search("yellow"), ElementsAre(kTestConfigAddress));
   catch_up();
-  EXPECT_EQ(candidates({.list = IndexedList::releases, .fts_query = "yellow"}), 1u);
+  EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "yellow"}), 1u);
 }
 
 TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
-  run_ok(commands.publish(kAddress, "color: green\n"));
+  run_ok(commands.publish(kTestConfigAddress, "color: green\n"));
   for (const bool is_lost : {false, true}) {
-    ASSERT_TRUE(IndexWriter(file).index_next_batch());  // and closed
+    ASSERT_TRUE(SearchIndexWriter(file).index_next_batch());  // and closed
     if (is_lost) {
-      std::filesystem::remove(index_file_path(file));
+      std::filesystem::remove(search_index_path(file));
     } else {
-      const std::string garbage(std::filesystem::file_size(index_file_path(file)) - 5000, 'x');
-      std::fstream(index_file_path(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
+      const std::string garbage(std::filesystem::file_size(search_index_path(file)) - 5000, 'x');
+      std::fstream(search_index_path(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
     }
-    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::SearchTarget::all)), ElementsAre(kAddress));
-    IndexWriter next(file);
+    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::SearchTarget::all)), ElementsAre(kTestConfigAddress));
+    SearchIndexWriter next(file);
     EXPECT_TRUE(next.index_next_batch() || next.index_next_batch());
-    EXPECT_EQ(candidates({.list = IndexedList::releases, .fts_query = "green"}), 1u);
+    EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "green"}), 1u);
   }
 }
 
@@ -199,7 +199,7 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
   }
   commit();
   const Queries plain = without_index();
-  const Timestamp early = from_unix_ms(kStartTimeMs + 100'000), late = from_unix_ms(kStartTimeMs + 600'000);
+  const Timestamp early = from_unix_ms(kTestClockStartMs + 100'000), late = from_unix_ms(kTestClockStartMs + 600'000);
   const auto records = [](const Queries& in, const AuditFilter& filter) {
     std::vector<std::uint64_t> ids;
     for (PageRequest page{.limit = 40, .cursor = {}};;) {
@@ -220,8 +220,8 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
     EXPECT_FALSE(records(plain, filter).empty());
     EXPECT_EQ(records(queries, filter), records(plain, filter));
   }
-  EXPECT_LT(candidates({.list = IndexedList::audit, .fts_query = build_audit_index_query(rare_filter)}), 20u);
-  EXPECT_LE(candidates({.list = IndexedList::audit, .since = late}), kIndexEntriesPerTimeSpan);
+  EXPECT_LT(candidates({.table = IndexedTable::audit, .fts_query = build_audit_index_query(rare_filter)}), 20u);
+  EXPECT_LE(candidates({.table = IndexedTable::audit, .since = late}), kEntriesPerTimeIndexBlock);
 
   const auto revisions = [](const Queries& in, const RecentChangeFilter& filter) {
     std::vector<Revision> all;

@@ -147,7 +147,7 @@ std::string build_config_index_terms(std::string_view address, std::optional<std
   return terms;
 }
 
-std::string build_secret_index_query(const ScopeSet& scopes) {
+std::string build_secret_config_index_query(const ScopeSet& scopes) {
   return join_with_and({build_scope_query(TermKind::config_scope, scopes), make_term(TermKind::secret)});
 }
 

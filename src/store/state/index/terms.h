@@ -19,30 +19,30 @@
 namespace cc::state {
 
 // Increment this whenever the terms or the tables change. Nodes then rebuild their index.
-inline constexpr std::uint64_t kIndexFormatVersion = 1;
+inline constexpr std::uint64_t kSearchIndexFormatVersion = 1;
 
 // The kinds of indexed entries. IDs only increase within each kind.
-enum class IndexedList : unsigned char {
+enum class IndexedTable : unsigned char {
   releases,  // by release.id; only those that were published when they were indexed
   audit,     // by id
-  changes,   // by revision
+  change_log,   // by revision
 };
-inline constexpr std::size_t kIndexedListCount = 3;
-using LastIdsByList = std::array<std::uint64_t, kIndexedListCount>;  // indexed by IndexedList
+inline constexpr std::size_t kIndexedTableCount = 3;
+using LastIdsByTable = std::array<std::uint64_t, kIndexedTableCount>;  // indexed by IndexedTable
 
 // Returns the entry's rowid in the table `terms`.
-constexpr std::uint64_t index_row_id(IndexedList list, std::uint64_t entry_id) {
-  return std::uint64_t{std::to_underlying(list)} << 56 | entry_id;
+constexpr std::uint64_t index_row_id(IndexedTable table, std::uint64_t entry_id) {
+  return std::uint64_t{std::to_underlying(table)} << 56 | entry_id;
 }
 // The index stores the oldest and the latest time for each span of this many consecutive IDs.
-inline constexpr std::uint64_t kIndexEntriesPerTimeSpan = 256;
+inline constexpr std::uint64_t kEntriesPerTimeIndexBlock = 256;
 
 // Terms are separated by spaces. Queries are SQLite FTS5 expressions, and "" matches everything.
 
 // Pass nullopt as the `content` of a secret config.
 std::string build_config_index_terms(std::string_view address, std::optional<std::string_view> content);
 // Matches the secret configs in `scopes`.
-std::string build_secret_index_query(const ScopeSet& scopes);
+std::string build_secret_config_index_query(const ScopeSet& scopes);
 // Matches the configs whose address or content contains all `search_texts`, ignoring case.
 std::string build_config_index_query(const ScopeSet& scopes, std::span<const std::string> search_texts);
 

@@ -15,25 +15,25 @@ std::unexpected<Error> invalid_cursor_error() {
 
 }  // namespace
 
-Result<std::string> decode_cursor(const PageRequest& page, char cursor_kind) {
+Result<std::string> decode_cursor(const PageRequest& page, char cursor_tag) {
   if (page.limit == 0 || page.limit > kMaxItems)
     return fail(errors::PageLimitOutOfRange{.limit = page.limit, .max = kMaxItems});
   if (page.cursor.empty()) return std::string();
   const auto text = from_base64url(page.cursor);
-  if (!text || text->size() < 2 || text->front() != cursor_kind) return invalid_cursor_error();
+  if (!text || text->size() < 2 || text->front() != cursor_tag) return invalid_cursor_error();
   return text->substr(1);
 }
 
-Result<std::uint64_t> decode_numeric_cursor(const PageRequest& page, char cursor_kind, std::uint64_t default_position) {
-  TRY(const std::string last_position, decode_cursor(page, cursor_kind));
+Result<std::uint64_t> decode_numeric_cursor(const PageRequest& page, char cursor_tag, std::uint64_t default_position) {
+  TRY(const std::string last_position, decode_cursor(page, cursor_tag));
   if (last_position.empty()) return default_position;
   const auto number = parse_uint(last_position, "cursor");
   if (!number || *number > default_position) return invalid_cursor_error();
   return *number;
 }
 
-std::string encode_cursor(char cursor_kind, std::string_view last_position) {
-  return to_base64url(cursor_kind + std::string(last_position));
+std::string encode_cursor(char cursor_tag, std::string_view last_position) {
+  return to_base64url(cursor_tag + std::string(last_position));
 }
 
 }  // namespace cc::state

@@ -39,11 +39,11 @@ struct EncryptedItem;
 namespace cc::state {
 
 class Database;
-class IndexReader;
+class SearchIndexReader;
 struct RecentChangeFilter;
 struct RevisionSummary;
 struct GrayPeriod;
-struct MappingChange;
+struct NameMappingChange;
 struct PublishedConfigStatus;
 
 struct ConfigFilter {
@@ -55,18 +55,18 @@ struct ConfigFilter {
     content,    // in its content
     keys,       // in the keys of its document, such as server.port; case-insensitive
     all,        // in all of these; case-insensitive
-    passwords,  // finds plaintext passwords instead of a text; the matches omit the text
+    plaintext_passwords,  // finds plaintext passwords instead of a text; the matches omit the text
   } search_target = SearchTarget::names;
   // Decrypts a secret config for a user who may see it, or returns nullopt to have only its name searched. If unset,
   // the stored bytes are searched. Every decryption is audited, so a search without `application` skips all secret
-  // contents if `secret_scopes` contain more than kMaxSearchedSecrets.
+  // contents if `decryptable_scopes` contain more than kMaxSearchedSecrets.
   std::function<std::optional<std::string>(std::string_view address, ReleaseNumber release_number,
                                            std::string_view content)>
       decrypt_content{};
   bool exclude_secrets = false;
   // Upper bounds on where the caller can see configs, and where `decrypt_content` can succeed.
   ScopeSet visible_scopes{{"", ""}};
-  ScopeSet secret_scopes{{"", ""}};
+  ScopeSet decryptable_scopes{{"", ""}};
   static constexpr std::size_t kMaxSearchedSecrets = 100;
 };
 
@@ -83,7 +83,7 @@ struct StoredKeyring {
 // The change of one config in a commit.
 struct ConfigChange {
   ReleaseInfo release;
-  ReleaseNumber previous_release = 0;  // 0 if the config was not published before
+  ReleaseNumber previous_release_number = 0;  // 0 if the config was not published before
 };
 
 // The release that the last import from another product created, or found to be identical.
@@ -116,7 +116,7 @@ struct EligibleApprovers {
 
 // A team's effective rules in one environment, and what they apply to.
 struct TeamRulesInfo {
-  ChangeRules rules;
+  EffectiveChangeRules rules;
   std::vector<std::string> applications;
   std::vector<std::string> shared_configs;  // those that the team owns, as "application/name"
 };
@@ -143,18 +143,18 @@ class Queries {
   // Page::unscanned_count.
   Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page,
                                                 const VisibilityFilter& visibility_filter) const;
-  // Lists the config's releases with IDs (feed/change_feed.h) greater than `after_id`, latest first. Fails with
+  // Lists the config's releases with IDs (feed/change_feed.h) greater than `after_release_id`, latest first. Fails with
   // not_found if the config never existed.
   Result<Page<ReleaseInfo>> list_releases(const ConfigAddress& address, const PageRequest& page,
-                                          std::uint64_t after_id = 0) const;
+                                          std::uint64_t after_release_id = 0) const;
   // Fails with not_found if this node does not have the release.
   Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
-  // Returns the revision recorded by mark_pipeline_in_sync(), or 0.
-  Result<Revision> get_pipeline_synced_revision(const std::string& address) const;
+  // Returns the revision recorded by record_ci_sync(), or 0.
+  Result<Revision> get_last_ci_sync_revision(const std::string& address) const;
   // Returns all config changes in one revision.
-  Result<std::vector<ConfigChange>> list_revision_changes(Revision revision) const;
+  Result<std::vector<ConfigChange>> list_changes_in_revision(Revision revision) const;
   // Counts the revision's releases, including purged ones, in the environment and application of `address_prefix`.
-  Result<std::uint64_t> count_revision_releases(Revision revision, const std::string& address_prefix) const;
+  Result<std::uint64_t> count_releases_in_revision(Revision revision, const std::string& address_prefix) const;
   // Returns true if this node still has the config's whole history.
   Result<bool> has_full_history(const ConfigAddress& address) const;
   // See recent_changes.h.
@@ -165,9 +165,9 @@ class Queries {
   Result<std::vector<ImportedRelease>> list_imported_releases(const std::string& address_prefix) const;
   Result<Page<MigratedConfig>> list_migrated_configs(const std::string& address_prefix, const PageRequest& page,
                                                      const VisibilityFilter& visibility_filter) const;
-  Result<Page<ImportMark>> list_import_marks(const std::string& address_prefix, const PageRequest& page) const;
+  Result<Page<ImportCheckpoint>> list_import_marks(const std::string& name_prefix, const PageRequest& page) const;
   Result<StoredKeyring> get_keyring() const;
-  Result<std::vector<std::string>> list_token_keys() const;  // see IdentityData::token_keys
+  Result<std::vector<std::string>> list_token_public_keys() const;  // see IdentityData::token_public_keys
   Result<std::vector<User>> list_users() const;  // sorted by name
   // Covers the access keys that are neither revoked nor expired, sorted by ID. Does not flush.
   Result<std::vector<AccessKeyTimes>> list_access_key_times(Timestamp now) const;
@@ -184,8 +184,8 @@ class Queries {
   // Lists the change requests that have a visible config, latest first. Omits contents and invisible configs.
   Result<Page<ChangeRequest>> list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
                                                    const VisibilityFilter& visibility_filter) const;
-  // Includes the contents that `content_filter` selects, by default all, in their stored form.
-  Result<ChangeRequest> get_change_request(std::uint64_t number, const VisibilityFilter& content_filter = {}) const;
+  // Includes the contents that `content_visibility` selects, by default all, in their stored form.
+  Result<ChangeRequest> get_change_request(std::uint64_t number, const VisibilityFilter& content_visibility = {}) const;
   // Considers only the visible configs. The result is empty if the change request is closed or does not exist.
   Result<EligibleApprovers> find_eligible_approvers(std::uint64_t change_request_number,
                                                     const VisibilityFilter& visibility_filter, std::size_t limit) const;
@@ -194,10 +194,10 @@ class Queries {
   Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visibility_filter) const;
   // Does not flush, because it is called every second.
   Result<std::vector<DueChangeRequest>> list_due_change_requests(Timestamp now) const;
-  // Returns the gray releases of one config or, with `is_prefix`, of all configs under `address`. They are sorted by
+  // Returns the gray releases of one config or, with `is_prefix`, of all configs under `address_or_prefix`. They are sorted by
   // address, then in the order in which their rules are checked. GrayRelease::grouped_configs is set only for one
   // config.
-  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address, bool is_prefix,
+  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address_or_prefix, bool is_prefix,
                                                       const VisibilityFilter& visibility_filter) const;
   // Omits GrayRelease::grouped_configs. The leader polls this often, so it flushes only while steps are running.
   Result<std::vector<GrayRelease>> list_all_gray_releases() const;
@@ -209,14 +209,14 @@ class Queries {
   // Returns the contents that the config's gray releases have had, latest first.
   Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address) const;
   // Returns the gray contents of one revision, sorted by address.
-  Result<std::vector<GrayContentInfo>> list_revision_gray_contents(Revision revision) const;
+  Result<std::vector<GrayContentInfo>> list_gray_contents_in_revision(Revision revision) const;
 
   // Returns the rollout with its visible configs. Fails with not_found if there are none, or if it has ended and
   // dropped out of the recent changes.
   Result<RolloutStatus> get_rollout(const std::string& name, const VisibilityFilter& visibility_filter) const;
 
-  // Returns the latest kMaxMappings changes, oldest first.
-  Result<std::vector<MappingChange>> list_mapping_changes() const;
+  // Returns the latest kMaxNameMappings changes, oldest first.
+  Result<std::vector<NameMappingChange>> list_name_mapping_changes() const;
   struct RestoredBackup {
     Revision revision = 0;
     Timestamp created_at{};
@@ -238,9 +238,9 @@ class Queries {
   // Returns true if the application ever published a config, even if it has since been deleted.
   Result<bool> has_releases(const std::string& application) const;
   // Returns the patterns for all applications first, if any, and the rest sorted by application.
-  Result<std::vector<EnvironmentKeyPatterns>> list_environment_keys() const;
+  Result<std::vector<EnvironmentSpecificKeyPatterns>> list_environment_key_patterns() const;
   // An empty `environment` or `application` matches any.
-  Result<std::vector<Cluster>> list_clusters(const std::string& environment,
+  Result<std::vector<ConfigCluster>> list_clusters(const std::string& environment,
                                              const std::string& application) const;
 
   // Lists the matching records with IDs greater than `after_id`, latest first.
@@ -266,11 +266,11 @@ class Queries {
     std::vector<std::uint64_t> release_ids;
     std::vector<std::uint64_t> tombstone_ids;  // of configs that have no other releases left after this purge
     std::vector<std::uint64_t> change_request_numbers;
-    std::string next_address;                           // `start_address` of the next call
+    std::string next_start_address;                           // `start_address` of the next call
     std::uint64_t max_audit_id = 0;                     // audit records up to this id
     std::vector<std::string> revoked_token_ids, access_key_ids;
     ArchiveProgress archive_progress;              // as last reported to the state
-    std::chrono::milliseconds cluster_elapsed{0};  // the time of the cluster's clock
+    std::chrono::milliseconds cluster_uptime{0};  // the time of the cluster's clock
   };
   // Scans a few thousand configs from `start_address` on, and returns at most `limit` rows of each kind. Does not
   // flush.
@@ -314,7 +314,7 @@ class Queries {
   template <class QueryFn>
   std::invoke_result_t<const QueryFn&, Database&> query_committed(const QueryFn& query_fn) const;
   template <class QueryFn>
-  std::invoke_result_t<const QueryFn&, Database&, const IndexReader&> query_indexed(const QueryFn& query_fn) const;
+  std::invoke_result_t<const QueryFn&, Database&, const SearchIndexReader&> query_indexed(const QueryFn& query_fn) const;
 
   std::shared_ptr<const Impl> impl_;
   Deadline deadline_;

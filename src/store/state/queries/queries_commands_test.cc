@@ -7,7 +7,7 @@ namespace {
 
 class CheckCommand : public StateTest {
  protected:
-  CheckCommand() { run_ok(commands.publish(kAddress, "a: 1\n")); }
+  CheckCommand() { run_ok(commands.publish(kTestConfigAddress, "a: 1\n")); }
 
   // Expects that dry_run_command() returns the same result as applying the command, and changes nothing.
   void expect_same(const log::Command& command) {
@@ -22,14 +22,14 @@ class CheckCommand : public StateTest {
     EXPECT_EQ(checked.error().details_json, outcome.details());
   }
   log::Command publish_expecting(Revision revision) {
-    log::Command command = commands.publish(kAddress, "a: 2\n");
+    log::Command command = commands.publish(kTestConfigAddress, "a: 2\n");
     command.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(revision);
     return command;
   }
   log::Command start_gray_release(std::uint32_t share) {
     log::Command command = commands.make_command();
     log::PutGrayRelease& op = *command.mutable_put_gray_release();
-    set_address(*op.mutable_address(), kAddress);
+    set_address(*op.mutable_address(), kTestConfigAddress);
     op.set_name("canary");
     op.set_share(share);
     log::PublishConfigs::Item& item = *op.mutable_content();
@@ -48,28 +48,28 @@ class CheckCommand : public StateTest {
 };
 
 TEST_F(CheckCommand, AcceptsWhatApplyingAccepts) {
-  expect_same(commands.publish(kAddress, "a: 2\n"));
-  expect_same(commands.publish(kOtherAddress, "b: 1\n"));
-  expect_same(commands.publish(kOtherAddress, "b: 1\n"));
+  expect_same(commands.publish(kTestConfigAddress, "a: 2\n"));
+  expect_same(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
+  expect_same(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
   expect_same(start_gray_release(2000));
-  expect_same(commands.roll_back(kAddress, 1));
-  expect_same(commands.delete_config(kOtherAddress));
+  expect_same(commands.roll_back(kTestConfigAddress, 1));
+  expect_same(commands.delete_config(kOtherTestConfigAddress));
 }
 
 TEST_F(CheckCommand, RejectsWhatApplyingRejects) {
   expect_same(publish_expecting(1'000'000));
-  expect_same(commands.delete_config(kOtherAddress));
-  expect_same(commands.roll_back(kAddress, 7));
+  expect_same(commands.delete_config(kOtherTestConfigAddress));
+  expect_same(commands.roll_back(kTestConfigAddress, 7));
   expect_same(commands.publish("nowhere/shop/default/a.yaml", "a: 1\n"));
 }
 
 TEST_F(CheckCommand, KnowsTheRulesOfTheEnvironment) {
   require_approvals(1);
-  expect_same(commands.publish(kAddress, "a: 2\n"));
-  expect_same(commands.delete_config(kAddress));
+  expect_same(commands.publish(kTestConfigAddress, "a: 2\n"));
+  expect_same(commands.delete_config(kTestConfigAddress));
   expect_same(start_gray_release(2000));
   expect_same(commands.publish("dev/shop/default/a.yaml", "a: 1\n"));
-  log::Command emergency = commands.publish(kAddress, "a: 2\n");
+  log::Command emergency = commands.publish(kTestConfigAddress, "a: 2\n");
   emergency.set_emergency_reason("the shop is down");
   expect_same(emergency);
 }
@@ -80,23 +80,23 @@ TEST_F(CheckCommand, KnowsIdempotencyKeysOfEarlierRequests) {
     command.set_fingerprint(hash64(command.publish_configs().SerializeAsString()));
     return command;
   };
-  run_ok(with_key(commands.publish(kAddress, "a: 2\n"), "first"));
-  EXPECT_THAT(run(with_key(commands.delete_config(kOtherAddress), "second")), IsRejected(Code::not_found));
-  run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-  expect_same(with_key(commands.publish(kAddress, "a: 2\n"), "first"));
-  expect_same(with_key(commands.publish(kAddress, "a: 3\n"), "first"));
-  expect_same(with_key(commands.delete_config(kOtherAddress), "second"));
-  expect_same(with_key(commands.publish(kAddress, "a: 3\n"), "third"));
-  log::Command other_user_command = with_key(commands.publish(kAddress, "a: 4\n"), "first");
+  run_ok(with_key(commands.publish(kTestConfigAddress, "a: 2\n"), "first"));
+  EXPECT_THAT(run(with_key(commands.delete_config(kOtherTestConfigAddress), "second")), IsRejected(Code::not_found));
+  run_ok(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
+  expect_same(with_key(commands.publish(kTestConfigAddress, "a: 2\n"), "first"));
+  expect_same(with_key(commands.publish(kTestConfigAddress, "a: 3\n"), "first"));
+  expect_same(with_key(commands.delete_config(kOtherTestConfigAddress), "second"));
+  expect_same(with_key(commands.publish(kTestConfigAddress, "a: 3\n"), "third"));
+  log::Command other_user_command = with_key(commands.publish(kTestConfigAddress, "a: 4\n"), "first");
   other_user_command.set_actor("li");
   expect_same(other_user_command);
 }
 
 TEST_F(CheckCommand, SeesTheLastCommit) {
-  run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-  EXPECT_TRUE(queries.dry_run_command(commands.delete_config(kOtherAddress).SerializeAsString()));
-  run_ok(commands.delete_config(kOtherAddress));
-  EXPECT_FALSE(queries.dry_run_command(commands.delete_config(kOtherAddress).SerializeAsString()));
+  run_ok(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
+  EXPECT_TRUE(queries.dry_run_command(commands.delete_config(kOtherTestConfigAddress).SerializeAsString()));
+  run_ok(commands.delete_config(kOtherTestConfigAddress));
+  EXPECT_FALSE(queries.dry_run_command(commands.delete_config(kOtherTestConfigAddress).SerializeAsString()));
 }
 
 }  // namespace

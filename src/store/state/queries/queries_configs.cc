@@ -7,7 +7,7 @@
 #include "model/errors.h"
 #include "model/migration.h"
 #include "store/state/errors.h"
-#include "store/state/queries/address_range.h"
+#include "store/state/queries/address_scanner.h"
 #include "store/state/queries/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
@@ -68,9 +68,9 @@ ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::u
 }  // namespace
 
 Result<Page<ReleaseInfo>> Queries::list_releases(const ConfigAddress& address, const PageRequest& page,
-                                                 std::uint64_t after_id) const {
+                                                 std::uint64_t after_release_id) const {
   TRY(const std::uint64_t before,
-      decode_numeric_cursor(page, kReleaseCursorKind, std::numeric_limits<std::int64_t>::max()));
+      decode_numeric_cursor(page, kReleasePageCursorTag, std::numeric_limits<std::int64_t>::max()));
   return query([&](Database& db) -> Result<Page<ReleaseInfo>> {
     TRY(const std::uint64_t config, get_config_id(db, address));
     Page<ReleaseInfo> found;
@@ -79,10 +79,10 @@ Result<Page<ReleaseInfo>> Queries::list_releases(const ConfigAddress& address, c
     RowCursor rows =
         select_columns<kReleaseTable,
                        ", id FROM release WHERE config = ? AND id < ? AND id > ? ORDER BY version DESC, id DESC">(
-            db, config, before, after_id);
+            db, config, before, after_release_id);
     while (rows.next()) {
       const auto name = [&](const ReleaseInfo&) { return std::to_string(last); };
-      if (!try_add_to_page(found, page.limit, kReleaseCursorKind, read_info(rows, address.to_string()), name)) break;
+      if (!try_add_to_page(found, page.limit, kReleasePageCursorTag, read_info(rows, address.to_string()), name)) break;
       last = rows.get_uint(kInfoColumns);
     }
     return found;
@@ -100,7 +100,7 @@ Result<ReleasePtr> Queries::get_release(const ConfigAddress& address, ReleaseNum
   });
 }
 
-Result<std::vector<ConfigChange>> Queries::list_revision_changes(Revision revision) const {
+Result<std::vector<ConfigChange>> Queries::list_changes_in_revision(Revision revision) const {
   return query([&](Database& db) -> Result<std::vector<ConfigChange>> {
     std::vector<ConfigChange> found;
     RowCursor rows = select_columns<
@@ -113,14 +113,14 @@ Result<std::vector<ConfigChange>> Queries::list_revision_changes(Revision revisi
       if (is_imported_author(info.author) && is_history_only_release(db, rows.get_uint(kInfoColumns + 1))) continue;
       const ReleaseNumber before =
           previous_release_number(db, rows.get_uint(kInfoColumns), rows.get_uint(kInfoColumns + 1), info);
-      found.push_back({.release = std::move(info), .previous_release = before});
+      found.push_back({.release = std::move(info), .previous_release_number = before});
     }
     return found;
   });
 }
 
-Result<std::vector<std::string>> Queries::list_token_keys() const {
-  return query([&](Database& db) -> Result<std::vector<std::string>> { return load_token_keys(db); });
+Result<std::vector<std::string>> Queries::list_token_public_keys() const {
+  return query([&](Database& db) -> Result<std::vector<std::string>> { return load_token_public_keys(db); });
 }
 
 Result<std::vector<User>> Queries::list_users() const {
@@ -149,13 +149,13 @@ Result<Draft> Queries::get_draft(const ConfigAddress& address) const {
 
 Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageRequest& page,
                                          const VisibilityFilter& visibility_filter) const {
-  TRY(const std::string after, decode_cursor(page, kAddressCursorKind));
+  TRY(const std::string after, decode_cursor(page, kAddressPageCursorTag));
   return query([&](Database& db) -> Result<Page<Draft>> {
     Page<Draft> found;
     const auto drafts_from = [&](const std::string& address) {
       return select_columns<kDraftTable, ", content FROM draft WHERE key >= ? ORDER BY key">(db, address);
     };
-    AddressRange(filter).scan(after, drafts_from, [&](const RowCursor& rows) {
+    AddressScanner(filter).scan(after, drafts_from, [&](const RowCursor& rows) {
       const std::string_view address = rows.get_string_view(0);
       if (!is_visible(visibility_filter, address)) return true;
       const std::string_view stored = rows.get_string_view(decltype(kDraftTable)::kColumnCount);
@@ -170,7 +170,7 @@ Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageR
         draft.size_bytes = decrypted->size();
         draft.md5 = md5_hex(*decrypted);
       }
-      return try_add_to_page(found, page.limit, kAddressCursorKind, std::move(draft),
+      return try_add_to_page(found, page.limit, kAddressPageCursorTag, std::move(draft),
                              [](const Draft& entry) { return entry.address; });
     });
     return found;

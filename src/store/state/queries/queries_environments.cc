@@ -15,9 +15,9 @@ namespace {
 constexpr char kApplicationCursor = 'a';
 
 constexpr auto kEnvironmentKeysTable =
-    make_table<EnvironmentKeyPatterns>("environment_keys", column("application", &EnvironmentKeyPatterns::application),
-                                       column<LineListCodec>("patterns", &EnvironmentKeyPatterns::patterns),
-                                       column("revision", &EnvironmentKeyPatterns::revision));
+    make_table<EnvironmentSpecificKeyPatterns>("environment_keys", column("application", &EnvironmentSpecificKeyPatterns::application),
+                                       column<LineListCodec>("patterns", &EnvironmentSpecificKeyPatterns::patterns),
+                                       column("revision", &EnvironmentSpecificKeyPatterns::revision));
 
 }  // namespace
 
@@ -93,8 +93,8 @@ Result<bool> Queries::has_releases(const std::string& application) const {
   });
 }
 
-Result<std::vector<EnvironmentKeyPatterns>> Queries::list_environment_keys() const {
-  return query([](Database& db) -> Result<std::vector<EnvironmentKeyPatterns>> {
+Result<std::vector<EnvironmentSpecificKeyPatterns>> Queries::list_environment_key_patterns() const {
+  return query([](Database& db) -> Result<std::vector<EnvironmentSpecificKeyPatterns>> {
     return load_rows<kEnvironmentKeysTable, "ORDER BY application">(db);
   });
 }
@@ -113,10 +113,10 @@ Result<std::vector<ImportedRelease>> Queries::list_imported_releases(const std::
   });
 }
 
-Result<std::vector<Cluster>> Queries::list_clusters(const std::string& environment,
+Result<std::vector<ConfigCluster>> Queries::list_clusters(const std::string& environment,
                                                     const std::string& application) const {
   return query(
-      [&](Database& db) -> Result<std::vector<Cluster>> { return load_clusters(db, environment, application); });
+      [&](Database& db) -> Result<std::vector<ConfigCluster>> { return load_clusters(db, environment, application); });
 }
 
 Result<Queries::Checksum> Queries::compute_checksum() const {

@@ -18,7 +18,7 @@ constexpr std::chrono::hours kMaxUndeliveredRetention{24 * 30};
 // All subscriptions have processed the audit records up to this id.
 std::uint64_t last_notified_audit_id(Database& db) {
   RowCursor rows = db.query("SELECT min(position) FROM subscription");
-  return rows.next() && !rows.is_null(0) ? rows.get_uint(0) : ArchiveProgress::kMaxId;
+  return rows.next() && !rows.is_null(0) ? rows.get_uint(0) : ArchiveProgress::kMaxRowId;
 }
 
 std::set<std::string> collect_change_request_addresses(Database& db) {
@@ -55,7 +55,7 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
       db.query("SELECT key, number, version, release, deleted FROM config WHERE key >= ? ORDER BY key", from);
   for (std::uint64_t count = 0; configs.next(); ++count) {
     if (count == kMaxConfigsPerScan) {
-      found.next_address = configs.get_string(0);
+      found.next_start_address = configs.get_string(0);
       return;
     }
     const std::uint64_t config = configs.get_uint(1), release_number = configs.get_uint(2),
@@ -81,7 +81,7 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
     if (first_retained != 0)
       add(db.query("SELECT id FROM release WHERE config = ? AND id < ? ORDER BY version, id", config, first_retained));
     if (found.release_ids.size() + found.tombstone_ids.size() == limit) {
-      found.next_address = configs.get_string(0);
+      found.next_start_address = configs.get_string(0);
       return;
     }
     if (configs.get_bool(4) && latest <= archived &&
@@ -114,7 +114,7 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
                                                                 const std::string& start_address) const {
   return query_committed([&](Database& db) -> Result<PurgeCandidates> {
     const ClusterClock ages = read_cluster_clock(db);
-    PurgeCandidates found{.archive_progress = read_archive_progress(db), .cluster_elapsed = ages.elapsed()};
+    PurgeCandidates found{.archive_progress = read_archive_progress(db), .cluster_uptime = ages.uptime()};
     const Revision expired_revision = ages.last_revision_older_than(policy.history_ttl);
     collect_purgeable_releases(db, policy, expired_revision, limit, start_address, found);
     exclude_referenced_tombstones(db, found.tombstone_ids);
@@ -163,12 +163,12 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
   });
 }
 
-Result<std::vector<MappingChange>> Queries::list_mapping_changes() const {
-  return query([&](Database& db) -> Result<std::vector<MappingChange>> {
-    std::vector<MappingChange> changes;
+Result<std::vector<NameMappingChange>> Queries::list_name_mapping_changes() const {
+  return query([&](Database& db) -> Result<std::vector<NameMappingChange>> {
+    std::vector<NameMappingChange> changes;
     for (RowCursor rows = db.query("SELECT revision, time, kind, name, old_target FROM mapping_change ORDER BY id");
          rows.next();) {
-      TRY(const MappingKind kind, parse_mapping_kind(rows.get_string_view(2)));
+      TRY(const NameMappingKind kind, parse_mapping_kind(rows.get_string_view(2)));
       changes.push_back({rows.get_uint(0),
                          rows.get_timestamp(1),
                          {.kind = kind, .name = rows.get_string(3), .target = rows.get_string(4)}});

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "store/state/index/index_reader.h"
+#include "store/state/index/search_index_reader.h"
 #include "store/state/queries/queries.h"
 #include "store/state/sqlite/reader_pool.h"
 
@@ -12,7 +12,7 @@ namespace cc::state {
 struct Queries::Impl {
   Impl(const Path& file, std::size_t max_connections, FlushCallback flush_callback)
       : connections(file, max_connections),
-        index_connections(index_file_path(file), max_connections),
+        index_connections(search_index_path(file), max_connections),
         flush(std::move(flush_callback)) {}
 
   Result<> wait_for_flush(const Deadline& deadline) const;
@@ -40,7 +40,7 @@ std::invoke_result_t<const QueryFn&, Database&> Queries::query_committed(const Q
 // Like query(), but calls `query_fn(database, index)`. If reading the index fails, calls it again without an index, so
 // it must be safe to repeat.
 template <class QueryFn>
-std::invoke_result_t<const QueryFn&, Database&, const IndexReader&> Queries::query_indexed(
+std::invoke_result_t<const QueryFn&, Database&, const SearchIndexReader&> Queries::query_indexed(
     const QueryFn& query_fn) const {
   TRYV(impl_->wait_for_flush(deadline_));
   return catch_sqlite_errors(impl_->connections.file(), [&] {
@@ -49,12 +49,12 @@ std::invoke_result_t<const QueryFn&, Database&, const IndexReader&> Queries::que
     try {
       const auto index = impl_->index_connections.acquire(deadline_);
       has_index = true;
-      return query_fn(*state, IndexReader(*index, *state));
+      return query_fn(*state, SearchIndexReader(*index, *state));
     } catch (const SQLite::Exception&) {
       if (has_index) throw;
-    } catch (const IndexReadError&) {  // NOLINT(bugprone-empty-catch): its writer replaces a corrupt index
+    } catch (const SearchIndexReadError&) {  // NOLINT(bugprone-empty-catch): its writer replaces a corrupt index
     }
-    return query_fn(*state, IndexReader());
+    return query_fn(*state, SearchIndexReader());
   });
 }
 

@@ -5,7 +5,7 @@
 
 #include "documents/formats/format.h"
 #include "documents/search/plaintext_secrets.h"
-#include "store/state/queries/address_range.h"
+#include "store/state/queries/address_scanner.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/sqlite/errors.h"
@@ -28,9 +28,9 @@ class ContentSearch {
   }
 
   // Returns whether the config matches, and the matching lines. `content` must pass validate_syntax().
-  bool match(std::string_view address, Format format, std::string_view content, std::vector<TextMatch>& matches) {
+  bool match(std::string_view address, ConfigFormat format, std::string_view content, std::vector<TextMatch>& matches) {
     cost_ += kCostPerConfig + content.size() / kParseToScanCostRatio;
-    if (filter_.search_target == SearchTarget::passwords) {
+    if (filter_.search_target == SearchTarget::plaintext_passwords) {
       cost_ += estimate_parse_cost(format, content, kPageBudget);
       matches = find_plaintext_secrets(format, content);
       return !matches.empty();
@@ -39,11 +39,11 @@ class ContentSearch {
     if (filter_.search_target != SearchTarget::keys) matches = search_.find_lines(content);
     const bool needs_keys =
         filter_.search_target != SearchTarget::content && (matches.empty() || search_.can_span_lines());
-    const bool needs_values = filter_.search_target == SearchTarget::all && search_.is_assignment_query();
+    const bool needs_values = filter_.search_target == SearchTarget::all && search_.is_key_value_query();
     if (needs_keys || needs_values) cost_ += estimate_parse_cost(format, content, kPageBudget);
     if (!matches.empty()) annotate_keys(matches, format, content);
     if (needs_keys) add_matches(matches, search_.find_keys(format, content));
-    if (needs_values) add_matches(matches, search_.find_assignments(format, content));
+    if (needs_values) add_matches(matches, search_.find_key_value_pairs(format, content));
     return !matches.empty() || matches_name(address);
   }
 
@@ -64,7 +64,7 @@ class ContentSearch {
   }
 
   // Optional information: only for contents that can be parsed quickly.
-  void annotate_keys(std::vector<TextMatch>& matches, Format format, std::string_view content) {
+  void annotate_keys(std::vector<TextMatch>& matches, ConfigFormat format, std::string_view content) {
     const std::uint64_t cost = estimate_parse_cost(format, content, annotation_budget_);
     if (cost > annotation_budget_) return;
     annotation_budget_ -= cost;
@@ -85,9 +85,9 @@ RowCursor select_published_range(Database& db, std::uint64_t first, std::uint64_
 }
 
 // The releases of the secret configs whose contents may be searched: all, or one more than the limit.
-std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexReader& index, const ConfigFilter& filter) {
+std::vector<std::uint64_t> find_searchable_secrets(Database& db, const SearchIndexReader& index, const ConfigFilter& filter) {
   ScopeSet scopes;
-  for (const auto& [environment, application] : filter.secret_scopes) {
+  for (const auto& [environment, application] : filter.decryptable_scopes) {
     if (filter.environment.empty() || environment.empty() || environment == filter.environment)
       scopes.emplace(environment.empty() ? filter.environment : environment, application);
   }
@@ -97,13 +97,13 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexRead
     while (found.size() <= ConfigFilter::kMaxSearchedSecrets && rows.next()) {
       const ConfigAddressParts address = split_config_address(rows.get_string_view(0));
       if (is_in_scopes(scopes, address.environment, address.application) &&
-          AddressRange(filter).contains(rows.get_string_view(0)))
+          AddressScanner(filter).matches_filter(rows.get_string_view(0)))
         found.push_back(rows.get_uint(1));
     }
     return found.size() <= ConfigFilter::kMaxSearchedSecrets;
   };
   if (!scopes.empty())
-    index.for_each_candidate_range({.list = IndexedList::releases, .fts_query = build_secret_index_query(scopes)}, add);
+    index.for_each_candidate_range({.table = IndexedTable::releases, .fts_query = build_secret_config_index_query(scopes)}, add);
   return found;
 }
 
@@ -111,27 +111,27 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexRead
 // are not indexed.
 std::string build_search_query(const ConfigFilter& filter) {
   if (!filter.application.empty()) return "";
-  const bool has_text = filter.search_target != SearchTarget::passwords;
+  const bool has_text = filter.search_target != SearchTarget::plaintext_passwords;
   return build_config_index_query(filter.visible_scopes,
                                   TextSearch(has_text ? filter.search_text : "").required_substrings());
 }
 
 // Calls `visitor` in address order for the published configs after `after` that may match, until it returns false. The
 // releases in `found` are always candidates.
-void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilter& filter, const std::string& after,
+void for_each_candidate(Database& db, const SearchIndexReader& index, const ConfigFilter& filter, const std::string& after,
                         std::vector<std::uint64_t> found,
                         const std::function<bool(std::string_view address, std::uint64_t release)>& visitor) {
   // Up to this many candidates are looked up and sorted. With more, scanning the addresses fills a page sooner.
   constexpr std::uint64_t kMaxSortedCandidates = 2000;
   std::uint64_t last_indexed = 0;
   if (const std::string query = build_search_query(filter); !query.empty()) {
-    last_indexed = index.last_indexed_id(IndexedList::releases);
+    last_indexed = index.last_indexed_id(IndexedTable::releases);
     index.for_each_candidate_range(
-        {.list = IndexedList::releases, .fts_query = query, .before_id = last_indexed + 1},
+        {.table = IndexedTable::releases, .fts_query = query, .before_id = last_indexed + 1},
         [&](std::uint64_t release, std::uint64_t) { return found.push_back(release), true; });
   }
   std::ranges::sort(found, std::greater());
-  const AddressRange range(filter);
+  const AddressScanner range(filter);
   if (last_indexed == 0 ||
       found.size() + db.query_uint("SELECT max(id) FROM release") > last_indexed + kMaxSortedCandidates) {
     const auto seek = [&](const std::string& address) {
@@ -148,11 +148,11 @@ void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilt
   const auto add_published = [&](std::uint64_t first, std::uint64_t last) {
     RowCursor rows = select_published_range(db, first, last, false);
     while (rows.next()) {
-      if (rows.get_string_view(0) > after && range.contains(rows.get_string_view(0)))
+      if (rows.get_string_view(0) > after && range.matches_filter(rows.get_string_view(0)))
         candidates.emplace(rows.get_string(0), rows.get_uint(1));
     }
   };
-  add_published(last_indexed + 1, IndexReader::kMaxEntryId);
+  add_published(last_indexed + 1, SearchIndexReader::kMaxEntryId);
   for (const std::uint64_t release : found)
     add_published(release, release);
   for (const auto& [address, release] : candidates) {
@@ -169,19 +169,19 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
   if (!row.next()) return std::nullopt;
   ConfigSearchResult config{kReleaseTable.read(row)};
   config.address_text = address;
-  if (config.secret && (filter.exclude_secrets || filter.search_target == SearchTarget::passwords)) return std::nullopt;
+  if (config.is_secret && (filter.exclude_secrets || filter.search_target == SearchTarget::plaintext_passwords)) return std::nullopt;
   if (!reads_content) return config;
-  const ReleasePtr stored = config.secret && !decrypt_secrets ? nullptr : read_release(db, row, address);
+  const ReleasePtr stored = config.is_secret && !decrypt_secrets ? nullptr : read_release(db, row, address);
   std::optional<std::string> decrypted;
   const std::string* content = stored ? &stored->content.unchecked_bytes() : nullptr;
-  if (stored && config.secret && filter.decrypt_content) {
+  if (stored && config.is_secret && filter.decrypt_content) {
     decrypted = filter.decrypt_content(address, config.number, *content);
     content = decrypted ? &*decrypted : nullptr;
   }
   if (content != nullptr ? !search.match(address, config.format, *content, config.matches)
                          : !search.matches_name(address))
     return std::nullopt;
-  if (config.secret) {
+  if (config.is_secret) {
     for (TextMatch& match : config.matches)
       match.text.clear();
   }
@@ -192,14 +192,14 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
 
 Result<Page<ConfigSearchResult>> Queries::list_configs(const ConfigFilter& filter, const PageRequest& page,
                                                        const VisibilityFilter& visibility_filter) const {
-  TRY(const std::string after, decode_cursor(page, kAddressCursorKind));
-  return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<ConfigSearchResult>> {
+  TRY(const std::string after, decode_cursor(page, kAddressPageCursorTag));
+  return query_indexed([&](Database& db, const SearchIndexReader& index) -> Result<Page<ConfigSearchResult>> {
     Page<ConfigSearchResult> found;
     ContentSearch search(filter);
     std::string last;  // the last address searched
     bool timed_out = false;
     const bool searches_text = !filter.search_text.empty() && filter.search_target != SearchTarget::names &&
-                               filter.search_target != SearchTarget::passwords;
+                               filter.search_target != SearchTarget::plaintext_passwords;
     std::vector<std::uint64_t> secrets;
     if (searches_text && filter.application.empty()) secrets = find_searchable_secrets(db, index, filter);
     const bool skips_secrets = secrets.size() > ConfigFilter::kMaxSearchedSecrets;
@@ -208,7 +208,7 @@ Result<Page<ConfigSearchResult>> Queries::list_configs(const ConfigFilter& filte
         db, index, filter, after, std::move(secrets), [&](std::string_view address, std::uint64_t release) {
           if (!is_visible(visibility_filter, address)) return true;
           if (search.is_budget_exhausted()) {
-            if (found.unscanned_count++ == 0) found.next_cursor = encode_cursor(kAddressCursorKind, last);
+            if (found.unscanned_count++ == 0) found.next_cursor = encode_cursor(kAddressPageCursorTag, last);
             return true;
           }
           // SQLite looks at the deadline only every few dozen rows, and parsing one can take long.
@@ -216,7 +216,7 @@ Result<Page<ConfigSearchResult>> Queries::list_configs(const ConfigFilter& filte
           if (timed_out) return false;
           last = address;
           auto config = search_config(db, filter, search, address, release, searches_text && !skips_secrets);
-          return !config || try_add_to_page(found, page.limit, kAddressCursorKind, *std::move(config),
+          return !config || try_add_to_page(found, page.limit, kAddressPageCursorTag, *std::move(config),
                                             [](const ConfigSearchResult& entry) { return entry.address_text; });
         });
     if (timed_out) return fail(errors::QueryTooSlow{});

@@ -173,7 +173,7 @@ TEST_F(Lists, OmitTheContentOfDrafts) {
   const auto page = queries.list_drafts({.environment = "dev"}, {}, {}).value();
   ASSERT_THAT(page.items, SizeIs(2));
   EXPECT_EQ(page.items[0].address, "dev/shop/default/a.json");
-  EXPECT_EQ(page.items[0].format, Format::json);
+  EXPECT_EQ(page.items[0].format, ConfigFormat::json);
   EXPECT_EQ(page.items[0].content, "");
   EXPECT_EQ(page.items[0].size_bytes, 2);
   EXPECT_EQ(page.items[1].md5, md5_hex("hello"));

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "store/state/gray/gray_periods.h"
-#include "store/state/index/index_reader.h"
+#include "store/state/index/search_index_reader.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/tables/release_rows.h"
@@ -100,16 +100,16 @@ class ChangeLogReader {
         change.emergency_reason = rows.get_string(6);
         change.change_request_number = rows.get_uint(7);
         change.gray_name = rows.get_string(11);
-        change.gray_share = static_cast<std::uint32_t>(rows.get_uint(12));
+        change.gray_basis_points = static_cast<std::uint32_t>(rows.get_uint(12));
       }
       if (change.scopes.empty() || change.action == AuditAction::config_delete) change.action = rows.get_string(4);
       change.scopes.insert(fmt::format("{}/{}", environment, application));
       change.config_count += rows.get_uint(9);
-      const bool is_better = !change.failure || (change.failure->inconclusive && !rows.get_bool(15));
+      const bool is_better = !change.failure || (change.failure->is_inconclusive && !rows.get_bool(15));
       if (is_better && !rows.get_string_view(13).empty()) {
         change.failure = ChangeFailure{.address = rows.get_string(13),
                                        .reason = rows.get_string(14),
-                                       .inconclusive = rows.get_bool(15),
+                                       .is_inconclusive = rows.get_bool(15),
                                        .superseded = has_changed_since(rows.get_string(13), change)};
       }
       if (change.configs.size() == RevisionSummary::kMaxListedConfigs) continue;
@@ -173,7 +173,7 @@ class ChangeLogReader {
       ChangedConfig& config =
           change.configs.emplace_back(ChangedConfig{.address = rows.get_string(5),
                                                     .new_release_number = deleted ? 0 : release_number,
-                                                    .secret = rows.get_bool(7),
+                                                    .is_secret = rows.get_bool(7),
                                                     .superseded = rows.get_bool(6)});
       const ReleaseRef oldest = find_first_release_in_revision(db_, number, {id, release_number}, change.revision);
       if (oldest.id == number) continue;  // the number of a config is the id of its first release
@@ -185,7 +185,7 @@ class ChangeLogReader {
         config.old_release_number = deleted ? release_number : oldest.release_number - 1;
       } else if (!previous.get_bool(2)) {
         config.old_release_number = previous.get_uint(1);
-        config.secret = config.secret || previous.get_bool(4);
+        config.is_secret = config.is_secret || previous.get_bool(4);
         // What a restore has replaced is not in this history.
         if (deleted || change.action == AuditAction::config_restore ||
             !consume_budget(rows.get_uint(4) + previous.get_uint(3)))
@@ -207,7 +207,7 @@ class ChangeLogReader {
         config.address, change.gray_name, change.revision);
     if (!rows.next() || !consume_budget(rows.get_uint(2))) return config;
     config.old_release_number = config.new_release_number = rows.get_uint(1);
-    config.secret = rows.get_bool(3);
+    config.is_secret = rows.get_bool(3);
     config.before = release_with_id(rows.get_uint(0), config.address);
     config.after = find_gray_content(db_, config.address, change.revision);
     return config;
@@ -220,7 +220,7 @@ class ChangeLogReader {
 
 }  // namespace
 
-std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index,
+std::vector<RevisionSummary> read_recent_changes(Database& db, const SearchIndexReader& index,
                                                  const RecentChangeFilter& filter, Revision before_revision,
                                                  std::size_t limit) {
   ChangeLogReader reader(db, filter);
@@ -240,8 +240,8 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
     return found;
   }
   const bool has_environment = std::ranges::any_of(filter.scopes, [](const auto& item) { return item.second.empty(); });
-  if (filter.scopes.contains({"", ""}) || (has_environment && index.last_indexed_id(IndexedList::changes) != 0)) {
-    index.for_each_candidate_range({.list = IndexedList::changes,
+  if (filter.scopes.contains({"", ""}) || (has_environment && index.last_indexed_id(IndexedTable::change_log) != 0)) {
+    index.for_each_candidate_range({.table = IndexedTable::change_log,
                                     .fts_query = build_change_index_query(filter.scopes, filter.author),
                                     .since = filter.since,
                                     .until = filter.until,
@@ -275,7 +275,7 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
 Result<Page<RevisionSummary>> Queries::list_recent_changes(const RecentChangeFilter& filter,
                                                            const PageRequest& page) const {
   TRY(const Revision before, decode_numeric_cursor(page, kChangeCursor, kMaxNumber));
-  return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<RevisionSummary>> {
+  return query_indexed([&](Database& db, const SearchIndexReader& index) -> Result<Page<RevisionSummary>> {
     Page<RevisionSummary> found;
     const auto name = [](const RevisionSummary& change) { return std::to_string(change.revision); };
     for (RevisionSummary& change : read_recent_changes(db, index, filter, before, page.limit + 1))
@@ -300,14 +300,14 @@ Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(
       if (!rows.next()) continue;
       PublishedConfigStatus entry{.address = address,
                                   .revision = rows.get_uint(0),
-                                  .content_id = rows.get_uint(0),
+                                  .content_revision = rows.get_uint(0),
                                   .published_at = rows.get_timestamp(1)};
       if (rows.get_bool(2))
         entry.failure_verdict = rows.get_bool(3) ? FailureVerdict::inconclusive : FailureVerdict::conclusive;
       if (!rows.get_string_view(4).empty()) {
         TRY(const GrayHistory history, GrayHistory::parse(rows.get_string_view(4)));
-        entry.content_id = history.latest().main;
-        entry.has_newer_gray = history.latest().revision > entry.revision;
+        entry.content_revision = history.latest().main;
+        entry.has_newer_gray_release = history.latest().revision > entry.revision;
       }
       found.push_back(std::move(entry));
     }
@@ -315,7 +315,7 @@ Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(
   });
 }
 
-Result<std::uint64_t> Queries::count_revision_releases(Revision revision, const std::string& address_prefix) const {
+Result<std::uint64_t> Queries::count_releases_in_revision(Revision revision, const std::string& address_prefix) const {
   const ConfigAddress scope = ConfigAddress::from_parts(split_config_address(address_prefix));
   return query([&](Database& db) -> Result<std::uint64_t> {
     RowCursor rows = db.query(

@@ -17,7 +17,7 @@
 namespace cc::state {
 
 class Database;
-class IndexReader;
+class SearchIndexReader;
 
 struct RecentChangeFilter {
   ScopeSet scopes{{"", ""}};
@@ -34,14 +34,14 @@ struct ChangedConfig {
   // The releases in their stored form. Null if there is none, if it was purged, or if the page's content budget is
   // spent.
   ReleasePtr before{}, after{};
-  bool secret = false;  // the config was secret before or after the change, or is now
+  bool is_secret = false;  // the config was secret before or after the change, or is now
   bool superseded = false;  // the config has changed again since
 };
 
 // A failure from log::RecordFailure, or the reason why the leader abandoned or paused a gray release.
 struct ChangeFailure {
   std::string address{}, reason{};
-  bool inconclusive = false;
+  bool is_inconclusive = false;
   bool superseded = false;  // the config, or the paused gray release, has changed since
 };
 
@@ -51,9 +51,9 @@ struct PublishedConfigStatus {
 
   std::string address{};
   Revision revision = 0;
-  Revision content_id = 0;  // content_id()
+  Revision content_revision = 0;  // content_revision()
   Timestamp published_at{};
-  bool has_newer_gray = false;  // a gray release has changed since
+  bool has_newer_gray_release = false;  // a gray release has changed since
   // Set by a log::RecordFailure for any config of the same application and revision.
   FailureVerdict failure_verdict =
       FailureVerdict::none;
@@ -67,7 +67,7 @@ struct RevisionSummary {
   Timestamp time{};
   std::string author{}, action{}, comment{}, emergency_reason{}, gray_name{};
   std::uint64_t change_request_number = 0;
-  std::uint32_t gray_share = 0;
+  std::uint32_t gray_basis_points = 0;
   bool has_releases = false;  // false if the revision changed only gray releases
   bool gray_active = false;        // that gray release has not ended
   std::set<std::string> scopes{};  // "prod/shop"
@@ -77,7 +77,7 @@ struct RevisionSummary {
 };
 
 // Returns at most `limit` revisions older than `before_revision`, latest first.
-std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index,
+std::vector<RevisionSummary> read_recent_changes(Database& db, const SearchIndexReader& index,
                                                  const RecentChangeFilter& filter, Revision before_revision,
                                                  std::size_t limit);
 

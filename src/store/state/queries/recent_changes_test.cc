@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 
-#include "store/state/index/index_reader.h"
+#include "store/state/index/search_index_reader.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
 
@@ -25,7 +25,7 @@ class RecentChanges : public StateTest {
   void publish_together(int count, int value) {
     log::Command command = commands.make_command();
     for (int i = 0; i < count; ++i) {
-      CommandFactory::add_config(*command.mutable_publish_configs(), fmt::format("prod/wide/default/{}.yaml", i),
+      TestCommandFactory::add_config(*command.mutable_publish_configs(), fmt::format("prod/wide/default/{}.yaml", i),
                                  fmt::format("a: {}\n", value), "yaml");
     }
     run_ok(command);
@@ -48,7 +48,7 @@ class RecentChanges : public StateTest {
 };
 
 TEST_F(RecentChanges, TakeTheSameWorkAfterManyMoreReleases) {
-  log::Command emergency = commands.publish(kAddress, "a: 1\n");
+  log::Command emergency = commands.publish(kTestConfigAddress, "a: 1\n");
   emergency.set_emergency_reason("the shop is down");
   run_ok(emergency);
   const auto count_all_steps = [&] {
@@ -89,27 +89,27 @@ class FailedChanges : public StateTest {
     op.set_inconclusive(inconclusive);
     run_ok(command);
   }
-  // Publishes kAddress, and starts a gray release of it with steps.
+  // Publishes kTestConfigAddress, and starts a gray release of it with steps.
   void start_steps() {
-    run_ok(commands.publish(kAddress, "a: 1\n"));
+    run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
     log::Command command = commands.make_command();
     log::PutGrayRelease& op = *command.mutable_put_gray_release();
-    set_address(*op.mutable_address(), kAddress);
+    set_address(*op.mutable_address(), kTestConfigAddress);
     op.set_name("canary");
     op.set_share(1000);
     op.set_steps(
         serialize(GraySteps{.shares = {5000, kGraySlotCount}, .interval = std::chrono::minutes(1), .promote = true}));
     log::PublishConfigs contents;
-    *op.mutable_content() = CommandFactory::add_config(contents, kAddress, "a: 2\n");
+    *op.mutable_content() = TestCommandFactory::add_config(contents, kTestConfigAddress, "a: 2\n");
     run_ok(command);
   }
   void step(const std::string& pause_because = "") {
     log::Command command = commands.make_command();
     command.set_actor("system");
     log::StepGrayRelease& op = *command.mutable_step_gray_release();
-    set_address(*op.mutable_address(), kAddress);
+    set_address(*op.mutable_address(), kTestConfigAddress);
     op.set_name("canary");
-    op.set_revision(queries.list_gray_releases(kAddress, false, {}).value().at(0).revision);
+    op.set_revision(queries.list_gray_releases(kTestConfigAddress, false, {}).value().at(0).revision);
     op.set_hold(!pause_because.empty());
     op.set_problem(pause_because);
     run_ok(command);
@@ -117,7 +117,7 @@ class FailedChanges : public StateTest {
   void end(bool promote, const std::string& leader_reason) {
     log::Command command = commands.make_command();
     log::EndGrayRelease& op = *command.mutable_end_gray_release();
-    set_address(*op.mutable_address(), kAddress);
+    set_address(*op.mutable_address(), kTestConfigAddress);
     op.set_name("canary");
     op.set_promote(promote);
     op.set_reason(leader_reason);
@@ -136,40 +136,40 @@ class FailedChanges : public StateTest {
 };
 
 TEST_F(FailedChanges, AreMarkedOnceAndAgainOnlyByConclusiveEvidence) {
-  const Revision bad = run_ok(commands.publish(kAddress, "a: 1\n")).revision();
-  fail_with(kAddress, bad, "a stranger refused it", true);
-  fail_with(kAddress, bad, "another stranger refused it", true);
+  const Revision bad = run_ok(commands.publish(kTestConfigAddress, "a: 1\n")).revision();
+  fail_with(kTestConfigAddress, bad, "a stranger refused it", true);
+  fail_with(kTestConfigAddress, bad, "another stranger refused it", true);
   EXPECT_EQ(records(), 1u);
-  EXPECT_TRUE(changes().at(0).failure.value().inconclusive);
-  fail_with(kAddress, bad, "shop-1 refused it");
-  fail_with(kAddress, bad, "shop-2 refused it");
-  fail_with(kAddress, bad, "a stranger refused it", true);
+  EXPECT_TRUE(changes().at(0).failure.value().is_inconclusive);
+  fail_with(kTestConfigAddress, bad, "shop-1 refused it");
+  fail_with(kTestConfigAddress, bad, "shop-2 refused it");
+  fail_with(kTestConfigAddress, bad, "a stranger refused it", true);
   EXPECT_EQ(records(), 2u);
   ASSERT_EQ(changes().size(), 1u) << "a mark is no change";
   const ChangeFailure failure = changes().at(0).failure.value();
   EXPECT_EQ(failure.reason, "shop-1 refused it");
-  EXPECT_FALSE(failure.inconclusive || failure.superseded);
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  EXPECT_FALSE(failure.is_inconclusive || failure.superseded);
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   EXPECT_TRUE(changes().at(1).failure.value().superseded);
 }
 
 TEST_F(FailedChanges, AreNotMarkedAfterTheNextRelease) {
-  const Revision bad = run_ok(commands.publish(kAddress, "a: 1\n")).revision();
-  run_ok(commands.publish(kAddress, "a: 2\n"));
-  fail_with(kAddress, bad, "shop-1 refused it");
+  const Revision bad = run_ok(commands.publish(kTestConfigAddress, "a: 1\n")).revision();
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
+  fail_with(kTestConfigAddress, bad, "shop-1 refused it");
   EXPECT_EQ(records(), 0u);
   EXPECT_FALSE(changes().at(0).failure || changes().at(1).failure);
 }
 
 TEST_F(FailedChanges, AreShownOnlyToReadersOfTheApplication) {
-  log::Command command = commands.publish(kAddress, "a: 1\n");
-  CommandFactory::add_config(*command.mutable_publish_configs(), kOtherAddress, "a: 1\n");
-  CommandFactory::add_config(*command.mutable_publish_configs(), "prod/bank/default/a.yaml", "a: 1\n");
+  log::Command command = commands.publish(kTestConfigAddress, "a: 1\n");
+  TestCommandFactory::add_config(*command.mutable_publish_configs(), kOtherTestConfigAddress, "a: 1\n");
+  TestCommandFactory::add_config(*command.mutable_publish_configs(), "prod/bank/default/a.yaml", "a: 1\n");
   const Revision bad = run_ok(command).revision();
-  fail_with(kAddress, bad, "shop-1 refused it");
-  fail_with(kOtherAddress, bad, "shop-1 refused it");
+  fail_with(kTestConfigAddress, bad, "shop-1 refused it");
+  fail_with(kOtherTestConfigAddress, bad, "shop-1 refused it");
   EXPECT_EQ(records(), 1u);
-  EXPECT_EQ(changes().at(0).failure.value().address, kAddress);
+  EXPECT_EQ(changes().at(0).failure.value().address, kTestConfigAddress);
   EXPECT_FALSE(changes({.scopes = {{"prod", "bank"}}}).at(0).failure);
 }
 
@@ -191,7 +191,7 @@ TEST_F(FailedChanges, AreNotPushedAwayByAutomaticSteps) {
   step();
   step();
   EXPECT_THAT(actions(), testing::ElementsAre("gray.change", "gray.start", "config.publish"));
-  EXPECT_EQ(changes().at(0).gray_share, kGraySlotCount);
+  EXPECT_EQ(changes().at(0).gray_basis_points, kGraySlotCount);
   end(true, "its last step is over");
   EXPECT_THAT(actions(), testing::ElementsAre("gray.promote", "gray.start", "config.publish"));
   EXPECT_FALSE(changes().at(0).failure);

@@ -34,23 +34,23 @@ std::uint64_t compute_sequence_gap(LogIndex applied_index, LogIndex above) {
 }
 
 // The changes for clients that have seen nothing newer than the state.
-ChangesSinceBackup make_empty_changes(Database& database, const ApplyState& cursor) {
-  return {.cluster_id = cursor.position.cluster_id,
-          .backup_revision = cursor.position.revision,
-          .applied_index = cursor.position.applied_index,
-          .revision = cursor.position.revision,
-          .last_release_id = cursor.last_release_id,
-          .last_audit_id = cursor.last_audit_id,
+ChangesSinceBackup make_empty_changes(Database& database, const ApplyState& apply_state) {
+  return {.cluster_id = apply_state.position.cluster_id,
+          .backup_revision = apply_state.position.revision,
+          .applied_index = apply_state.position.applied_index,
+          .revision = apply_state.position.revision,
+          .last_release_id = apply_state.last_release_id,
+          .last_audit_id = apply_state.last_audit_id,
           .last_change_request_number = std::max(database.query_uint("SELECT max(number) FROM change_request"),
-                                                 cursor.sequence_floors.change_request_number),
-          .release_number_floor = cursor.sequence_floors.release_number};
+                                                 apply_state.sequence_floors.change_request_number),
+          .release_number_floor = apply_state.sequence_floors.release_number};
 }
 
 // Assumes that clients have seen newer data of all configs, also of those that the state does not have.
-ChangesSinceBackup assume_all_changed(Database& database, const ApplyState& cursor, Timestamp backup_time,
+ChangesSinceBackup assume_all_changed(Database& database, const ApplyState& apply_state, Timestamp backup_time,
                                       std::uint64_t gap) {
   const std::uint64_t skipped = gap / kRestoreSequenceGap * kRestoreNumberGap;
-  ChangesSinceBackup changes = make_empty_changes(database, cursor);
+  ChangesSinceBackup changes = make_empty_changes(database, apply_state);
   changes.compared_at = backup_time;
   changes.revision += gap;
   changes.last_release_id += gap;
@@ -82,8 +82,8 @@ void add_known_changes(ChangesSinceBackup& assumed, const ChangesSinceBackup& kn
     assumed.config_changes.push_back(entry);
 }
 
-void raise_number_floors(Database& database, ApplyState& cursor, const ChangesSinceBackup& changes) {
-  SequenceFloors& floors = cursor.sequence_floors;
+void raise_number_floors(Database& database, ApplyState& apply_state, const ChangesSinceBackup& changes) {
+  SequenceFloors& floors = apply_state.sequence_floors;
   floors.release_number = std::max(floors.release_number, changes.release_number_floor);
   floors.change_request_number = std::max(floors.change_request_number, changes.last_change_request_number);
   floors.release_id = std::max(floors.release_id, changes.last_release_id);
@@ -150,7 +150,7 @@ void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, c
 }
 
 void pause_gray_steps(ApplyContext& context) {
-  for (const std::string& address : context.apply_state.gray_addresses) {
+  for (const std::string& address : context.apply_state.addresses_with_gray_history) {
     for (GrayRelease& entry : find_gray_releases(context.db, address)) {
       if (entry.due_at == Timestamp{} || entry.paused) continue;
       const std::string before = state::to_audit_json(entry);
@@ -176,27 +176,27 @@ void audit_restored_configs(ApplyContext& context, const ChangesSinceBackup& cha
                          to_json_string({{"backup", backup}, {"configs", count}}));
 }
 
-Result<> restore(Database& database, ApplyState& cursor, const RestoreOptions& options,
+Result<> restore(Database& database, ApplyState& apply_state, const RestoreOptions& options,
                  const ChangesSinceBackup& changes) {
   log::Command command;
   command.set_actor("restore");  // not a user of the cluster, and equal on all nodes
   command.set_time_ms(to_unix_ms(changes.compared_at));
   const StateOptions state_options;
-  ApplyContext context(database, cursor, state_options, command);
-  cursor.position.revision = changes.revision;
-  cursor.last_release_id = changes.last_release_id;
-  cursor.last_audit_id = changes.last_audit_id + kRestoreAuditIdGap;
-  raise_number_floors(database, cursor, changes);
+  ApplyContext context(database, apply_state, state_options, command);
+  apply_state.position.revision = changes.revision;
+  apply_state.last_release_id = changes.last_release_id;
+  apply_state.last_audit_id = changes.last_audit_id + kRestoreAuditIdGap;
+  raise_number_floors(database, apply_state, changes);
   advance_purge_watermark(database, changes.purge_watermark);  // the archive still has their releases
-  if (options.later_changes != RestoreOptions::LaterChanges::unknown)
+  if (options.post_backup_changes != RestoreOptions::PostBackupChanges::unknown)
     TRYV(restrict_access_to_snapshot(context, changes.access_snapshot));
   context.set_audit_action(AuditAction::cluster_restore, options.backup_name);
   const std::string comment = "restored: " + options.backup_name;
   restore_configs(context, changes, comment);
-  database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.ensure_revision(), changes.backup_revision,
+  database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.get_or_assign_revision(), changes.backup_revision,
                    to_unix_ms(options.backup_time));
   renotify_gray_releases(context);
-  database.execute("UPDATE user SET token_epoch = ?", context.ensure_revision());
+  database.execute("UPDATE user SET token_epoch = ?", context.get_or_assign_revision());
   // A scheduled publish or a gray step may be the reason for the restore, so neither must run again on its own.
   cancel_scheduled_publishes(context, "restored from the backup " + options.backup_name);
   pause_gray_steps(context);
@@ -208,11 +208,11 @@ Result<> restore(Database& database, ApplyState& cursor, const RestoreOptions& o
 }
 
 Result<> check_changes_complete(const ChangesSinceBackup& changes, const RestoreOptions& options) {
-  const AppliedPosition& replaced = options.replaced_position;
-  if (options.later_changes == RestoreOptions::LaterChanges::unknown || replaced.cluster_id != changes.cluster_id ||
+  const AppliedPosition& replaced = options.pre_restore_position;
+  if (options.post_backup_changes == RestoreOptions::PostBackupChanges::unknown || replaced.cluster_id != changes.cluster_id ||
       replaced.revision <= changes.revision)
     return {};
-  if (options.later_changes == RestoreOptions::LaterChanges::none) {
+  if (options.post_backup_changes == RestoreOptions::PostBackupChanges::none) {
     return fail(errors::NodeNewerThanBackup{.revision = replaced.revision, .backup = changes.revision});
   }
   return fail(errors::NodeChangedSinceComparison{.revision = replaced.revision, .comparison = changes.revision});
@@ -221,7 +221,7 @@ Result<> check_changes_complete(const ChangesSinceBackup& changes, const Restore
 }  // namespace
 
 std::size_t ChangesSinceBackup::changed_config_count() const {
-  return static_cast<std::size_t>(std::ranges::count(config_changes, false, &ConfigChange::gray_only));
+  return static_cast<std::size_t>(std::ranges::count(config_changes, false, &ConfigChange::only_gray_releases_changed));
 }
 
 Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position,
@@ -229,7 +229,7 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
   return catch_sqlite_errors(state_file, [&]() -> Result<ChangesSinceBackup> {
     const auto database = open_read_connection(state_file);
     database->execute_script("BEGIN");  // reads one state; ended by closing the connection
-    const AppliedPosition position = read_position(*database);
+    const AppliedPosition position = read_applied_position(*database);
     if (position.cluster_id != backup_position.cluster_id) {
       return fail(errors::ComparedStateOfOtherCluster{
           .file = state_file.string(), .cluster = position.cluster_id, .expected = backup_position.cluster_id});
@@ -238,9 +238,9 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
       return fail(errors::ComparedStateOlder{
           .file = state_file.string(), .revision = position.revision, .expected = backup_position.revision});
     }
-    const ApplyState cursor = read_apply_state(*database);
-    ChangesSinceBackup changes = make_empty_changes(*database, cursor);
-    changes.access_snapshot = read_access_snapshot(*database, backup_position.revision);
+    const ApplyState apply_state = read_apply_state(*database);
+    ChangesSinceBackup changes = make_empty_changes(*database, apply_state);
+    changes.access_snapshot = read_access_control_snapshot(*database, backup_position.revision);
     changes.backup_revision = backup_position.revision;
     changes.compared_at = now;
     if (const PurgeWatermark latest = read_purge_watermark(*database); latest.revision > backup_position.revision)
@@ -256,7 +256,7 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
                                         .deleted = rows.get_bool(2),
                                         .author = rows.get_string(3),
                                         .time = rows.get_timestamp(4),
-                                        .gray_only = rows.get_uint(5) <= backup_position.revision});
+                                        .only_gray_releases_changed = rows.get_uint(5) <= backup_position.revision});
     }
     for (RowCursor rows = database->query("SELECT action, target, actor, time FROM audit WHERE revision > ? "
                                           "AND action NOT LIKE 'config.%' ORDER BY id",
@@ -272,42 +272,42 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
 }
 
 Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options) {
-  using LaterChanges = RestoreOptions::LaterChanges;
+  using PostBackupChanges = RestoreOptions::PostBackupChanges;
   return catch_sqlite_errors(state_file, [&]() -> Result<AppliedPosition> {
     Database database(state_file, Database::OpenMode::write);
     TRYV(migrate_schema(database, state_file));
-    ApplyState cursor = read_apply_state(database);
-    const LaterChanges seen =
-        options.later_changes == LaterChanges::known && options.known_changes.purge_watermark.revision != 0
-            ? LaterChanges::partially_known
-            : options.later_changes;
+    ApplyState apply_state = read_apply_state(database);
+    const PostBackupChanges seen =
+        options.post_backup_changes == PostBackupChanges::known && options.known_changes.purge_watermark.revision != 0
+            ? PostBackupChanges::partially_known
+            : options.post_backup_changes;
     ChangesSinceBackup changes =
-        seen == LaterChanges::known ? options.known_changes
-        : seen == LaterChanges::none
-            ? make_empty_changes(database, cursor)
+        seen == PostBackupChanges::known ? options.known_changes
+        : seen == PostBackupChanges::none
+            ? make_empty_changes(database, apply_state)
             : assume_all_changed(
-                  database, cursor, options.backup_time,
-                  compute_sequence_gap(cursor.position.applied_index, options.replaced_position.applied_index));
-    if (seen == LaterChanges::partially_known) add_known_changes(changes, options.known_changes);
-    if (changes.cluster_id != cursor.position.cluster_id || changes.backup_revision != cursor.position.revision) {
+                  database, apply_state, options.backup_time,
+                  compute_sequence_gap(apply_state.position.applied_index, options.pre_restore_position.applied_index));
+    if (seen == PostBackupChanges::partially_known) add_known_changes(changes, options.known_changes);
+    if (changes.cluster_id != apply_state.position.cluster_id || changes.backup_revision != apply_state.position.revision) {
       return fail(errors::ComparisonOfOtherBackup{.revision = changes.backup_revision,
                                                   .cluster = changes.cluster_id,
-                                                  .backup_revision = cursor.position.revision,
-                                                  .backup_cluster = cursor.position.cluster_id});
+                                                  .backup_revision = apply_state.position.revision,
+                                                  .backup_cluster = apply_state.position.cluster_id});
     }
-    TRYV(check_changes_complete(options.later_changes == LaterChanges::known ? options.known_changes : changes,
+    TRYV(check_changes_complete(options.post_backup_changes == PostBackupChanges::known ? options.known_changes : changes,
                                 options));
     database.execute_script("BEGIN IMMEDIATE");
-    if (options.later_changes != LaterChanges::none) TRYV(restore(database, cursor, options, changes));
-    cursor.position.applied_index =
-        changes.applied_index + compute_sequence_gap(changes.applied_index, options.replaced_position.applied_index);
-    cursor.position.last_command_crc = 0;
-    start_timeline(database, options.backup_time);
-    write_position(database, cursor.position);
+    if (options.post_backup_changes != PostBackupChanges::none) TRYV(restore(database, apply_state, options, changes));
+    apply_state.position.applied_index =
+        changes.applied_index + compute_sequence_gap(changes.applied_index, options.pre_restore_position.applied_index);
+    apply_state.position.last_command_crc = 0;
+    start_timeline_after_restore(database, options.backup_time);
+    write_applied_position(database, apply_state.position);
     database.execute_script("COMMIT");
     // Leave nothing in the -wal, because the file will be moved.
     database.execute_script("PRAGMA wal_checkpoint(TRUNCATE)");
-    return cursor.position;
+    return apply_state.position;
   });
 }
 

@@ -1,6 +1,6 @@
 // Turns a backup into a cluster's current state in a way that clients notice. Revisions continue above all earlier
 // ones, release numbers are not reused, and every difference from what clients have seen becomes a new release, which
-// wakes their watchers. Revoked access stays revoked (access_snapshot.h).
+// wakes their watchers. Revoked access stays revoked (access_control_snapshot.h).
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "store/state/purge_watermark.h"
-#include "store/state/restore/access_snapshot.h"
+#include "store/state/restore/access_control_snapshot.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -36,7 +36,7 @@ struct ChangesSinceBackup {
     bool deleted = false;
     std::string author;
     Timestamp time{};
-    bool gray_only = false;  // its release is the same, but clients may have seen other gray releases
+    bool only_gray_releases_changed = false;  // its release is the same, but clients may have seen other gray releases
   };
   std::vector<ConfigChange> config_changes;  // the configs that a restore republishes, sorted by address
   // Counts the configs that were published or deleted since the backup.
@@ -46,7 +46,7 @@ struct ChangesSinceBackup {
     Timestamp time{};
   };
   std::vector<NonConfigChange> non_config_changes;  // other changes: users, environments, drafts, …; oldest first
-  AccessSnapshot access_snapshot;
+  AccessControlSnapshot access_snapshot;
   // Set if the later state has purged deletions made after the backup. They are missing from `config_changes`, so the
   // restore republishes every config.
   PurgeWatermark purge_watermark{};
@@ -59,19 +59,19 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
 
 struct RestoreOptions {
   // The changes that clients may have seen.
-  enum class LaterChanges {
+  enum class PostBackupChanges {
     none,             // the state stays unchanged
     known,  // exactly those in `known_changes`
     unknown,          // all configs are published again, with much higher numbers
     partially_known,  // `known_changes` and maybe more; like `unknown`, but access stays revoked
   };
-  LaterChanges later_changes = LaterChanges::unknown;
+  PostBackupChanges post_backup_changes = PostBackupChanges::unknown;
   ChangesSinceBackup known_changes = {};
   std::string backup_name;  // appears in release comments and audit records
   Timestamp backup_time{};
   // The position of the state being replaced, if any. The new log starts above it, even if the replaced log started
   // from this same backup.
-  AppliedPosition replaced_position = {};
+  AppliedPosition pre_restore_position = {};
 };
 // Rewrites the backup in `state_file`, which must not be open, as the initial state of a new log and a new timeline
 // (timeline.h). Returns its position, which is above every entry of the old log. The result is deterministic, so each
@@ -81,7 +81,7 @@ struct RestoreOptions {
 // of gray releases. With `known_changes`, it calls restrict_access_to_snapshot().
 //
 // Fails with conflict if `known_changes` was computed for another backup, or if the replaced state has changes that
-// `later_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss later
+// `post_backup_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss later
 // ones.
 Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options);
 

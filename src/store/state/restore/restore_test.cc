@@ -19,7 +19,7 @@ namespace {
 using testing::ElementsAre;
 using testing::Field;
 using testing::HasSubstr;
-using LaterChanges = RestoreOptions::LaterChanges;
+using LaterChanges = RestoreOptions::PostBackupChanges;
 
 class RestoreTest : public StateTest {
  protected:
@@ -30,12 +30,12 @@ class RestoreTest : public StateTest {
     return to;
   }
   ChangesSinceBackup since(Revision from) {
-    AppliedPosition earlier = state->position();
+    AppliedPosition earlier = state->applied_position();
     earlier.revision = from;
     return compute_changes_since_backup(file, earlier, wall_at(5000)).value();
   }
   static Timestamp wall_at(std::int64_t seconds) {
-    return Timestamp(std::chrono::milliseconds(kStartTimeMs + 1000 * seconds));
+    return Timestamp(std::chrono::milliseconds(kTestClockStartMs + 1000 * seconds));
   }
   // Replaces the state of the test by `backup`.
   AppliedPosition restore(const Path& backup, const RestoreOptions& restore_options) {
@@ -70,7 +70,7 @@ class RestoreTest : public StateTest {
   // "name, password hash, number of roles" of the enabled users.
   std::vector<std::string> enabled_users() const {
     std::vector<std::string> all;
-    const IdentityData identity = state->read_identity().value();
+    const IdentityData identity = state->read_identity_data().value();
     for (const User& user : identity.users) {
       if (!user.disabled)
         all.push_back(user.name + ", " + user.password_hash + ", " + std::to_string(user.grants.size()));
@@ -87,7 +87,7 @@ TEST_F(RestoreTest, KeepsTheRevisionOfUnchangedConfigs) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
   const StateSummary before = summarize_state(file).value();
   const Path backup = copy("backup.db");
-  const AppliedPosition position = restore(backup, {.later_changes = LaterChanges::none});
+  const AppliedPosition position = restore(backup, {.post_backup_changes = LaterChanges::none});
   EXPECT_EQ(summarize_state(file).value(), before);
   EXPECT_EQ(position.revision, before.position.revision);
   EXPECT_GT(position.applied_index, before.position.applied_index) << "it begins another log";
@@ -107,7 +107,7 @@ TEST_F(RestoreTest, PublishesChangedConfigsWithNewerRevisions) {
   const Revision seen = revision();
 
   restore(backup,
-          {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
+          {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
 
   EXPECT_GT(revision(), seen);
   EXPECT_EQ(content("dev/shop/default/changed.yaml"), "a: 1");
@@ -129,7 +129,7 @@ TEST_F(RestoreTest, ReportsConfigsPublishedOrDeletedSinceTheBackup) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
   run_ok(commands.delete_config("dev/shop/default/a.yaml"));
   const ChangesSinceBackup newer = since(at_backup);
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = newer});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = newer});
   EXPECT_EQ(content("dev/shop/default/a.yaml"), "(deleted)");
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 1"));
   EXPECT_EQ(summarize_state(file).value().release_count, 2u);
@@ -144,7 +144,7 @@ TEST_F(RestoreTest, PublishesAllConfigsWithMuchHigherRevisionsIfNothingIsKnown) 
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 1"));
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  restore(backup, {.later_changes = LaterChanges::unknown});
+  restore(backup, {.post_backup_changes = LaterChanges::unknown});
   EXPECT_GT(revision(), at_backup + 999'999'999);
   EXPECT_EQ(find_release("dev/shop/default/a.yaml")->revision, revision());
   EXPECT_EQ(find_release("dev/shop/default/b.yaml")->revision, revision());
@@ -155,10 +155,10 @@ TEST_F(RestoreTest, UsesHigherRevisionsWhenRepeated) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
   const Path first = copy("first.db");
   const Path second = copy("second.db");
-  restore(first, {.later_changes = LaterChanges::unknown});
+  restore(first, {.post_backup_changes = LaterChanges::unknown});
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
-  const AppliedPosition seen = state->position();
-  const AppliedPosition again = restore(second, {.later_changes = LaterChanges::unknown, .replaced_position = seen});
+  const AppliedPosition seen = state->applied_position();
+  const AppliedPosition again = restore(second, {.post_backup_changes = LaterChanges::unknown, .pre_restore_position = seen});
   EXPECT_GT(again.revision, seen.revision);
   EXPECT_GT(again.applied_index, seen.applied_index)
       << "a node that has the first one's log must not take the two for one";
@@ -172,19 +172,19 @@ TEST_F(RestoreTest, IsRefusedIfClientsMayHaveSeenChangesThatAreNotGiven) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   const ChangesSinceBackup outdated = since(at_backup);
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
-  const AppliedPosition replaced = state->position();
+  const AppliedPosition replaced = state->applied_position();
 
   const auto refused = restore_state(
-      backup, {.later_changes = LaterChanges::known, .known_changes = outdated, .replaced_position = replaced});
+      backup, {.post_backup_changes = LaterChanges::known, .known_changes = outdated, .pre_restore_position = replaced});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
   EXPECT_THAT(refused.error(), HasReason("node_changed_since_comparison"));
-  const auto moved = restore_state(backup, {.later_changes = LaterChanges::none, .replaced_position = replaced});
+  const auto moved = restore_state(backup, {.post_backup_changes = LaterChanges::none, .pre_restore_position = replaced});
   ASSERT_FALSE(moved);
   EXPECT_THAT(moved.error(), HasReason("node_newer_than_backup"));
   EXPECT_TRUE(restore_state(
       backup,
-      {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = replaced}));
+      {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .pre_restore_position = replaced}));
 }
 
 // One node was restored with an outdated comparison. Another node refused it, and all were restored again.
@@ -196,13 +196,13 @@ TEST_F(RestoreTest, CanBeRepeatedWithANewerComparison) {
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   const RestoreOptions outdated{
-      .later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
+      .post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .pre_restore_position = state->applied_position()};
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
   RestoreOptions latest{
-      .later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
+      .post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .pre_restore_position = state->applied_position()};
 
   const AppliedPosition other_position = restore_state(other, latest).value();
-  latest.replaced_position = restore_state(first, outdated).value();
+  latest.pre_restore_position = restore_state(first, outdated).value();
   const AppliedPosition again = restore_state(second, latest).value();
   EXPECT_EQ(again.revision, other_position.revision);
   EXPECT_EQ(again.applied_index, other_position.applied_index);
@@ -217,7 +217,7 @@ TEST_F(RestoreTest, RecordsTheApplicationsWhoseConfigsItChanges) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 2"));
   restore(backup,
-          {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
+          {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
   AuditFilter filter;
   filter.action = "config.restore";
   EXPECT_THAT(audit_records(filter), ElementsAre(Field(&AuditRecord::target, "dev/shop")));
@@ -231,7 +231,7 @@ TEST_F(RestoreTest, DoesNotReuseIdsOfLaterAuditRecords) {
   EXPECT_NE(run(commands.delete_config("dev/shop/default/none.yaml")).code(), 0);
   const std::uint64_t refused = newer.last_audit_id + 1;
   restore(backup,
-          {.later_changes = LaterChanges::known, .known_changes = newer, .replaced_position = state->position()});
+          {.post_backup_changes = LaterChanges::known, .known_changes = newer, .pre_restore_position = state->applied_position()});
   EXPECT_GT(audit_records().front().id, refused + 1);
 }
 
@@ -242,8 +242,8 @@ TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
   const ChangesSinceBackup newer = since(at_backup);
   EXPECT_THAT(newer.non_config_changes,
               ElementsAre(Field(&ChangesSinceBackup::NonConfigChange::action, HasSubstr("user"))));
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = newer, .backup_name = "last night's"});
-  for (const User& user : state->read_identity().value().users)
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = newer, .backup_name = "last night's"});
+  for (const User& user : state->read_identity_data().value().users)
     EXPECT_EQ(user.token_epoch, revision()) << user.name;
   const AuditRecord latest = audit_records().front();
   EXPECT_EQ(latest.action, "cluster.restore");
@@ -254,23 +254,23 @@ TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
 TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
   for (const char* name : {"deleted", "demoted", "disabled", "recreated", "renewed", "same"}) {
     run_ok(commands.put_user(name, "old"));
-    run_ok(commands.grant(name, "viewer"));
+    run_ok(commands.change_grant(name, "viewer"));
   }
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
   delete_user("deleted");
-  run_ok(commands.grant("demoted", "viewer", "", true));
+  run_ok(commands.change_grant("demoted", "viewer", "", true));
   log::Command disable = commands.put_user("disabled", "");
   disable.mutable_put_user()->set_disabled(true);
   run_ok(disable);
   delete_user("recreated");
   run_ok(commands.put_user("recreated", "of another person"));
-  run_ok(commands.grant("recreated", "viewer"));
+  run_ok(commands.change_grant("recreated", "viewer"));
   run_ok(commands.put_user("renewed", "new"));
-  run_ok(commands.grant("same", "admin"));
+  run_ok(commands.change_grant("same", "admin"));
   run_ok(commands.put_user("intruder"));
 
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
   EXPECT_THAT(enabled_users(),
               ElementsAre("admin, $argon2id$of-admin, 1", "demoted, old, 0", "renewed, new, 1", "same, old, 1"));
@@ -318,9 +318,9 @@ TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
   change_member("leads", true, false, true);
   set_groups({"new", "staff"});
 
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
-  const IdentityData identity = state->read_identity().value();
+  const IdentityData identity = state->read_identity_data().value();
   const Team& sales = identity.teams.at(0);
   EXPECT_THAT(sales.members, ElementsAre(TeamMember{.name = "demoted"}, TeamMember{.name = "promoted"}));
   EXPECT_TRUE(sales.groups.empty());
@@ -339,9 +339,9 @@ TEST_F(RestoreTest, KeepsAPersonOutWhoCameAndWasDisabledAfterTheBackup) {
     run_ok(command);
   }
 
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
-  const std::vector<User> users = state->read_identity().value().users;
+  const std::vector<User> users = state->read_identity_data().value().users;
   ASSERT_THAT(users, ElementsAre(Field(&User::name, "admin"), Field(&User::external_account, "account-1")));
   EXPECT_TRUE(users.back().disabled);
 }
@@ -364,9 +364,9 @@ TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
   const Revision at_backup = revision();
   give("moved", "travel");
 
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
-  const IdentityData identity = state->read_identity().value();
+  const IdentityData identity = state->read_identity_data().value();
   for (const Application& entry : identity.applications) {
     EXPECT_EQ(entry.team, entry.name == "kept" ? "sales" : "") << entry.name;
     EXPECT_EQ(entry.config_teams.contains("a.yaml"), entry.name == "kept") << entry.name;
@@ -387,9 +387,9 @@ TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {
   const Revision at_backup = revision();
   set_open("closed", false);
 
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
-  const IdentityData identity = state->read_identity().value();
+  const IdentityData identity = state->read_identity_data().value();
   for (const Application& entry : identity.applications)
     EXPECT_EQ(entry.anonymous_read_environments.size(), entry.name == "kept" ? 1u : 0u) << entry.name;
 }
@@ -400,8 +400,8 @@ TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
   run_ok(commands.put_user("li", "new"));
   const Path newer = copy("newer.db");
   const Revision at_newer = revision();
-  restore(older, {.later_changes = LaterChanges::unknown});
-  restore(newer, {.later_changes = LaterChanges::known, .known_changes = since(at_newer)});
+  restore(older, {.post_backup_changes = LaterChanges::unknown});
+  restore(newer, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_newer)});
   EXPECT_THAT(enabled_users(), ElementsAre("admin, $argon2id$of-admin, 1", "li, new, 0"));
 }
 
@@ -409,9 +409,9 @@ TEST_F(RestoreTest, KeepsTheNewAdministratorIfNoOtherIsLeft) {
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
   run_ok(commands.put_user("li", "of li"));
-  run_ok(commands.grant("li", "admin"));
+  run_ok(commands.change_grant("li", "admin"));
   delete_user("admin");
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
   EXPECT_THAT(enabled_users(), ElementsAre("li, of li, 1"));
 }
 
@@ -430,9 +430,9 @@ TEST_F(RestoreTest, DoesNotGiveADeletedApplicationBackToAKey) {
   remove.mutable_delete_application()->set_name("old");
   run_ok(remove);
 
-  restore(backup, {.later_changes = LaterChanges::partially_known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::partially_known, .known_changes = since(at_backup)});
 
-  EXPECT_THAT(state->read_identity().value().access_keys.at(0).applications, ElementsAre("ledger"));
+  EXPECT_THAT(state->read_identity_data().value().access_keys.at(0).applications, ElementsAre("ledger"));
 }
 
 TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
@@ -455,9 +455,9 @@ TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
   again.set_content("with the new key");
   run_ok(reencrypt);
 
-  restore(backup, {.later_changes = LaterChanges::partially_known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::partially_known, .known_changes = since(at_backup)});
 
-  const std::vector<AccessKey> keys = state->read_identity().value().access_keys;
+  const std::vector<AccessKey> keys = state->read_identity_data().value().access_keys;
   ASSERT_EQ(keys.size(), 2u);
   EXPECT_TRUE(keys[0].revoked);
   EXPECT_FALSE(keys[1].revoked);
@@ -466,32 +466,32 @@ TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
 }
 
 TEST_F(RestoreTest, NeitherReopensWithdrawnChangeRequestsNorReusesTheirNumbers) {
-  open_request(kAddress);
+  open_request(kTestConfigAddress);
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
   log::Command withdraw = commands.make_command();
   withdraw.mutable_review_change_request()->set_number(1);
   withdraw.mutable_review_change_request()->set_verdict("withdraw");
   run_ok(withdraw);
-  open_request(kAddress);
+  open_request(kTestConfigAddress);
 
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
-  open_request(kOtherAddress);
+  open_request(kOtherTestConfigAddress);
   EXPECT_EQ(queries.get_change_request(1).value().status, "withdrawn");
   EXPECT_FALSE(queries.get_change_request(2));
   EXPECT_TRUE(queries.get_change_request(3));
 }
 
 TEST_F(RestoreTest, SkipsVersionsAndChangeRequestsIfNothingIsKnown) {
-  run_ok(commands.publish(kAddress, "a: 1"));
-  run_ok(commands.publish(kAddress, "a: 2"));
-  restore(copy("backup.db"), {.later_changes = LaterChanges::unknown});
-  EXPECT_EQ(find_release(kAddress)->number, 1'000'003u);
-  const log::Outcome created = run_ok(commands.publish(kOtherAddress, "b: 1"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2"));
+  restore(copy("backup.db"), {.post_backup_changes = LaterChanges::unknown});
+  EXPECT_EQ(find_release(kTestConfigAddress)->number, 1'000'003u);
+  const log::Outcome created = run_ok(commands.publish(kOtherTestConfigAddress, "b: 1"));
   EXPECT_EQ(created.published(0).release_number(), 1'000'003u) << "the lost data may have had this config";
   EXPECT_TRUE(created.published(0).is_first_release());
-  open_request(kAddress);
+  open_request(kTestConfigAddress);
   EXPECT_TRUE(queries.get_change_request(1'000'001));
 
   EXPECT_EQ(summarize_state(file).value().release_count, 4u) << "skipped versions do not count for the retention";
@@ -505,7 +505,7 @@ TEST_F(RestoreTest, RejectsFilesOfAnotherState) {
   const Path backup = copy("backup.db");
   ChangesSinceBackup other = since(revision());
   other.backup_revision += 1;
-  EXPECT_EQ(restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = other}).error().code,
+  EXPECT_EQ(restore_state(backup, {.post_backup_changes = LaterChanges::known, .known_changes = other}).error().code,
             Code::conflict);
   EXPECT_EQ(compute_changes_since_backup(file, {.revision = 1, .cluster_id = "another"}, {}).error().code,
             Code::conflict);
@@ -548,7 +548,7 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
     const Revision seen = revision();
     watcher.clear();
     look(0);
-    restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"});
+    restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"});
     ASSERT_GT(revision(), seen);
     look(seen);
     std::map<std::string, std::string> read;
@@ -560,27 +560,27 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
 
 // The restored release has the same content, but another version.
 TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.save_draft(kAddress, "a: 2\n", 1));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  run_ok(commands.save_draft(kTestConfigAddress, "a: 2\n", 1));
   log::Command start = commands.make_command();
-  set_address(*start.mutable_put_gray_release()->mutable_address(), kAddress);
+  set_address(*start.mutable_put_gray_release()->mutable_address(), kTestConfigAddress);
   start.mutable_put_gray_release()->set_name("canary");
   log::PublishConfigs content;
-  *start.mutable_put_gray_release()->mutable_content() = CommandFactory::add_config(content, kAddress, "a: 2\n");
+  *start.mutable_put_gray_release()->mutable_content() = TestCommandFactory::add_config(content, kTestConfigAddress, "a: 2\n");
   run_ok(start);
   log::Command open = commands.make_command();
   log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
-  set_address(*item.mutable_address(), kAddress);
+  set_address(*item.mutable_address(), kTestConfigAddress);
   item.set_format("yaml");
   item.set_content("a: 2\n");
   run_ok(open);
 
-  restore(copy("backup.db"), {.later_changes = LaterChanges::unknown});
+  restore(copy("backup.db"), {.post_backup_changes = LaterChanges::unknown});
 
-  const ReleasePtr restored = find_release(kAddress);
+  const ReleasePtr restored = find_release(kTestConfigAddress);
   EXPECT_GT(restored->number, 1u);
   EXPECT_EQ(queries.get_draft(restored->address).value().base_release, restored->number);
-  EXPECT_EQ(queries.list_gray_releases(kAddress, false, {}).value().at(0).base_release, restored->number);
+  EXPECT_EQ(queries.list_gray_releases(kTestConfigAddress, false, {}).value().at(0).base_release, restored->number);
   const ProposedConfig proposed = queries.get_change_request(1).value().configs.at(0);
   EXPECT_EQ(proposed.base_release, restored->number);
   EXPECT_EQ(proposed.base_revision, restored->revision);
@@ -593,12 +593,12 @@ TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
   const Path unused = copy("unused.db");
   EXPECT_TRUE(drop_unused_keyring(unused).value());
-  EXPECT_EQ(read_keyring_from_file(unused).value(), "");
+  EXPECT_EQ(read_wrapped_keyring_from_file(unused).value(), "");
   {
     const auto dropped = State::open(unused).value();
     log::Command in_clear = commands.publish("dev/shop/default/password.txt", "correct-horse");
     in_clear.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
-    ASSERT_TRUE(dropped->apply(dropped->position().applied_index + 1, in_clear.SerializeAsString()));
+    ASSERT_TRUE(dropped->apply(dropped->applied_position().applied_index + 1, in_clear.SerializeAsString()));
     EXPECT_TRUE(dropped->take_changes().events.empty()) << "no secret is stored in clear until there is a new keyring";
   }
 
@@ -607,7 +607,7 @@ TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {
   op.set_name("chat");
   op.set_receiver_type("webhook");
   op.set_language("en");
-  op.set_url(std::string(kEncryptedMagic) + "address");
+  op.set_url(std::string(kEncryptedContentMagic) + "address");
   run_ok(subscribe);
   EXPECT_FALSE(drop_unused_keyring(copy("subscription.db")).value());
   log::Command unsubscribe = commands.make_command();
@@ -626,7 +626,7 @@ TEST_F(RestoreTest, HasTheSameResultOnAllNodes) {
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   const RestoreOptions restore_options{
-      .later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"};
+      .post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"};
   ASSERT_TRUE(restore_state(item, restore_options));
   ASSERT_TRUE(restore_state(two, restore_options));
   EXPECT_EQ(State::open(item).value()->compute_checksum().value(),
@@ -638,7 +638,7 @@ TEST_F(RestoreTest, EachRestoreOfABackupBeginsAnotherTimelineWithItsFirstCommand
   const Path first = copy("first.db"), second = copy("second.db");
   std::vector<std::string> ids{"", original};
   for (const Path& backup : {first, second}) {
-    restore(backup, {.later_changes = LaterChanges::none, .backup_name = "last night's"});
+    restore(backup, {.post_backup_changes = LaterChanges::none, .backup_name = "last night's"});
     EXPECT_EQ(state->timeline_id().value(), "");
     run_ok(commands.publish("dev/shop/default/" + backup.stem().string(), "1", "text"));
     const std::string id = state->timeline_id().value();

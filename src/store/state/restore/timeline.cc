@@ -17,7 +17,7 @@ Timeline read_timeline(Database& database) {
   return timeline;
 }
 
-void start_timeline(Database& database, Timestamp backup_time) {
+void start_timeline_after_restore(Database& database, Timestamp backup_time) {
   if (read_timeline(database).id.empty()) return;  // nothing has happened since the last restore
   database.execute("UPDATE timeline SET ended = ? WHERE number = (SELECT max(number) FROM timeline)",
                    to_unix_ms(backup_time));

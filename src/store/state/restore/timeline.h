@@ -25,7 +25,7 @@ Timeline read_timeline(Database& database);
 
 // Starts a new timeline for a restore. Its ID is assigned later, because each node restores on its own: a random ID
 // would differ between nodes, and a derived one would repeat if the same backup were restored twice.
-void start_timeline(Database& database, Timestamp backup_time);
+void start_timeline_after_restore(Database& database, Timestamp backup_time);
 
 // Derives the id of the current timeline from its first command, and returns it.
 std::string assign_timeline_id(Database& database, std::string_view first_command, Timestamp now);

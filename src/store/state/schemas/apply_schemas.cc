@@ -65,7 +65,7 @@ Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, s
   }
   if (count <= kMaxSchemasPerApplication && size <= kMaxSchemaBytesPerApplication) return {};
   return fail(
-      errors::TooManySchemas{.limit = kMaxSchemasPerApplication, .size = format_size(kMaxSchemaBytesPerApplication)});
+      errors::TooManySchemas{.limit = kMaxSchemasPerApplication, .size = format_byte_size(kMaxSchemaBytesPerApplication)});
 }
 
 void mark_schemas_changed(ApplyContext& context) {
@@ -78,7 +78,7 @@ void mark_schemas_changed(ApplyContext& context) {
 SchemaSet load_schemas(Database& database, const SchemaSet& previous) {
   std::set<std::string> changed;
   for (const Schema& entry : previous.items)
-    changed.insert(changed.end(), entry.pattern);
+    changed.insert(changed.end(), entry.address_pattern);
   std::vector<Schema> added;
   SchemaSet schemas;
   for (RowCursor rows = database.query("SELECT pattern, revision FROM json_schema ORDER BY pattern"); rows.next();) {
@@ -91,16 +91,16 @@ SchemaSet load_schemas(Database& database, const SchemaSet& previous) {
     }
     RowCursor rest = database.query("SELECT content, author, time FROM json_schema WHERE pattern = ?", pattern);
     if (!rest.next()) continue;
-    added.push_back({.pattern = pattern,
+    added.push_back({.address_pattern = pattern,
                      .content = rest.get_string(0),
                      .author = rest.get_string(1),
                      .revision = rows.get_uint(1),
-                     .time = rest.get_timestamp(2)});
+                     .updated_at = rest.get_timestamp(2)});
     changed.insert(std::move(pattern));
   }
   schemas.items = previous.items.with_changes(std::vector(changed.begin(), changed.end()), std::move(added));
   for (const Schema& entry : schemas.items)
-    schemas.schemas_by_application.emplace(pattern_application(entry.pattern), &entry);
+    schemas.schemas_by_application.emplace(pattern_application(entry.address_pattern), &entry);
   return schemas;
 }
 
@@ -109,10 +109,10 @@ std::vector<const Schema*> SchemaSet::find_matching(const ConfigAddress& address
   std::vector<const Schema*> found;
   for (const std::string_view application : {std::string_view(address.application), std::string_view("*")}) {
     for (auto [it, end] = schemas_by_application.equal_range(application); it != end; ++it) {
-      if (matches_address_pattern(it->second->pattern, text)) found.push_back(it->second);
+      if (matches_address_pattern(it->second->address_pattern, text)) found.push_back(it->second);
     }
   }
-  std::ranges::sort(found, {}, &Schema::pattern);
+  std::ranges::sort(found, {}, &Schema::address_pattern);
   return found;
 }
 
@@ -135,7 +135,7 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
   const std::string& pattern = op.pattern();
   context.set_audit_action(AuditAction::schema_put, pattern);
   const std::string environment(split_config_address(pattern).environment);
-  if (!environment.contains('*')) TRYV(require_environment(context, environment));
+  if (!environment.contains('*')) TRYV(check_environment_exists(context, environment));
   const auto before = find_schema(context.db, pattern);
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
   if (before && before->content == op.content()) {
@@ -143,7 +143,7 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
     return {};
   }
   TRYV(check_schema_quota(context, pattern, op.content().size()));
-  const Revision revision = context.ensure_revision();
+  const Revision revision = context.get_or_assign_revision();
   context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
                      context.command.actor(), context.command.time_ms(), op.content());
   mark_schemas_changed(context);

@@ -20,7 +20,7 @@ class ApplySchemas : public StateTest {
   }
   // A publish that was validated with the schemas up to this revision.
   log::Command publish(const std::string& content, Revision schemas) {
-    log::Command command = commands.publish(kAddress, content);
+    log::Command command = commands.publish(kTestConfigAddress, content);
     command.mutable_publish_configs()->mutable_configs(0)->set_schema_revision(schemas);
     return command;
   }
@@ -33,7 +33,7 @@ TEST_F(ApplySchemas, KeepsASchemaUntilItIsDeleted) {
   reopen();
   SchemaSet schemas = state->read_schemas().value();
   ASSERT_EQ(schemas.items.size(), 1);
-  EXPECT_EQ(schemas.items.at(0).pattern, kPattern);
+  EXPECT_EQ(schemas.items.at(0).address_pattern, kPattern);
   EXPECT_EQ(schemas.items.at(0).content, R"({"type":"object"})");
   EXPECT_EQ(schemas.items.at(0).author, "wang");
   EXPECT_EQ(schemas.latest_revision, revision());
@@ -71,8 +71,8 @@ TEST_F(ApplySchemas, RejectsContentCheckedWithAnOlderSchema) {
   run_ok(put_schema(kPattern));
   const Revision latest = revision();
   EXPECT_TRUE(is_outdated(run(publish("a: 2\n", 0))));
-  EXPECT_TRUE(is_outdated(run(commands.roll_back(kAddress, 1)))) << "rolling back is publishing, too";
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_TRUE(is_outdated(run(commands.roll_back(kTestConfigAddress, 1)))) << "rolling back is publishing, too";
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_EQ(revision(), latest) << "a command that is proposed again has no effect before";
   run_ok(publish("a: 2\n", latest));
 }
@@ -88,7 +88,7 @@ TEST_F(ApplySchemas, KeepsPublishedConfigs) {
   log::Command same = publish("a: 1\n", 0);
   same.mutable_publish_configs()->set_skip_unchanged(true);
   EXPECT_TRUE(run_ok(same).published(0).unchanged());
-  run_ok(commands.delete_config(kAddress));
+  run_ok(commands.delete_config(kTestConfigAddress));
 }
 
 TEST_F(ApplySchemas, LimitsTheNumberOfSchemas) {

@@ -15,14 +15,14 @@ namespace cc::state {
 class Database;
 
 struct Schema {
-  std::string pattern;  // pattern of config addresses: documents/search/address_pattern.h
+  std::string address_pattern;  // pattern of config addresses: documents/search/address_pattern.h
   std::string content, author;
   Revision revision = 0;
-  Timestamp time{};
+  Timestamp updated_at{};
 };
 
 struct SchemaSet {
-  SharedSortedList<Schema, &Schema::pattern> items{};
+  SharedSortedList<Schema, &Schema::address_pattern> items{};
   Revision latest_revision = 0;  // 0 if there are no schemas
   // Points into `items`. Patterns with a wildcard in their application part are stored under "*".
   std::multimap<std::string_view, const Schema*> schemas_by_application{};

@@ -51,7 +51,7 @@ TEST_F(ComparedState, KeepsAnotherRunningHashAfterOneOtherResult) {
   const auto other = other_node("UPDATE environment SET approvals = 2 WHERE name = 'prod'");
   apply_on_both(*other, commands.publish("dev/shop/default/a", "1", "text"));
   EXPECT_EQ(other->running_hash(), state->running_hash());
-  apply_on_both(*other, commands.publish(kAddress, "a: 1\n"));
+  apply_on_both(*other, commands.publish(kTestConfigAddress, "a: 1\n"));
   EXPECT_NE(other->running_hash(), state->running_hash());
   apply_on_both(*other, commands.publish("dev/shop/default/a", "2", "text"));
   EXPECT_NE(other->running_hash(), state->running_hash());
@@ -72,9 +72,9 @@ TEST_F(ComparedState, HasTheSameRunningHashAfterARefusalWithAnotherMessage) {
 }
 
 TEST_F(ComparedState, KeepsTheRunningHashOfTheLastCommit) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::uint64_t committed = state->running_hash();
-  apply(commands.publish(kAddress, "a: 2\n"));
+  apply(commands.publish(kTestConfigAddress, "a: 2\n"));
   EXPECT_NE(state->running_hash(), committed);
   state->roll_back();
   EXPECT_EQ(state->running_hash(), committed);

@@ -68,7 +68,7 @@ TEST_F(Corrupt, RejectsATruncatedFile) {
 
 TEST_F(Corrupt, DoesNotServeAlteredContentInAnIntactPage) {
   const std::string content = "pool: " + std::string(500, '7') + "\n";
-  run_ok(commands.publish(kAddress, content));
+  run_ok(commands.publish(kTestConfigAddress, content));
   state.reset();
   execute("UPDATE release SET content = CAST(replace(CAST(content AS TEXT), ': 7', ': 8') AS BLOB)");
   reopen();
@@ -77,8 +77,8 @@ TEST_F(Corrupt, DoesNotServeAlteredContentInAnIntactPage) {
       reader ? (*reader)->read_all([](const Release&, std::string_view) { return Result<>(); }) : fail(reader.error());
   ASSERT_FALSE(loaded);
   EXPECT_EQ(loaded.error().code, Code::corruption);
-  EXPECT_THAT(loaded.error().message, HasSubstr(kAddress));
-  EXPECT_EQ(queries.get_release(make_address(kAddress), 1).error().code, Code::corruption);
+  EXPECT_THAT(loaded.error().message, HasSubstr(kTestConfigAddress));
+  EXPECT_EQ(queries.get_release(make_address(kTestConfigAddress), 1).error().code, Code::corruption);
 }
 
 TEST_F(Corrupt, RejectsTheStateOfANewerVersionWithAnExplanation) {
@@ -166,7 +166,7 @@ class ScopedFileSizeLimit {
 class DiskFull : public StateTest {};
 
 TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::string sum = checksum();
   const std::string large(1 << 20, 'x');
   {
@@ -185,23 +185,23 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
     EXPECT_EQ(error->code, Code::unavailable) << error->message;
     EXPECT_THAT(error->message, HasSubstr("full"));
     state->roll_back();
-    EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+    EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 1\n");
     EXPECT_EQ(checksum(), sum);
     EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 1u);
-    EXPECT_EQ(state->position().applied_index, 2);
+    EXPECT_EQ(state->applied_position().applied_index, 2);
 
-    ASSERT_TRUE(state->apply(index_ + 1, commands.publish_uncompressed(kAddress, large).SerializeAsString()));
+    ASSERT_TRUE(state->apply(index_ + 1, commands.publish_uncompressed(kTestConfigAddress, large).SerializeAsString()));
     EXPECT_EQ(state->commit().error().code, Code::unavailable);
     state->roll_back();
     EXPECT_EQ(checksum(), sum);
   }
-  EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 2);
+  EXPECT_EQ(run_ok(commands.publish(kTestConfigAddress, "a: 2\n")).published(0).release_number(), 2);
   reopen();
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(DiskFull, KeepsTheOldStateIfARestoreRunsOutOfSpace) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::string sum = checksum();
   const TempDirectory elsewhere;
   ASSERT_TRUE(state->begin_snapshot().value()->write_to(elsewhere.path() / "snapshot"));
@@ -211,7 +211,7 @@ TEST_F(DiskFull, KeepsTheOldStateIfARestoreRunsOutOfSpace) {
     ASSERT_FALSE(restored);
   }
   EXPECT_EQ(checksum(), sum);
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
 }
 
 }  // namespace

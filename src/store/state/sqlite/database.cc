@@ -51,7 +51,7 @@ Database::Database(const Path& file, OpenMode open_mode)
     std::filesystem::permissions(file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
                                  ignored);
     // In a new file, reserve space for the page checksums.
-    execute_script(fmt::format("PRAGMA page_size = {}", kPageBytes));
+    execute_script(fmt::format("PRAGMA page_size = {}", kSqlitePageBytes));
     int reserved = kReservedPageBytes;
     sqlite3_file_control(handle(), "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
     // For a new file: unused space can be returned to the disk later; see store/state/sqlite/maintenance.h.

@@ -26,7 +26,7 @@ std::string change_tracking_sql(std::string_view kind, std::string_view name = "
 
 }  // namespace
 
-void track_identity_changes(Database& database) {
+void install_identity_change_triggers(Database& database) {
   std::string sql =
       "CREATE TEMP TABLE changed_identity (kind TEXT, name TEXT, PRIMARY KEY (kind, name)) WITHOUT ROWID;"
       "INSERT INTO changed_identity VALUES ('all', '');";
@@ -63,16 +63,16 @@ void track_identity_changes(Database& database) {
   database.execute_script(sql);
 }
 
-Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full) {
-  IdentityUpdate update{.is_full = force_full};
+Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full_reload) {
+  IdentityUpdate update{.is_full_reload = force_full_reload};
   std::set<std::string> keys;
   for (RowCursor rows = database.query("SELECT kind, name FROM changed_identity"); rows.next();) {
     const std::string_view kind = rows.get_string_view(0);
     if (kind == "user") update.changed_user_names.push_back(rows.get_string(1));
     if (kind == "key") keys.insert(rows.get_string(1));
     if (kind == "application") update.new_applications.push_back(rows.get_string(1));
-    if (kind == "tokens") update.has_revoked_tokens = true;
-    if (kind == "all") update.is_full = true;
+    if (kind == "tokens") update.revoked_tokens_changed = true;
+    if (kind == "all") update.is_full_reload = true;
   }
   // Also reload the access keys of changed users, because a key's permissions can depend on its creator's.
   for (const std::string& user : update.changed_user_names) {
@@ -82,13 +82,13 @@ Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full
   }
   update.changed_access_key_ids.assign(keys.begin(), keys.end());
   if (update.changed_user_names.size() + keys.size() + update.new_applications.size() > kMaxChangedRows)
-    update.is_full = true;
-  if (update.is_full) {
+    update.is_full_reload = true;
+  if (update.is_full_reload) {
     TRY(update.data, load_identity_data(database));
   } else {
     TRY(update.data.users, load_users(database, update.changed_user_names));
     update.data.access_keys = load_access_keys(database, update.changed_access_key_ids);
-    if (update.has_revoked_tokens) update.data.revoked_tokens = load_revoked_tokens(database);
+    if (update.revoked_tokens_changed) update.data.revoked_tokens = load_revoked_tokens(database);
   }
   database.execute("DELETE FROM changed_identity");
   return update;

@@ -9,8 +9,8 @@
 namespace cc::state {
 
 // Installs the triggers. Call it once per connection. Initially everything counts as changed.
-void track_identity_changes(Database& database);
+void install_identity_change_triggers(Database& database);
 // See State::take_identity_update().
-Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full);
+Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full_reload);
 
 }  // namespace cc::state

@@ -18,7 +18,7 @@ namespace {
 
 StateSummary read_summary(Database& database) {
   return {.schema_version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version")),
-          .position = read_position(database),
+          .position = read_applied_position(database),
           .timeline = read_timeline(database),
           .config_count = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0"),
           .release_count = database.query_uint("SELECT count(*) FROM release"),
@@ -50,7 +50,7 @@ Result<StateSummary> summarize_state(const Path& state_file) {
 
 Result<AppliedPosition> read_position_from_file(const Path& state_file) {
   return catch_sqlite_errors(
-      state_file, [&]() -> Result<AppliedPosition> { return read_position(*open_read_connection(state_file)); });
+      state_file, [&]() -> Result<AppliedPosition> { return read_applied_position(*open_read_connection(state_file)); });
 }
 
 Result<Timeline> read_timeline_from_file(const Path& state_file) {
@@ -58,7 +58,7 @@ Result<Timeline> read_timeline_from_file(const Path& state_file) {
                              [&]() -> Result<Timeline> { return read_timeline(*open_read_connection(state_file)); });
 }
 
-Result<std::string> read_keyring_from_file(const Path& state_file) {
+Result<std::string> read_wrapped_keyring_from_file(const Path& state_file) {
   return catch_sqlite_errors(state_file, [&]() -> Result<std::string> {
     Database database(state_file, Database::OpenMode::write);
     TRYV(migrate_schema(database, state_file));

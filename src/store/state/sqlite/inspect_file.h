@@ -38,7 +38,7 @@ Result<StateSummary> verify_state(const Path& state_file, const std::stop_token&
 
 // Returns the wrapped keyring (store/encryption/keyring.h), which is empty after drop_unused_keyring(). Migrates the
 // file first.
-Result<std::string> read_keyring_from_file(const Path& state_file);
+Result<std::string> read_wrapped_keyring_from_file(const Path& state_file);
 
 // Clears the keyring if it encrypts only passwords and access keys, and returns whether it did. Users then have no
 // password, and access keys cannot sign. Secrets are rejected until the next leader creates a new keyring.

@@ -52,7 +52,7 @@ Result<FileUsage> analyze_and_vacuum(const Path& file, const std::stop_token& st
 
 Result<bool> try_truncate_wal(const Path& file) {
   return catch_sqlite_errors(file, [&]() -> Result<bool> {
-    const ReaderMutexLock lock(state_file_mutex());
+    const ReaderMutexLock lock(state_file_replacement_mutex());
     Database database(file, Database::OpenMode::checkpoint);
     static_cast<void>(database.query_uint("SELECT revision FROM position"));  // opens the write-ahead log
     sqlite3_busy_timeout(database.handle(), 0);

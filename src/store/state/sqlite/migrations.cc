@@ -29,24 +29,24 @@ std::int64_t latest_schema_version() {
   return parse_migration_number(schema_migrations().back().first);
 }
 
-Result<> check_schema_supported(Database& database, const Path& file, std::span<const SchemaMigration> steps) {
+Result<> check_schema_supported(Database& database, const Path& file, std::span<const SchemaMigration> migrations) {
   const auto application = static_cast<std::int64_t>(database.query_uint("PRAGMA application_id"));
   const auto version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version"));
   const bool empty = database.query_uint("SELECT count(*) FROM sqlite_master") == 0;
   if (empty ? application != 0 || version != 0 : application != kApplicationId) {
     return fail(errors::NotAStateFile{.file = file.string()});
   }
-  if (const std::int64_t latest = parse_migration_number(steps.back().first); version > latest) {
+  if (const std::int64_t latest = parse_migration_number(migrations.back().first); version > latest) {
     return fail(errors::StateSchemaTooNew{.file = file.string(), .version = version, .known = latest});
   }
   return {};
 }
 
 Result<> migrate_schema(Database& database, const Path& file, std::uint32_t supported_command_version,
-                        std::span<const SchemaMigration> steps) {
-  TRYV(check_schema_supported(database, file, steps));
+                        std::span<const SchemaMigration> migrations) {
+  TRYV(check_schema_supported(database, file, migrations));
   const auto version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version"));
-  for (const auto& [name, sql] : steps) {
+  for (const auto& [name, sql] : migrations) {
     const std::int64_t number = parse_migration_number(name);
     if (number <= version) continue;
     database.execute_script("BEGIN IMMEDIATE");

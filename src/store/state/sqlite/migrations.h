@@ -21,13 +21,13 @@ std::span<const SchemaMigration> schema_migrations();
 // Fails with corruption if the file is not a state or was written by a newer version. Accepts an empty file. Changes
 // nothing.
 Result<> check_schema_supported(Database& database, const Path& file,
-                                std::span<const SchemaMigration> steps = schema_migrations());
+                                std::span<const SchemaMigration> migrations = schema_migrations());
 
 // Applies the missing steps. Each commits together with its version number, so an interrupted migration resumes safely.
 // Fails like check_schema_supported(), and with corruption if the state's command version is above
 // `supported_command_version`.
 Result<> migrate_schema(Database& database, const Path& file,
                         std::uint32_t supported_command_version = max_supported_command_version(),
-                        std::span<const SchemaMigration> steps = schema_migrations());
+                        std::span<const SchemaMigration> migrations = schema_migrations());
 
 }  // namespace cc::state

@@ -19,8 +19,8 @@ namespace {
 
 static_assert(std::endian::native == std::endian::little, "checksums are computed in this byte order");
 
-constexpr std::size_t kPageContentBytes = kPageBytes - kReservedPageBytes;
-using PageBuffer = std::array<char, kPageBytes>;
+constexpr std::size_t kPageContentBytes = kSqlitePageBytes - kReservedPageBytes;
+using PageBuffer = std::array<char, kSqlitePageBytes>;
 using PageTrailer = std::array<std::uint32_t, 4>;
 
 template <class Number>
@@ -75,7 +75,7 @@ struct ChecksummedFile {
   static ChecksummedFile& from_base(sqlite3_file* file) { return *reinterpret_cast<ChecksummedFile*>(file); }
   sqlite3_file* inner() { return reinterpret_cast<sqlite3_file*>(this + 1); }
   std::uint64_t page_number(sqlite3_int64 offset) const {
-    return is_wal ? 0 : static_cast<std::uint64_t>(offset / kPageBytes) + 1;
+    return is_wal ? 0 : static_cast<std::uint64_t>(offset / kSqlitePageBytes) + 1;
   }
 };
 
@@ -86,7 +86,7 @@ int pass_to_inner_file(sqlite3_file* file, Arguments... arguments) {
 }
 
 int read_verified_page(ChecksummedFile& file, char* page, sqlite3_int64 offset) {
-  const int outcome = file.inner()->pMethods->xRead(file.inner(), page, kPageBytes, offset);
+  const int outcome = file.inner()->pMethods->xRead(file.inner(), page, kSqlitePageBytes, offset);
   if (outcome != SQLITE_OK && outcome != SQLITE_IOERR_SHORT_READ) return outcome;
   if (outcome == SQLITE_OK && is_page_intact(page, file.page_number(offset))) return SQLITE_OK;
   // SQLite also reads new pages behind the end of the file, and expects zeros.
@@ -102,7 +102,7 @@ constexpr int kFrameHeaderBytes = 24;
 // trailer would count as complete, and its page as corrupt. Such a frame gets a wrong checksum, which ends the log.
 int read_wal_frame(ChecksummedFile& file, char* frame, sqlite3_int64 offset) {
   constexpr int kChecksumInFrame = 16;
-  const int outcome = file.inner()->pMethods->xRead(file.inner(), frame, kFrameHeaderBytes + kPageBytes, offset);
+  const int outcome = file.inner()->pMethods->xRead(file.inner(), frame, kFrameHeaderBytes + kSqlitePageBytes, offset);
   if (outcome == SQLITE_OK && !is_page_intact(frame + kFrameHeaderBytes, 0))
     frame[kChecksumInFrame] = static_cast<char>(~frame[kChecksumInFrame]);
   return outcome;
@@ -110,15 +110,15 @@ int read_wal_frame(ChecksummedFile& file, char* frame, sqlite3_int64 offset) {
 
 int read_checksummed(sqlite3_file* raw, void* to, int bytes, sqlite3_int64 offset) {
   ChecksummedFile& file = ChecksummedFile::from_base(raw);
-  if (bytes == kPageBytes) return read_verified_page(file, static_cast<char*>(to), offset);
-  if (file.is_wal && bytes == kFrameHeaderBytes + kPageBytes)
+  if (bytes == kSqlitePageBytes) return read_verified_page(file, static_cast<char*>(to), offset);
+  if (file.is_wal && bytes == kFrameHeaderBytes + kSqlitePageBytes)
     return read_wal_frame(file, static_cast<char*>(to), offset);
   // Headers in the log have SQLite's checksums. The header of the file is verified with its page.
-  if (file.is_wal || (offset < kPageBytes && bytes < kPageBytes))
+  if (file.is_wal || (offset < kSqlitePageBytes && bytes < kSqlitePageBytes))
     return pass_to_inner_file<&sqlite3_io_methods::xRead>(raw, to, bytes, offset);
   // SQLite 3.45 and later read parts of overflow pages directly.
-  const sqlite3_int64 within = offset % kPageBytes;
-  if (within + bytes > kPageBytes) return SQLITE_CORRUPT;  // the header has another page size
+  const sqlite3_int64 within = offset % kSqlitePageBytes;
+  if (within + bytes > kSqlitePageBytes) return SQLITE_CORRUPT;  // the header has another page size
   PageBuffer page;
   const int outcome = read_verified_page(file, page.data(), offset - within);
   if (outcome == SQLITE_OK || outcome == SQLITE_IOERR_SHORT_READ)
@@ -127,7 +127,7 @@ int read_checksummed(sqlite3_file* raw, void* to, int bytes, sqlite3_int64 offse
 }
 
 int write_checksummed(sqlite3_file* raw, const void* from, int bytes, sqlite3_int64 offset) {
-  if (bytes != kPageBytes) return pass_to_inner_file<&sqlite3_io_methods::xWrite>(raw, from, bytes, offset);
+  if (bytes != kSqlitePageBytes) return pass_to_inner_file<&sqlite3_io_methods::xWrite>(raw, from, bytes, offset);
   PageBuffer page;
   std::memcpy(page.data(), from, kPageContentBytes);
   const PageTrailer trailer =
@@ -211,7 +211,7 @@ const char* page_checksum_vfs_name() {
   return vfs.zName;
 }
 
-bool has_corrupt_checkpointed_frames(const Path& file) {
+bool has_corrupt_checkpointed_wal_frames(const Path& file) {
   constexpr std::size_t kFramesInIndex = 16, kSaltInIndex = 32, kCheckpointedInIndex = 96;
   constexpr std::size_t kSaltInHeader = 16, kChecksumInHeader = 24, kSaltInFrame = 8, kChecksumInFrame = 16,
                         kPageInFrame = 24;
@@ -228,11 +228,11 @@ bool has_corrupt_checkpointed_frames(const Path& file) {
   if (!checksum.is_stored_at(&header[kChecksumInHeader])) return true;
   const auto salt = load_unaligned<std::uint64_t>(&header[kSaltInHeader]);
   if (salt != load_unaligned<std::uint64_t>(&index[kSaltInIndex])) return false;  // the index is of another log
-  std::array<char, kPageInFrame + kPageBytes> frame{};
+  std::array<char, kPageInFrame + kSqlitePageBytes> frame{};
   for (std::uint32_t i = 0; i < checkpointed; ++i) {
     if (!read(wal, frame) || load_unaligned<std::uint64_t>(&frame[kSaltInFrame]) != salt) return true;
     checksum.add(frame.data(), kSaltInFrame);
-    checksum.add(&frame[kPageInFrame], kPageBytes);
+    checksum.add(&frame[kPageInFrame], kSqlitePageBytes);
     if (!checksum.is_stored_at(&frame[kChecksumInFrame])) return true;
   }
   return false;

@@ -10,7 +10,7 @@
 namespace cc::state {
 
 // A new file must get this layout before its first page is written.
-inline constexpr int kPageBytes = 4096, kReservedPageBytes = 16;
+inline constexpr int kSqlitePageBytes = 4096, kReservedPageBytes = 16;
 
 // Returns the name of the VFS, registering it on the first call. Thread-safe.
 const char* page_checksum_vfs_name();
@@ -21,6 +21,6 @@ const char* page_checksum_vfs_name();
 //
 // Nothing may be writing the file, and this process must not have it open: closing the descriptors used here would
 // release SQLite's POSIX locks.
-bool has_corrupt_checkpointed_frames(const Path& file);
+bool has_corrupt_checkpointed_wal_frames(const Path& file);
 
 }  // namespace cc::state

@@ -17,9 +17,9 @@ namespace {
 
 class PageChecksums : public StateTest {
  protected:
-  static constexpr std::size_t kPage = kPageBytes, kWalHeader = 32, kFrame = 24 + kPage;
+  static constexpr std::size_t kPage = kSqlitePageBytes, kWalHeader = 32, kFrame = 24 + kPage;
 
-  PageChecksums() { run_ok(commands.publish_uncompressed(kAddress, std::string(20'000, 'x'))); }
+  PageChecksums() { run_ok(commands.publish_uncompressed(kTestConfigAddress, std::string(20'000, 'x'))); }
 
   static void flip(const Path& path, std::size_t offset, unsigned bit = 0) {
     std::fstream stream(path, std::ios::in | std::ios::out | std::ios::binary);
@@ -89,7 +89,7 @@ TEST_F(PageChecksums, KeepTheWriteAheadLogValidAfterACrash) {
 
 TEST_F(PageChecksums, TakeAFrameWithoutItsTrailerAsAnIncompleteWrite) {
   const std::string before = checksum();
-  run_ok(commands.publish(kAddress, "lost", "text"));
+  run_ok(commands.publish(kTestConfigAddress, "lost", "text"));
   copy_files();
   std::string wal = read_file(wal_path(copy)).value();
   constexpr std::size_t kTrailer = kReservedPageBytes;
@@ -118,7 +118,7 @@ TEST_F(PageChecksums, CoverPagesThatWereWrittenTwiceOrFreedInOneTransaction) {
 TEST_F(PageChecksums, RefuseDamagedFramesOnlyIfTheyWereCheckpointed) {
   Database(file, Database::OpenMode::checkpoint).execute_script("PRAGMA wal_checkpoint(PASSIVE)");
   copy_files();
-  EXPECT_FALSE(has_corrupt_checkpointed_frames(copy));
+  EXPECT_FALSE(has_corrupt_checkpointed_wal_frames(copy));
   const std::size_t last_frame = std::filesystem::file_size(wal_path(file)) - kFrame;
   for (const std::size_t offset : {std::size_t{17}, kWalHeader + 9, last_frame + 100}) {
     copy_files();
@@ -127,7 +127,7 @@ TEST_F(PageChecksums, RefuseDamagedFramesOnlyIfTheyWereCheckpointed) {
   }
 
   const std::string checkpointed = checksum();
-  run_ok(commands.publish(kAddress, "lost", "text"));
+  run_ok(commands.publish(kTestConfigAddress, "lost", "text"));
   copy_files();
   flip(wal_path(copy), kWalHeader + 100);
   EXPECT_EQ(State::open(copy).value()->compute_checksum().value(), checkpointed);

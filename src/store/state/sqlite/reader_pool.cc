@@ -34,13 +34,13 @@ int should_interrupt(void* deadline) {
 
 }  // namespace
 
-SharedMutex& state_file_mutex() {
+SharedMutex& state_file_replacement_mutex() {
   static SharedMutex mutex;
   return mutex;
 }
 
 std::unique_ptr<Database> open_read_connection(const Path& file) {
-  const ReaderMutexLock lock(state_file_mutex());
+  const ReaderMutexLock lock(state_file_replacement_mutex());
   auto database = std::make_unique<Database>(file, Database::OpenMode::read);
   // SQLite opens the -wal at the first query: run it while the lock is held.
   static_cast<void>(database->query("SELECT revision FROM position").next());

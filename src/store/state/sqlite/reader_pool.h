@@ -14,7 +14,7 @@ namespace cc::state {
 
 // Held shared while opening a connection, and exclusively while replacing a file, when the old file briefly exists
 // without its -wal and must not be opened. One mutex covers all state files in the process.
-SharedMutex& state_file_mutex();
+SharedMutex& state_file_replacement_mutex();
 
 // Opens a connection outside any pool. Throws SQLite::Exception on failure.
 std::unique_ptr<Database> open_read_connection(const Path& file);

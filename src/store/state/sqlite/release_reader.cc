@@ -22,7 +22,7 @@ Result<> read_shard_rows(Database& database, const std::string& start, const Rel
     release.create_revision = rows.get_uint(kReleaseColumnCount + 1);
     release.consul_flags = rows.get_uint(kReleaseColumnCount + 2);
     release.gray_releases = any_gray ? load_gray_releases(database, release) : nullptr;
-    TRYV(visitor(release, contents.cached_frame(rows.get_uint(kReleaseIdColumn))));
+    TRYV(visitor(release, contents.cached_zstd_frame(rows.get_uint(kReleaseIdColumn))));
   }
   return {};
 }

@@ -55,29 +55,29 @@ Result<> verify(const Path& file, std::uint32_t supported_command_version, const
 
 }  // namespace
 
-Result<> prepare_file_replacement(const Path& file, const Path& source_file, std::uint32_t supported_command_version,
+Result<> prepare_file_replacement(const Path& state_file, const Path& source_file, std::uint32_t supported_command_version,
                                   const std::stop_token& stop) {
-  const Path staged = incoming_path(file);
+  const Path staged = incoming_path(state_file);
   TRYV(remove_database_files(staged));
   auto result = copy_file(source_file, staged, 0600, stop);
   if (result) result = verify(staged, supported_command_version, stop);  // closing it writes back and removes its -wal
-  if (result) return move_file(staged, restored_path(file));
+  if (result) return move_file(staged, restored_path(state_file));
   std::ignore = remove_database_files(staged);  // the original error is returned
   return result;
 }
 
-Result<> commit_file_replacement(const Path& file) {
-  const WriterMutexLock lock(state_file_mutex());
-  TRYV(remove_file(with_suffix(file, "-wal")));
-  TRYV(remove_file(with_suffix(file, "-shm")));
-  return move_file(restored_path(file), file);
+Result<> commit_file_replacement(const Path& state_file) {
+  const WriterMutexLock lock(state_file_replacement_mutex());
+  TRYV(remove_file(with_suffix(state_file, "-wal")));
+  TRYV(remove_file(with_suffix(state_file, "-shm")));
+  return move_file(restored_path(state_file), state_file);
 }
 
-Result<> recover_file_replacement(const Path& file) {
+Result<> recover_file_replacement(const Path& state_file) {
   std::error_code error;
-  const bool decided = std::filesystem::exists(restored_path(file), error);
-  if (decided) TRYV(commit_file_replacement(file));
-  if (std::filesystem::exists(incoming_path(file), error)) return remove_database_files(incoming_path(file));
+  const bool decided = std::filesystem::exists(restored_path(state_file), error);
+  if (decided) TRYV(commit_file_replacement(state_file));
+  if (std::filesystem::exists(incoming_path(state_file), error)) return remove_database_files(incoming_path(state_file));
   return {};
 }
 

@@ -19,11 +19,11 @@ namespace cc::state {
 
 // Performs steps 1 and 2. Fails with corruption if the source is not a valid state, or with unavailable once `stop` is
 // requested. In both cases nothing has changed.
-Result<> prepare_file_replacement(const Path& file, const Path& source_file, std::uint32_t supported_command_version,
+Result<> prepare_file_replacement(const Path& state_file, const Path& source_file, std::uint32_t supported_command_version,
                                   const std::stop_token& stop);
 // Performs steps 3 and 4. No connection in this process may be writing the file.
-Result<> commit_file_replacement(const Path& file);
+Result<> commit_file_replacement(const Path& state_file);
 // Completes or discards an interrupted replacement. Call it before opening the file.
-Result<> recover_file_replacement(const Path& file);
+Result<> recover_file_replacement(const Path& state_file);
 
 }  // namespace cc::state

@@ -19,7 +19,7 @@ class SqliteSnapshot final : public State::Snapshot {
   SqliteSnapshot(Path file, std::unique_ptr<Database> database, std::stop_token stop)
       : file_(std::move(file)), database_(std::move(database)), stop_(std::move(stop)) {
     database_->execute_script("BEGIN");
-    position_ = read_position(*database_);  // the transaction holds the state from its first query on
+    position_ = read_applied_position(*database_);  // the transaction holds the state from its first query on
     bytes_ = database_->query_uint("PRAGMA page_count") * database_->query_uint("PRAGMA page_size");
   }
 

@@ -38,10 +38,10 @@ class Snapshots : public StateTest {
 };
 
 TEST_F(Snapshots, ContainTheirPosition) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const auto held = state->begin_snapshot().value();
   const AppliedPosition& reported = held->position();
-  const AppliedPosition is = state->position();
+  const AppliedPosition is = state->applied_position();
   EXPECT_EQ(reported.applied_index, is.applied_index);
   EXPECT_EQ(reported.last_command_crc, is.last_command_crc);
   EXPECT_EQ(reported.revision, is.revision);
@@ -51,10 +51,10 @@ TEST_F(Snapshots, ContainTheirPosition) {
 
 // The files after a power failure at this moment.
 TEST_F(Snapshots, NeedNoCopyWhenTheStateIsSynced) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::size_t before = files();
   const auto held = state->begin_snapshot().value();
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
   ASSERT_TRUE(held->make_durable());
   EXPECT_EQ(files(), before);
   for (const char* suffix : {"", "-wal"})
@@ -64,27 +64,27 @@ TEST_F(Snapshots, NeedNoCopyWhenTheStateIsSynced) {
 }
 
 TEST_F(Snapshots, RestoreAnotherNodeToTheSameState) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   run_ok(commands.put_user("li"));
   auto other = State::open(elsewhere.path() / "state.db").value();
   ASSERT_TRUE(other->restore(snapshot()));
   EXPECT_EQ(other->compute_checksum().value(), checksum());
-  EXPECT_EQ(other->position().applied_index, state->position().applied_index);
-  EXPECT_EQ(other->position().cluster_id, state->position().cluster_id);
+  EXPECT_EQ(other->applied_position().applied_index, state->applied_position().applied_index);
+  EXPECT_EQ(other->applied_position().cluster_id, state->applied_position().cluster_id);
 
-  const auto next = commands.publish(kAddress, "a: 2\n").SerializeAsString();
+  const auto next = commands.publish(kTestConfigAddress, "a: 2\n").SerializeAsString();
   ASSERT_TRUE(other->apply(++index_, next) && state->apply(index_, next));
   ASSERT_TRUE(other->commit() && state->commit());
   EXPECT_EQ(other->compute_checksum().value(), checksum());
 }
 
 TEST_F(Snapshots, ContainWhatWasCommittedAtTheirStart) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::string sum = checksum();
-  apply(commands.publish(kAddress, "a: not committed\n"));
+  apply(commands.publish(kTestConfigAddress, "a: not committed\n"));
   auto held = state->begin_snapshot().value();
   commit();
-  run_ok(commands.publish(kAddress, "a: later\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: later\n"));
   EXPECT_EQ(held->position().applied_index, 2);
   const Path file = written(*held);
 
@@ -123,7 +123,7 @@ TEST_F(Snapshots, ReportWriteErrors) {
 }
 
 TEST_F(Snapshots, CanBeStopped) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const Path full = snapshot();
   std::stop_source stop;
   auto other = State::open(elsewhere.path() / "state.db", {}, stop.get_token()).value();
@@ -137,31 +137,31 @@ TEST_F(Snapshots, CanBeStopped) {
 
 TEST_F(Snapshots, CanOutliveARestore) {
   const Path early = snapshot();
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   auto held = state->begin_snapshot().value();
   ASSERT_TRUE(state->restore(early));
   auto other = State::open(elsewhere.path() / "state.db").value();
   ASSERT_TRUE(other->restore(written(*held)));
-  EXPECT_EQ(other->position().applied_index, 2);
+  EXPECT_EQ(other->applied_position().applied_index, 2);
 }
 
 TEST_F(Snapshots, StopTheProgramInsteadOfReplacingAnOpenTransaction) {
   const Path early = snapshot();
-  apply(commands.publish(kAddress, "a: 1\n"));
+  apply(commands.publish(kTestConfigAddress, "a: 1\n"));
   EXPECT_DEATH(static_cast<void>(state->restore(early)), "in_transaction");
 }
 
 TEST_F(Snapshots, ReplaceTheStateAlsoAfterReopening) {
   const std::string sum = checksum();
   const Path early = snapshot();
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   ASSERT_TRUE(state->restore(early));
   EXPECT_EQ(checksum(), sum);
   EXPECT_THAT(releases(), IsEmpty());
-  index_ = state->position().applied_index;
-  EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 1);
+  index_ = state->applied_position().applied_index;
+  EXPECT_EQ(run_ok(commands.publish(kTestConfigAddress, "a: 2\n")).published(0).release_number(), 1);
   reopen();
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 2\n");
   state.reset();
   EXPECT_FALSE(std::filesystem::exists(beside(".incoming")));
   EXPECT_FALSE(std::filesystem::exists(beside(".restored")));
@@ -169,13 +169,13 @@ TEST_F(Snapshots, ReplaceTheStateAlsoAfterReopening) {
 
 TEST_F(Snapshots, AreDetectedByQueriesWithTheOldFileOpen) {
   const Path early = snapshot();
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 1u);
   ASSERT_TRUE(state->restore(early));
   EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 0u);
-  index_ = state->position().applied_index;
-  run_ok(commands.publish(kAddress, "a: 2\n"));
-  EXPECT_EQ(queries.get_release(make_address(kAddress), 1).value()->content.unchecked_bytes(), "a: 2\n");
+  index_ = state->applied_position().applied_index;
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
+  EXPECT_EQ(queries.get_release(make_address(kTestConfigAddress), 1).value()->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(Snapshots, CanBeRestoredWhileQueriesRun) {
@@ -200,7 +200,7 @@ TEST_F(Snapshots, CanBeRestoredWhileQueriesRun) {
     while (query_count < round)
       std::this_thread::yield();
     ASSERT_TRUE(state->restore(full));
-    index_ = state->position().applied_index;
+    index_ = state->applied_position().applied_index;
     for (int i = 0; i < 50; ++i)
       apply(commands.publish("prod/shop/more/" + std::to_string(i), "x", "text"));
     commit();
@@ -214,7 +214,7 @@ TEST_F(Snapshots, AreRejectedWithoutChangesIfInvalid) {
     apply(commands.publish("prod/shop/default/" + std::to_string(i), std::string(2000, 'x'), "text"));
   commit();
   const std::string good = read_file(snapshot()).value();
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::string sum = checksum();
   const auto refused = [&](const std::string& content) {
     const Path bad = elsewhere.path() / "bad";
@@ -231,11 +231,11 @@ TEST_F(Snapshots, AreRejectedWithoutChangesIfInvalid) {
   EXPECT_EQ(state->restore(elsewhere.path() / "none").error().code, Code::not_found);
   EXPECT_EQ(checksum(), sum);
   EXPECT_EQ(files(), 3u) << "nothing is left beside the state";
-  run_ok(commands.publish(kAddress, "a: 2\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
 }
 
 TEST_F(Snapshots, KeepTheOldStateAfterACrashWhileReceiving) {
-  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   const std::string sum = checksum();
   state.reset();
   ASSERT_TRUE(write_file(beside(".incoming"), "half a state"));
@@ -246,7 +246,7 @@ TEST_F(Snapshots, KeepTheOldStateAfterACrashWhileReceiving) {
 
 TEST_F(Snapshots, KeepTheNewStateAfterACrashDuringTheReplacement) {
   // The old state after a crash: the latest commits are only in its -wal.
-  run_ok(commands.publish(kAddress, "a: old\n"));
+  run_ok(commands.publish(kTestConfigAddress, "a: old\n"));
   const TempDirectory crashed;
   for (const char* suffix : {"", "-wal"})
     std::filesystem::copy_file(beside(suffix), crashed.path() / ("state.db" + std::string(suffix)));
@@ -255,9 +255,9 @@ TEST_F(Snapshots, KeepTheNewStateAfterACrashDuringTheReplacement) {
   std::string sum;
   {
     auto other = State::open(new_file).value();
-    CommandFactory others;
+    TestCommandFactory others;
     ASSERT_TRUE(other->apply(1, others.initialize_cluster().SerializeAsString()));
-    ASSERT_TRUE(other->apply(2, others.publish(kAddress, "a: new\n").SerializeAsString()));
+    ASSERT_TRUE(other->apply(2, others.publish(kTestConfigAddress, "a: new\n").SerializeAsString()));
     ASSERT_TRUE(other->commit());
     sum = other->compute_checksum().value();
   }

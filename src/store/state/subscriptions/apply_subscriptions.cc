@@ -59,7 +59,7 @@ bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
 }
 
 Result<> validate_subscription(ApplyContext& context, const log::PutSubscription& op) {
-  if (!op.environment().empty()) TRYV(require_environment(context, op.environment()));
+  if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
   if (!op.application().empty()) TRYV(require_application(context, op.application()));
   TRYV(parse_receiver_type(op.receiver_type()));
   TRYV(parse_language(op.language()));
@@ -115,7 +115,7 @@ void end_subscriptions(ApplyContext& context, const std::string& environment, co
   context.db.execute(
       "UPDATE subscription SET until = ?1, revision = ?2 WHERE until = 0 AND ((?3 <> '' AND environment = ?3) OR "
       "(?4 <> '' AND application = ?4))",
-      context.apply_state.last_audit_id, context.ensure_revision(), environment, application);
+      context.apply_state.last_audit_id, context.get_or_assign_revision(), environment, application);
 }
 
 Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
@@ -138,7 +138,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
         "UPDATE subscription SET environment = ?, application = ?, events = ?, form = ?, language = ?, shows_values = "
         "?, address = ?, secret = ?, revision = ? WHERE name = ?",
         op.environment(), op.application(), op.events(), op.receiver_type(), op.language(), op.include_values(),
-        Blob{op.url()}, Blob{op.secret()}, context.ensure_revision(), op.name());
+        Blob{op.url()}, Blob{op.secret()}, context.get_or_assign_revision(), op.name());
     // The new scope can be beyond the permissions of the owner.
     if (before->paused || before->receiver_address != op.url() || find_subscription(context.db, op.name())->paused)
       context.db.execute("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), op.name());
@@ -148,7 +148,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
   context.db.execute("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?)",
                      op.name(), op.environment(), op.application(), op.events(), op.receiver_type(), op.language(),
                      op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.command.actor(),
-                     context.command.time_ms(), context.ensure_revision(), context.ensure_revision(),
+                     context.command.time_ms(), context.get_or_assign_revision(), context.get_or_assign_revision(),
                      context.apply_state.last_audit_id, context.command.actor());
   return {};
 }
@@ -183,7 +183,7 @@ Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
     context.audit_no_op();
     return {};
   }
-  context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.ensure_revision(), op.name());
+  context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.get_or_assign_revision(), op.name());
   context.audit_change("", to_json_string({{"deliveries", retried}}));
   return {};
 }

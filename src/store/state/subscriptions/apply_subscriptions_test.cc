@@ -22,7 +22,7 @@ class Subscriptions : public StateTest {
     op.set_events("publish,delete");
     op.set_receiver_type("webhook");
     op.set_language("en");
-    op.set_url(std::string(kEncryptedMagic) + "address");
+    op.set_url(std::string(kEncryptedContentMagic) + "address");
     op.set_expected_revision(after);
     return command;
   }
@@ -51,15 +51,15 @@ class Subscriptions : public StateTest {
 };
 
 TEST_F(Subscriptions, BeginWithTheNextEvent) {
-  run_ok(commands.publish(kAddress, "a: 1"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1"));
   run_ok(put("a"));
   const NotificationFeed feed(file, 1);
   EXPECT_THAT(feed.read_audit_batch(only().last_processed_audit_id, 100, {}).value().records, IsEmpty());
-  run_ok(commands.publish(kAddress, "a: 2"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 2"));
   const auto changes = feed.read_audit_batch(only().last_processed_audit_id, 100, {}).value();
   ASSERT_THAT(changes.records, SizeIs(1));
-  EXPECT_EQ(changes.records[0].target, kAddress);
-  const auto config = feed.get_config_change(kAddress, changes.records[0].revision, {}).value();
+  EXPECT_EQ(changes.records[0].target, kTestConfigAddress);
+  const auto config = feed.get_config_change(kTestConfigAddress, changes.records[0].revision, {}).value();
   EXPECT_EQ(config.before->content.unchecked_bytes(), "a: 1");
   EXPECT_EQ(config.after->content.unchecked_bytes(), "a: 2");
 }
@@ -79,7 +79,7 @@ TEST_F(Subscriptions, RejectAChangeBasedOnAnOlderState) {
 }
 
 TEST_F(Subscriptions, AreLimitedForEachScope) {
-  run_ok(commands.publish(kAddress, "a: 1"));
+  run_ok(commands.publish(kTestConfigAddress, "a: 1"));
   const auto put_shop_subscription = [&](const std::string& name, const std::string& environment, Revision after) {
     auto command = put(name, environment, after);
     command.mutable_put_subscription()->set_application("shop");
@@ -121,12 +121,12 @@ TEST_F(Subscriptions, RetryFailedDeliveries) {
   run_ok(put("a"));
   run_ok(record(only(), only().last_processed_audit_id, {{3, "delivered"}, {4, "failed"}, {5, "failed"}}));
   const NotificationFeed feed(file, 1);
-  const auto before = feed.read_subscriptions_generation({}).value();
+  const auto before = feed.read_subscriptions_fingerprint({}).value();
   auto retry = commands.make_command();
   retry.mutable_retry_deliveries()->set_name("a");
   run_ok(retry);
   EXPECT_THAT(feed.list_pending_deliveries("a", {}).value(), SizeIs(2));
-  EXPECT_FALSE(feed.read_subscriptions_generation({}).value() == before);
+  EXPECT_FALSE(feed.read_subscriptions_fingerprint({}).value() == before);
   retry = commands.make_command();
   retry.mutable_retry_deliveries()->set_name("a");
   retry.mutable_retry_deliveries()->add_deliveries(99);
@@ -143,12 +143,12 @@ TEST_F(Subscriptions, ListAndRetryTheMessageThatIsFailingNow) {
 
   const NotificationFeed feed(file, 1);
   for (const bool by_id : {false, true}) {
-    const auto before = feed.read_subscriptions_generation({}).value();
+    const auto before = feed.read_subscriptions_fingerprint({}).value();
     auto retry = commands.make_command();
     retry.mutable_retry_deliveries()->set_name("a");
     if (by_id) retry.mutable_retry_deliveries()->add_deliveries(failing);
     run_ok(retry);
-    EXPECT_FALSE(feed.read_subscriptions_generation({}).value() == before) << "the leader notices it";
+    EXPECT_FALSE(feed.read_subscriptions_fingerprint({}).value() == before) << "the leader notices it";
   }
 
   run_ok(record(only(), failing, {{failing, "delivered"}}));
@@ -168,8 +168,8 @@ TEST_F(Subscriptions, EndAfterReportingTheDeletionOfTheirPlace) {
   const NotificationFeed feed(file, 1);
   const auto ending = feed.list_subscriptions({}).value();
   ASSERT_THAT(ending, SizeIs(1));
-  EXPECT_EQ(ending[0].final_audit_id, feed.read_latest_audit_id({}).value());
-  run_ok(record(ending[0], ending[0].final_audit_id));
+  EXPECT_EQ(ending[0].stop_after_audit_id, feed.read_latest_audit_id({}).value());
+  run_ok(record(ending[0], ending[0].stop_after_audit_id));
   EXPECT_THAT(feed.list_subscriptions({}).value(), IsEmpty());
 }
 

@@ -18,46 +18,46 @@ namespace cc::state {
 #define CC_DELIVERY_COLUMNS "first, last, changes, action, target, state, time, attempts, status, took, answer"
 
 // Reads a row selected with CC_SUBSCRIPTION_COLUMNS.
-inline Subscription read_subscription(Database& database, const RowCursor& rows) {
+inline Subscription read_subscription(Database& database, const RowCursor& cursor) {
   // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
   const auto has_lost_permission = [&] {
-    return rows.get_uint(14) == 0 && is_user_denied(database, rows.get_string(18), Permission::manage_applications,
-                                                    rows.get_string_view(1), rows.get_string_view(2));
+    return cursor.get_uint(14) == 0 && is_user_denied(database, cursor.get_string(18), Permission::manage_applications,
+                                                    cursor.get_string_view(1), cursor.get_string_view(2));
   };
-  return {.name = rows.get_string(0),
-          .environment = rows.get_string(1),
-          .application = rows.get_string(2),
-          .events = CommaListCodec::parse(rows.get_string_view(3)),
-          .receiver_type = parse_receiver_type(rows.get_string_view(4)).value_or(ReceiverType::webhook),
-          .language = parse_language(rows.get_string_view(5)).value_or(NotificationLanguage::english),
-          .include_values = rows.get_bool(6),
-          .receiver_address = rows.get_string(7),
-          .secret = rows.get_string(8),
-          .created_by = rows.get_string(9),
-          .created_at = rows.get_timestamp(10),
-          .revision = rows.get_uint(11),
-          .create_revision = rows.get_uint(12),
-          .last_processed_audit_id = rows.get_uint(13),
-          .final_audit_id = rows.get_uint(14),
-          .failure = {.attempt_count = rows.get_uint(15),
-                      .first_failed_at = rows.get_timestamp(16),
-                      .reason = rows.get_string(17)},
-          .paused = rows.get_bool(19) && (rows.get_bool(20) || has_lost_permission())};
+  return {.name = cursor.get_string(0),
+          .environment = cursor.get_string(1),
+          .application = cursor.get_string(2),
+          .events = CommaListCodec::parse(cursor.get_string_view(3)),
+          .receiver_type = parse_receiver_type(cursor.get_string_view(4)).value_or(ReceiverType::webhook),
+          .language = parse_language(cursor.get_string_view(5)).value_or(NotificationLanguage::english),
+          .include_values = cursor.get_bool(6),
+          .receiver_address = cursor.get_string(7),
+          .secret = cursor.get_string(8),
+          .created_by = cursor.get_string(9),
+          .created_at = cursor.get_timestamp(10),
+          .revision = cursor.get_uint(11),
+          .create_revision = cursor.get_uint(12),
+          .last_processed_audit_id = cursor.get_uint(13),
+          .stop_after_audit_id = cursor.get_uint(14),
+          .failure = {.attempt_count = cursor.get_uint(15),
+                      .first_failed_at = cursor.get_timestamp(16),
+                      .reason = cursor.get_string(17)},
+          .paused = cursor.get_bool(19) && (cursor.get_bool(20) || has_lost_permission())};
 }
 
 // Reads a row selected with CC_DELIVERY_COLUMNS.
-inline NotificationDelivery read_delivery(const RowCursor& rows) {
-  return {.first_audit_id = rows.get_uint(0),
-          .last_audit_id = rows.get_uint(1),
-          .change_count = rows.get_uint(2),
-          .action = rows.get_string(3),
-          .target = rows.get_string(4),
-          .state = parse_delivery_state(rows.get_string_view(5)).value_or(NotificationDelivery::State::failed),
-          .time = rows.get_timestamp(6),
-          .attempt_count = rows.get_uint(7),
-          .status_code = static_cast<unsigned>(rows.get_uint(8)),
-          .duration = std::chrono::milliseconds(rows.get_uint(9)),
-          .response = rows.get_string(10)};
+inline NotificationDelivery read_delivery(const RowCursor& cursor) {
+  return {.first_audit_id = cursor.get_uint(0),
+          .last_audit_id = cursor.get_uint(1),
+          .change_count = cursor.get_uint(2),
+          .action = cursor.get_string(3),
+          .target = cursor.get_string(4),
+          .state = parse_delivery_state(cursor.get_string_view(5)).value_or(NotificationDelivery::State::failed),
+          .time = cursor.get_timestamp(6),
+          .attempt_count = cursor.get_uint(7),
+          .status_code = static_cast<unsigned>(cursor.get_uint(8)),
+          .duration = std::chrono::milliseconds(cursor.get_uint(9)),
+          .response = cursor.get_string(10)};
 }
 
 }  // namespace cc::state

@@ -68,12 +68,12 @@ std::optional<ContentRow> find_dependent(Database& db, std::uint64_t release_id)
 
 }  // namespace
 
-bool is_compressible(std::uint64_t size_bytes, bool secret) {
-  return size_bytes >= kMinCompressBytes && !secret;
+bool is_compressible(std::uint64_t size_bytes, bool is_secret) {
+  return size_bytes >= kMinCompressBytes && !is_secret;
 }
 
-bool should_compress(std::string_view content, bool secret) {
-  return is_compressible(content.size(), secret) && !content.contains(kEncryptedValuePrefix);
+bool should_compress(std::string_view content, bool is_secret) {
+  return is_compressible(content.size(), is_secret) && !content.contains(kEncryptedValuePrefix);
 }
 
 void add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,

@@ -19,10 +19,10 @@ constexpr std::uint64_t kMaxDeltaChainLength = 31;
 
 // Returns true if a content of this size may be stored in the table. Secrets never are, because the compressed size
 // would leak information.
-bool is_compressible(std::uint64_t size_bytes, bool secret);
+bool is_compressible(std::uint64_t size_bytes, bool is_secret);
 // Like is_compressible(), but also excludes contents with encrypted values, which a key rotation must be able to find
 // and replace in the table `release`.
-bool should_compress(std::string_view content, bool secret);
+bool should_compress(std::string_view content, bool is_secret);
 
 // Stores the content of a release. Pass the config's previous release if that may have a row; it is converted to a
 // delta if this saves enough space.
@@ -43,7 +43,7 @@ class CompressedContentReader {
   // can also produce wrong bytes, so the caller must verify the release's checksum.
   const std::string* read(std::uint64_t release_id);
   // Returns the zstd frame of the content just read if it is standalone, and "" otherwise.
-  std::string_view cached_frame(std::uint64_t release_id) const {
+  std::string_view cached_zstd_frame(std::uint64_t release_id) const {
     return release_id == last_id_ ? last_frame_ : std::string_view();
   }
 

@@ -30,7 +30,7 @@ class StoredHistory : public StateTest {
   }
   void publish_versions(ReleaseNumber count) {
     for (ReleaseNumber release_number = 1; release_number <= count; ++release_number)
-      apply(commands.publish(kAddress, make_content(release_number), "text"));
+      apply(commands.publish(kTestConfigAddress, make_content(release_number), "text"));
     commit();
   }
   void purge(std::uint64_t id) {
@@ -44,7 +44,7 @@ class StoredHistory : public StateTest {
   }
   void edit(const std::string& sql) { Database(file, Database::OpenMode::write).execute_script(sql); }
   std::string read(ReleaseNumber release_number) const {
-    const auto found = queries.get_release(make_address(kAddress), release_number);
+    const auto found = queries.get_release(make_address(kTestConfigAddress), release_number);
     return found ? (*found)->content.unchecked_bytes() : std::string(to_string(found.error().code));
   }
   const std::string corrupt{to_string(Code::corruption)};
@@ -60,8 +60,8 @@ TEST_F(StoredHistory, CostsWhatChangedAndHasAWholeContentWithinReach) {
 }
 
 TEST_F(StoredHistory, KeepsAContentWholeThatHasNothingInCommonWithTheNext) {
-  run_ok(commands.publish(kAddress, make_settings(200, 1), "text"));
-  run_ok(commands.publish(kAddress, make_settings(200, 2), "text"));
+  run_ok(commands.publish(kTestConfigAddress, make_settings(200, 1), "text"));
+  run_ok(commands.publish(kTestConfigAddress, make_settings(200, 2), "text"));
   EXPECT_EQ(number("SELECT max(base) FROM compressed_content"), 0u);
 }
 
@@ -94,7 +94,7 @@ TEST_F(StoredHistory, FindsAChainThatIsBrokenOrHasNoEnd) {
 TEST_F(StoredHistory, ADamagedContentCanBeReplacedAndDeleted) {
   publish_versions(2);
   edit("UPDATE compressed_content SET frame = x'00' WHERE id = 2");
-  run_ok(commands.publish(kAddress, make_content(3), "text"));
+  run_ok(commands.publish(kTestConfigAddress, make_content(3), "text"));
   purge(2);
   purge(1);
   EXPECT_EQ(read(3), make_content(3));
@@ -120,8 +120,8 @@ TEST_F(StoredHistory, SearchFindsTextInCompressedContents) {
 }
 
 TEST_F(StoredHistory, AnEncryptedValueInAnOldReleaseKeepsTheKeyringInUse) {
-  run_ok(commands.publish(kAddress, make_content(1) + "password=SEALED(x)\n", "text"));
-  run_ok(commands.publish(kAddress, make_content(2), "text"));
+  run_ok(commands.publish(kTestConfigAddress, make_content(1) + "password=SEALED(x)\n", "text"));
+  run_ok(commands.publish(kTestConfigAddress, make_content(2), "text"));
   state.reset();
   EXPECT_FALSE(drop_unused_keyring(file).value());
 }
@@ -206,7 +206,7 @@ class RandomHistory : public StoredHistory, public testing::WithParamInterface<u
 
 TEST_P(RandomHistory, IsAsAModelThatKeepsEachContentWhole) {
   for (int step = 1; step <= 300 && !HasFailure(); ++step) {
-    const std::string name = chance(70) ? kAddress : kOtherAddress;
+    const std::string name = chance(70) ? kTestConfigAddress : kOtherTestConfigAddress;
     change(name, model_[name]);
     if (step % 60 != 0) continue;
     commit();

@@ -28,12 +28,12 @@ struct PlannedDraft {
   std::optional<Draft> previous_draft;
   Draft draft;
 };
-// Validates a draft without changing anything. With `secret`, publishing the draft makes its config secret.
-Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool secret);
+// Validates a draft without changing anything. With `is_secret`, publishing the draft makes its config secret.
+Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool is_secret);
 // Saves the draft and adds it to the outcome. Audits a newly created application; the caller audits the draft itself.
-void store_draft(ApplyContext& context, PlannedDraft& planned);
+void store_draft(ApplyContext& context, PlannedDraft& planned_draft);
 // These return the `before_json` and `after_json` of the audit record. The former is "" if there was no draft.
-std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned);
-std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned);
+std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft);
+std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft);
 
 }  // namespace cc::state

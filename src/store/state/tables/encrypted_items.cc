@@ -133,8 +133,8 @@ void update_proposed_content_md5(Database& db, const EncryptedItem& item) {
 
 Result<> visit_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& visitor) {
   const std::string document_filter =
-      fmt::format("substr(cell, 1, {}) = x'{}' OR instr(cell, x'{}') > 0", kEncryptedMagic.size(),
-                  to_hex(kEncryptedMagic), to_hex(kEncryptedValuePrefix));
+      fmt::format("substr(cell, 1, {}) = x'{}' OR instr(cell, x'{}') > 0", kEncryptedContentMagic.size(),
+                  to_hex(kEncryptedContentMagic), to_hex(kEncryptedValuePrefix));
   for (const EncryptedColumn& stored : kEncryptedColumns) {
     SQLite::Statement select = db.prepare(
         fmt::format("SELECT * FROM ({}) WHERE {}", stored.select, stored.is_document ? document_filter : "1"));

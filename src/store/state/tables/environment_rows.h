@@ -19,6 +19,6 @@ std::optional<Application> find_application(Database& db, const std::string& nam
 void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor);
 
 // An empty `environment` or `application` matches any.
-std::vector<Cluster> load_clusters(Database& db, const std::string& environment, const std::string& application);
+std::vector<ConfigCluster> load_clusters(Database& db, const std::string& environment, const std::string& application);
 
 }  // namespace cc::state

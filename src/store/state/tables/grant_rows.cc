@@ -36,7 +36,7 @@ std::vector<Grant> load_effective_grants(Database& database, const std::string& 
   const std::optional<User> found = find_enabled_user(database, user);
   if (!found) return {};
   const std::vector<Team> teams = load_user_teams(database, *found);
-  return MembershipIndex(teams).effective_grants(*found);
+  return TeamMembershipIndex(teams).effective_grants(*found);
 }
 
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
@@ -48,7 +48,7 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
     if (!found) return false;
     const auto owner = found->config_teams.find(std::string(config_name));
     return found->team == team ||
-           (applies_to_owned_configs(permission) && owner != found->config_teams.end() && owner->second == team);
+           (applies_to_team_shared_configs(permission) && owner != found->config_teams.end() && owner->second == team);
   };
   // The owners of a shared config read it without a grant for its application.
   if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, environment, application) &&

@@ -11,12 +11,12 @@ namespace cc::state {
 inline constexpr auto kReleaseTable = make_table<ReleaseInfo, 1>(
     "release", column("version", &ReleaseInfo::number), column("revision", &ReleaseInfo::revision),
     column("deleted", &ReleaseInfo::deleted), column("format", &ReleaseInfo::format),
-    column("secret", &ReleaseInfo::secret), column("md5", &ReleaseInfo::md5), column("sha256", &ReleaseInfo::sha256),
+    column("secret", &ReleaseInfo::is_secret), column("md5", &ReleaseInfo::md5), column("sha256", &ReleaseInfo::sha256),
     column("author", &ReleaseInfo::author), column("comment", &ReleaseInfo::comment),
     column("time", &ReleaseInfo::published_at), column("rolled_back_from", &ReleaseInfo::rolled_back_from),
     column("size", &ReleaseInfo::size_bytes), column("draft_author", &ReleaseInfo::draft_author),
     column("warnings", &ReleaseInfo::warnings_json), column("change_request", &ReleaseInfo::change_request_id),
-    column("emergency", &ReleaseInfo::emergency_reason), column("source", &ReleaseInfo::source_json),
+    column("emergency", &ReleaseInfo::emergency_reason), column("source", &ReleaseInfo::provenance_json),
     column("declared_type", &ReleaseInfo::declared_type),
     column("encrypted_data_key", &ReleaseInfo::encrypted_data_key));
 

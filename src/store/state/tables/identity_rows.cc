@@ -43,14 +43,14 @@ constexpr auto kAccessKeyTable = make_table<AccessKey, 1>(
 std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKey> keys) {
   std::unordered_map<std::string, std::vector<Grant>> grants;
   for (AccessKey& key : keys) {
-    if (key.revoked || !key.depends_on_creator()) continue;
+    if (key.revoked || !key.requires_creator_permissions()) continue;
     const auto [creator_grants, is_new] = grants.try_emplace(key.created_by);
     if (is_new) creator_grants->second = load_effective_grants(database, key.created_by);
-    const auto is_missing = [&](Permission permission, const Scope& scope) {
+    const auto is_missing = [&](Permission permission, const AccessScope& scope) {
       return !is_granted(database, creator_grants->second, permission, scope.environment, scope.application);
     };
     // A creator without a row has no permissions to lose: the keys of a deleted user were revoked.
-    key.paused = is_missing_key_creation_permission(key, is_missing) &&
+    key.paused = is_access_key_creation_denied(key, is_missing) &&
                  database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
   }
   return keys;
@@ -109,7 +109,7 @@ std::vector<RevokedToken> load_revoked_tokens(Database& database) {
   return tokens;
 }
 
-std::vector<std::string> load_token_keys(Database& database) {
+std::vector<std::string> load_token_public_keys(Database& database) {
   std::vector<std::string> keys;
   for (RowCursor rows = database.query("SELECT public_key FROM token_key ORDER BY public_key"); rows.next();)
     keys.push_back(rows.get_string(0));
@@ -121,7 +121,7 @@ Result<IdentityData> load_identity_data(Database& database) {
   TRY(identity.users, load_users(database));
   identity.access_keys = mark_paused_keys(database, load_rows<kAccessKeyTable, "ORDER BY id">(database));
   identity.revoked_tokens = load_revoked_tokens(database);
-  identity.token_keys = load_token_keys(database);
+  identity.token_public_keys = load_token_public_keys(database);
   identity.applications = load_applications(database);
   identity.teams = load_teams(database);
   identity.environments = load_environments(database);

@@ -8,7 +8,7 @@
 
 namespace cc::state {
 
-std::vector<std::string> load_token_keys(Database& database);  // sorted
+std::vector<std::string> load_token_public_keys(Database& database);  // sorted
 Result<std::vector<User>> load_users(Database& database);  // sorted by name
 // These two skip names and IDs that do not exist.
 Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names);

@@ -7,12 +7,12 @@ namespace cc::state {
 
 class Database;
 
-struct MappingChange {
+struct NameMappingChange {
   Revision revision = 0;
   Timestamp changed_at{};
-  Mapping previous_mapping{};  // its target is empty if there was none
+  NameMappingEntry previous_mapping{};  // its target is empty if there was none
 };
 
-NameMappings load_mappings(Database& database);
+NameMappings load_name_mappings(Database& database);
 
 }  // namespace cc::state

@@ -3,7 +3,7 @@
 //   constexpr auto kClusterTable = make_table<Cluster>("cluster", column("name", &Cluster::name), …);
 //
 // Statements are generated from it for SQLite (store/state/sqlite/table_statements.h) and PostgreSQL
-// (server/archive/columns.h). A table that misses a member of its struct does not compile. `rows` is always a
+// (server/archive/columns.h). A table that misses a member of its struct does not compile. `cursor` is always a
 // RowCursor, but is declared `auto` so that the archive does not depend on SQLite.
 #pragma once
 
@@ -28,27 +28,27 @@ namespace cc::state {
 // A codec defines how a member is stored: read() sets it from a column, and write() returns a value for
 // Database::execute(). This default codec handles strings, integers, booleans, timestamps and formats, and stores
 // nullopt as NULL.
-struct PlainCodec {
-  static void read(const auto& rows, int index, std::string& value) { value = rows.get_string_view(index); }
-  static void read(const auto& rows, int index, Timestamp& value) { value = rows.get_timestamp(index); }
-  static void read(const auto& rows, int index, Format& value) {
-    value = parse_format(rows.get_string_view(index)).value_or(Format::text);
+struct ScalarColumnCodec {
+  static void read(const auto& cursor, int column_index, std::string& value) { value = cursor.get_string_view(column_index); }
+  static void read(const auto& cursor, int column_index, Timestamp& value) { value = cursor.get_timestamp(column_index); }
+  static void read(const auto& cursor, int column_index, ConfigFormat& value) {
+    value = parse_format(cursor.get_string_view(column_index)).value_or(ConfigFormat::text);
   }
   template <std::integral Number>
-  static void read(const auto& rows, int index, Number& value) {
-    value = static_cast<Number>(rows.get_int(index));
+  static void read(const auto& cursor, int column_index, Number& value) {
+    value = static_cast<Number>(cursor.get_int(column_index));
   }
   template <class T>
-  static void read(const auto& rows, int index, std::optional<T>& value) {
+  static void read(const auto& cursor, int column_index, std::optional<T>& value) {
     value.reset();
-    if (!rows.is_null(index)) read(rows, index, value.emplace());
+    if (!cursor.is_null(column_index)) read(cursor, column_index, value.emplace());
   }
 
   static const std::string& write(const std::string& value) {
     return value;  // NOLINT(bugprone-return-const-ref-from-parameter): always a member of a record
   }
   static std::int64_t write(Timestamp value) { return value.time_since_epoch().count(); }
-  static std::string write(Format value) { return std::string(to_string(value)); }
+  static std::string write(ConfigFormat value) { return std::string(to_string(value)); }
   static std::int64_t write(std::integral auto value) { return static_cast<std::int64_t>(value); }
   template <class T>
   static std::optional<std::int64_t> write(const std::optional<T>& value) {
@@ -64,8 +64,8 @@ struct ListCodec {
     const auto parts = split(text, Separator);
     return {parts.begin(), parts.end()};
   }
-  static void read(const auto& rows, int index, std::vector<std::string>& value) {
-    value = parse(rows.get_string_view(index));
+  static void read(const auto& cursor, int column_index, std::vector<std::string>& value) {
+    value = parse(cursor.get_string_view(column_index));
   }
   static std::string write(const std::vector<std::string>& value) {
     return fmt::to_string(fmt::join(value, std::string(1, Separator)));
@@ -79,7 +79,7 @@ struct TableColumn : Codec {
   std::string_view name;
   Member member;
 };
-template <class Codec = PlainCodec, class Member>
+template <class Codec = ScalarColumnCodec, class Member>
 constexpr TableColumn<Member, Codec> column(std::string_view name, Member member) {
   return {{}, name, member};
 }
@@ -98,13 +98,13 @@ struct RecordTable {
     std::apply([&](const auto&... col) { callback(col.write(record.*col.member)...); }, columns);
   }
   // Reads the first kColumnCount columns of the current row.
-  void read(const auto& rows, Record& record) const {
-    int index = 0;
-    for_each_column([&](const auto& col) { col.read(rows, index++, record.*col.member); });
+  void read(const auto& cursor, Record& record) const {
+    int column_index = 0;
+    for_each_column([&](const auto& col) { col.read(cursor, column_index++, record.*col.member); });
   }
-  Record read(const auto& rows) const {
+  Record read(const auto& cursor) const {
     Record record;
-    read(rows, record);
+    read(cursor, record);
     return record;
   }
 

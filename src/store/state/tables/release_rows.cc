@@ -24,7 +24,7 @@ std::string describe_release(const auto& release, std::string_view format, std::
   const fmt::appender out(text);
   fmt::format_to(out, FMT_COMPILE(R"({{"version":{},"revision":{},"format":"{}")"), release.number, release.revision,
                  format);
-  if (release.secret) {
+  if (release.is_secret) {
     fmt::format_to(out, R"(,"secret":true)");
   } else {
     fmt::format_to(out, FMT_COMPILE(R"(,"size":{},"md5":"{}","sha256":"{}")"), size, release.md5, release.sha256);
@@ -43,7 +43,7 @@ void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, Relea
        rows.next();)
     ids.push_back(rows.get_uint(0));
   for (const std::uint64_t id : ids)
-    delete_old_release(context.db, id);
+    delete_release_unless_latest(context.db, id);
 }
 
 }  // namespace
@@ -62,26 +62,26 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
                         .revision = rows.get_uint(3),
                         .created_revision = rows.get_uint(9),
                         .deleted = rows.get_bool(2),
-                        .secret = rows.get_bool(8),
+                        .is_secret = rows.get_bool(8),
                         .format = rows.get_string(4),
                         .md5 = rows.get_string(5),
                         .sha256 = rows.get_string(6),
-                        .size = rows.get_uint(7),
-                        .flags = rows.get_uint(10),
+                        .size_bytes = rows.get_uint(7),
+                        .consul_flags = rows.get_uint(10),
                         .declared_type = rows.get_string(12),
                         .encrypted_data_key = rows.get_string(13)};
   context.apply_state.latest_releases.put(address, current);
   return current;
 }
 
-std::shared_ptr<Release> read_release(Database& db, const RowCursor& rows, std::string_view address) {
+std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address) {
   auto release = std::make_shared<Release>();
   CompressedContentReader content_reader(db);
-  read_release(content_reader, rows, address, *release);
+  read_release(content_reader, cursor, address, *release);
   return release;
 }
 
-void read_release(CompressedContentReader& content_reader, const RowCursor& rows, std::string_view address,
+void read_release(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
                   Release& release) {
   const ConfigAddressParts parts = split_config_address(address);
   release.address.environment = parts.environment;
@@ -89,10 +89,10 @@ void read_release(CompressedContentReader& content_reader, const RowCursor& rows
   release.address.cluster = parts.cluster;
   release.address.name = parts.name;
   release.address_text = address;
-  kReleaseTable.read(rows, release);
-  release.content = rows.get_string_view(decltype(kReleaseTable)::kColumnCount);
+  kReleaseTable.read(cursor, release);
+  release.content = cursor.get_string_view(decltype(kReleaseTable)::kColumnCount);
   if (release.content.empty() && release.size_bytes != 0) {
-    if (const std::string* const content = content_reader.read(rows.get_uint(kReleaseIdColumn)))
+    if (const std::string* const content = content_reader.read(cursor.get_uint(kReleaseIdColumn)))
       release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
@@ -135,7 +135,7 @@ bool is_history_only_release(Database& db, std::uint64_t release_id) {
       .next();
 }
 
-void delete_old_release(Database& db, std::uint64_t release_id) {
+void delete_release_unless_latest(Database& db, std::uint64_t release_id) {
   Revision revision = 0;
   std::string address;
   if (RowCursor rows = db.query("SELECT r.revision, c.key FROM release r JOIN config c ON c.number = r.config "
@@ -162,40 +162,40 @@ Release make_empty_release(const log::ConfigAddress& address) {
 std::string resolve_declared_type(const std::optional<LatestRelease>& previous_release, const Release& release) {
   const std::string_view format = to_string(release.format);
   const bool inherits =
-      is_published(previous_release) && (previous_release->declared_type == kApolloDeclaredType ||
+      is_published(previous_release) && (previous_release->declared_type == kApolloNamespaceConfigType ||
                                          (release.declared_type.empty() && previous_release->format == format));
   if (inherits) return previous_release->declared_type;
   return release.declared_type == format ? "" : release.declared_type;
 }
 
 std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
-                                 Release& release, std::optional<std::uint64_t> flags, const Authorship& authorship) {
+                                 Release& release, std::optional<std::uint64_t> consul_flags, const Authorship& authorship) {
   const std::uint64_t id = ++context.apply_state.last_release_id;
   const std::uint64_t config_id = previous_release ? previous_release->config_id : id;
   const ReleaseNumber last = previous_release ? previous_release->number : 0;
   release.number = release.deleted ? last : std::max(last, context.apply_state.sequence_floors.release_number) + 1;
-  release.revision = context.ensure_revision();
+  release.revision = context.get_or_assign_revision();
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   release.author = authorship.author;
   release.published_at = authorship.time;
   release.size_bytes = release.content.size();
-  release.change_request_id = context.review ? context.review->number : 0;
+  release.change_request_id = context.review ? context.review->change_request_number : 0;
   release.emergency_reason = context.command.emergency_reason();
   if (!release.deleted) {
     release.create_revision = is_published(previous_release) ? previous_release->created_revision : release.revision;
-    release.consul_flags = flags.value_or(is_published(previous_release) ? previous_release->flags : 0);
+    release.consul_flags = consul_flags.value_or(is_published(previous_release) ? previous_release->consul_flags : 0);
     release.declared_type = resolve_declared_type(previous_release, release);
   }
 
   const std::string format(to_string(release.format));
-  const bool compressed = should_compress(release.content.unchecked_bytes(), release.secret);
+  const bool compressed = should_compress(release.content.unchecked_bytes(), release.is_secret);
   kReleaseTable.with_column_values(release, [&](const auto&... values) {
     context.db.defer_insert("release",
                             {id, config_id, values..., compressed ? Blob{} : Blob{release.content.unchecked_bytes()}});
   });
   if (compressed) {
     const bool follows_compressed =
-        previous_release && is_compressible(previous_release->size, previous_release->secret);
+        previous_release && is_compressible(previous_release->size_bytes, previous_release->is_secret);
     add_compressed_content(context.db, id, release.content.unchecked_bytes(),
                            follows_compressed ? std::optional(previous_release->release_id) : std::nullopt);
   }
@@ -218,25 +218,25 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
                                                                  .revision = release.revision,
                                                                  .created_revision = release.create_revision,
                                                                  .deleted = release.deleted,
-                                                                 .secret = release.secret,
+                                                                 .is_secret = release.is_secret,
                                                                  .format = format,
                                                                  .md5 = release.md5,
                                                                  .sha256 = release.sha256,
-                                                                 .size = release.content.size(),
-                                                                 .flags = release.consul_flags,
+                                                                 .size_bytes = release.content.size(),
+                                                                 .consul_flags = release.consul_flags,
                                                                  .declared_type = release.declared_type,
                                                                  .encrypted_data_key = release.encrypted_data_key});
   return id;
 }
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
-                 std::optional<std::uint64_t> flags, Revision promoted_content_id,
+                 std::optional<std::uint64_t> consul_flags, Revision promoted_content_revision,
                  const std::optional<Authorship>& authorship) {
-  const std::uint64_t id = write_release_rows(context, previous_release, release, flags,
+  const std::uint64_t id = write_release_rows(context, previous_release, release, consul_flags,
                                               authorship.value_or(Authorship{context.author(), context.now()}));
   add_release_to_change_log(context, release, id);
-  if (context.apply_state.gray_addresses.contains(release.address_text))
-    release.gray_releases = update_gray_releases(context, release, promoted_content_id);
+  if (context.apply_state.addresses_with_gray_history.contains(release.address_text))
+    release.gray_releases = update_gray_releases(context, release, promoted_content_revision);
 
   log::PublishResult& published = *context.outcome.add_published();
   published.set_address(release.address_text);
@@ -251,12 +251,12 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& prev
       {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
 }
 
-bool is_published(const std::optional<LatestRelease>& current) {
-  return current && !current->deleted;
+bool is_published(const std::optional<LatestRelease>& latest_release) {
+  return latest_release && !latest_release->deleted;
 }
 
-std::string to_audit_json(const std::optional<LatestRelease>& current) {
-  return is_published(current) ? describe_release(*current, current->format, current->size, {}) : "";
+std::string to_audit_json(const std::optional<LatestRelease>& latest_release) {
+  return is_published(latest_release) ? describe_release(*latest_release, latest_release->format, latest_release->size_bytes, {}) : "";
 }
 
 std::string to_audit_json(const Release& release) {

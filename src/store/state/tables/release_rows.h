@@ -22,16 +22,16 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
 // Selects the columns that read_release() needs. `Suffix` may start with more columns, whose indexes begin at
 // kReleaseColumnCount.
 template <SqlLiteral Suffix>
-[[nodiscard]] RowCursor select_releases(Database& db, const auto&... values) {
-  return select_columns<kReleaseTable, ", release.content, release.id", Suffix>(db, values...);
+[[nodiscard]] RowCursor select_releases(Database& db, const auto&... bind_values) {
+  return select_columns<kReleaseTable, ", release.content, release.id", Suffix>(db, bind_values...);
 }
 constexpr int kReleaseColumnCount = decltype(kReleaseTable)::kColumnCount + 2;
 constexpr int kReleaseIdColumn = kReleaseColumnCount - 1;
 // Reads the current row of select_releases(). Always read contents this way, because they may be compressed. Throws an
 // SQLite::Exception with SQLITE_CORRUPT if the content does not match its checksum.
-std::shared_ptr<Release> read_release(Database& db, const RowCursor& rows, std::string_view address);
+std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address);
 // Like the above, but reuses the memory of `release`.
-void read_release(CompressedContentReader& content_reader, const RowCursor& rows, std::string_view address,
+void read_release(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
                   Release& release);
 // Calls `visitor` for every release, config by config and latest first, until it returns false.
 void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor);
@@ -48,7 +48,7 @@ ReleaseRef find_first_release_in_revision(Database& db, std::uint64_t config_id,
                                           Revision revision);
 
 // Deletes a release with its content, unless it is the latest of its config.
-void delete_old_release(Database& db, std::uint64_t release_id);
+void delete_release_unless_latest(Database& db, std::uint64_t release_id);
 
 // Returns a release with only its address set.
 Release make_empty_release(const log::ConfigAddress& address);
@@ -62,21 +62,21 @@ struct Authorship {
 };
 
 // Writes the release or tombstone that follows `previous_release`, and adds it to the change set and the outcome. Fills
-// in its number, revision, etag, size, author, time, change request and emergency reason. `flags` defaults to the
+// in its number, revision, etag, size, author, time, change request and emergency reason. `consul_flags` defaults to the
 // config's current flags, and `authorship` to the command's. When promoting a gray release, pass its
-// GrayRelease::content_id as `promoted_content_id`.
+// GrayRelease::content_id as `promoted_content_revision`.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
-                 std::optional<std::uint64_t> flags = {}, Revision promoted_content_id = 0,
+                 std::optional<std::uint64_t> consul_flags = {}, Revision promoted_content_revision = 0,
                  const std::optional<Authorship>& authorship = {});
 // Writes the release without notifying clients, and returns its ID. The same command must then call add_release() for
 // the config.
 std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
-                                 Release& release, std::optional<std::uint64_t> flags, const Authorship& authorship);
+                                 Release& release, std::optional<std::uint64_t> consul_flags, const Authorship& authorship);
 
-bool is_published(const std::optional<LatestRelease>& current);
+bool is_published(const std::optional<LatestRelease>& latest_release);
 // Returns {"version":…,"revision":…,"format":…,"size":…,"md5":…,"sha256":…}, or "" if the config is not published. A
 // secret config has "secret":true instead of the size and checksums, which would help to guess its content.
-std::string to_audit_json(const std::optional<LatestRelease>& current);
+std::string to_audit_json(const std::optional<LatestRelease>& latest_release);
 // Like the above, for a new release. Adds "rolled_back_from" after a rollback.
 std::string to_audit_json(const Release& release);
 

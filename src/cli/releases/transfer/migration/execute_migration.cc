@@ -97,7 +97,7 @@ class Migrator {
       const WaitIndicator waiting(tr("reading {}", escape_for_terminal(name)));
       EnvironmentMigration environment{.name = planned.target, .description = planned.description};
       TRY(environment.source,
-          importers::list_source_environment(plan, name, credentials_, mappings_.planned_mappings()));
+          importers::fetch_source_environment(plan, name, credentials_, mappings_.planned_mappings()));
       select_configs(context_, environment);
       if (existing_.contains(planned.target)) TRYV(load_target_environment(context_.session, environment));
       TRYV(mappings_.check_conflicts(environment));
@@ -111,7 +111,7 @@ class Migrator {
   }
 
   Result<> print_addresses() const {
-    TextTable table(translate_headers({"SOURCE", "CONFIG"}));
+    TextTable table(translate_table_headers({"SOURCE", "CONFIG"}));
     boost::json::array configs;
     for (const auto& [name, environment] : environments_) {
       for (const importers::SourceConfig& config : environment.source.configs) {
@@ -132,7 +132,7 @@ class Migrator {
       const EnvironmentUpdate created{.name = environment.name, .description = environment.description};
       TRY(const bool exists,
           context_.ensure_exists("environment/" + environment.name, existing_.contains(environment.name),
-                                 context_.make_request_action(contract::kPutEnvironment, created)));
+                                 context_.make_send_callback(contract::kPutEnvironment, created)));
       if (!exists) {
         return fail(Code::not_found, tr("the environment {} is missing here: remove it from `to` in the plan, "
                                         "or restore everything that was deleted with --force",
@@ -166,8 +166,8 @@ Result<VerificationReport> verify_plan(const MigrationContext& context, const im
       continue;
     }
     MigrationSource& source = sources.emplace_back();
-    source.options = context.options.source;
-    if (!planned.admin_service_url.empty()) source.options.verify_server_url = planned.config_service_url;
+    source.flags = context.options.source_flags;
+    if (!planned.admin_service_url.empty()) source.flags.verify_server_url = planned.config_service_url;
     source.source = {.kind = context.plan.kind,
                      .options = importers::make_source_options(context.plan, name, credentials),
                      .exclude_patterns = context.plan.exclude};
@@ -196,17 +196,17 @@ Result<int> execute_migration(Session& session, ImportOptions options) {
   if (!parsed) return usage_error(std::move(parsed).error());
   TRYV(validate_migration_options(session, options));
   importers::MigrationPlan& plan = *parsed;
-  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(),
-                      options.source.exclude_patterns.end());
-  options.source.product = plan.product_name();
-  options.source.shared_application = plan.shared_application;
-  if (options.source.user.empty()) options.source.user = plan.user;
+  plan.exclude.insert(plan.exclude.end(), options.source_flags.exclude_patterns.begin(),
+                      options.source_flags.exclude_patterns.end());
+  options.source_flags.product = plan.product_name();
+  options.source_flags.shared_application = plan.shared_application;
+  if (options.source_flags.user.empty()) options.source_flags.user = plan.user;
   importers::SourceOptions credentials{.url = plan.server_url, .target = make_import_target(session, {})};
-  TRYV(load_source_credentials(options.source, credentials));
+  TRYV(load_source_credentials(options.source_flags, credentials));
 
   MigrationContext context{.session = session, .options = options, .plan = plan};
   if (options.verify_only) return finish_migration(context, credentials);
-  TRYV(context.marks.load());
+  TRYV(context.import_state.load());
   TRY(NameMappings mappings, credentials.target.load_mappings());
   Migrator migrator(context, credentials, std::move(mappings));
   TRYV(migrator.prepare());
@@ -215,7 +215,7 @@ Result<int> execute_migration(Session& session, ImportOptions options) {
     return context.report.problems.empty() ? 0 : 1;
   }
   Result<> changed = migrator.execute();
-  Result<> stored = context.marks.flush();
+  Result<> stored = context.import_state.flush();
   if (changed && stored) return finish_migration(context, credentials);
   fmt::print(stderr, "{}", context.report.to_text());
   return fail(std::move(changed ? stored : changed)

@@ -15,7 +15,7 @@ namespace cc::cli {
 namespace {
 
 // The value of the mark is the target.
-std::string mapping_mark(const Mapping& mapping) {
+std::string mapping_mark(const NameMappingEntry& mapping) {
   return fmt::format("mapping/{}/{}", to_string(mapping.kind), mapping.name);
 }
 
@@ -23,11 +23,11 @@ std::string mapping_mark(const Mapping& mapping) {
 
 MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current)
     : context_(context), current_(std::move(current)) {
-  std::map<std::string, Mapping> result;  // by mark
-  for (const Mapping& mapping : current_.list()) {
+  std::map<std::string, NameMappingEntry> result;  // by mark
+  for (const NameMappingEntry& mapping : current_.list()) {
     const std::string mark = mapping_mark(mapping);
-    const bool was_dropped = mapping.kind == MappingKind::nacos_group &&
-                             !context.plan.mappings.contains(mapping.name) && context.marks.get(mark) == mapping.target;
+    const bool was_dropped = mapping.kind == NameMappingKind::nacos_group &&
+                             !context.plan.mappings.contains(mapping.name) && context.import_state.get(mark) == mapping.target;
     if (was_dropped && context.options.prune) {
       changes_.push_back({{mapping.kind, mapping.name, ""}, mapping.target});
       continue;
@@ -37,17 +37,17 @@ MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current
           mapping.name);
     result.emplace(mark, mapping);
   }
-  for (const Mapping& mapping : importers::planned_mappings(context.plan)) {
-    const std::string mark = mapping_mark(mapping), last = context.marks.get(mark);
+  for (const NameMappingEntry& mapping : importers::planned_mappings(context.plan)) {
+    const std::string mark = mapping_mark(mapping), last = context.import_state.get(mark);
     const std::string current_target = result.contains(mark) ? result[mark].target : mapping.name;
     if (current_target != mapping.target && !last.empty() && last != current_target && !context.options.force) {
-      context.report.add_locally_modified(mark);
+      context.report.record_local_modification(mark);
       continue;
     }
     changes_.push_back({mapping, current_target});
     result[mark] = mapping;
   }
-  std::vector<Mapping> mappings;
+  std::vector<NameMappingEntry> mappings;
   mappings.reserve(result.size());
   for (const auto& [mark, mapping] : result)
     mappings.push_back(mapping);
@@ -80,31 +80,31 @@ Result<> MappingMigrator::apply() {
     if (desired.target != current_target) {
       if (Result<> sent = put_mapping(desired); !sent)
         return fail(std::move(sent).error().with_context(escape_for_terminal(desired.name)));
-      ++context_.report.other_change_count;
+      ++context_.report.non_config_change_count;
     }
-    TRYV(context_.marks.set(mapping_mark(desired), desired.target));
-    if (desired.target != current_target) TRYV(context_.marks.flush());
+    TRYV(context_.import_state.set(mapping_mark(desired), desired.target));
+    if (desired.target != current_target) TRYV(context_.import_state.flush());
     progress.advance();
   }
   return {};
 }
 
-Result<> MappingMigrator::put_mapping(const Mapping& mapping) {
+Result<> MappingMigrator::put_mapping(const NameMappingEntry& mapping) {
   Session& session = context_.session;
   if (mapping.target.empty()) {
     TRYV(session.confirm(tr("delete the mapping {} {}", to_string(mapping.kind), escape_for_terminal(mapping.name))));
-    return context_.make_request_action(contract::kDeleteMapping, {mapping.kind, mapping.name})();
+    return context_.make_send_callback(contract::kDeleteNameMapping, {mapping.kind, mapping.name})();
   }
-  http::ClientRequest dry_run = api_client::make_request(contract::kPutMapping, mapping);
+  http::ClientRequest dry_run = api_client::make_request(contract::kPutNameMapping, mapping);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  TRY(const auto result, api_client::parse_response(contract::kPutMapping, response));
+  TRY(const auto result, api_client::parse_response(contract::kPutNameMapping, response));
   if (!result.preview.impacts.empty()) {
     TRYV(session.confirm(tr("map {} to {}, although instances read {}", escape_for_terminal(mapping.name),
                             escape_for_terminal(mapping.target),
                             escape_for_terminal(result.preview.impacts.front().address))));
   }
-  return context_.make_request_action(contract::kPutMapping, mapping)();
+  return context_.make_send_callback(contract::kPutNameMapping, mapping)();
 }
 
 }  // namespace cc::cli

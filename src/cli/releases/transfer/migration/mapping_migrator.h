@@ -24,10 +24,10 @@ class MappingMigrator {
 
  private:
   struct Change {
-    Mapping desired;  // an empty target deletes the mapping
+    NameMappingEntry desired;  // an empty target deletes the mapping
     std::string current_target;
   };
-  Result<> put_mapping(const Mapping& mapping);
+  Result<> put_mapping(const NameMappingEntry& mapping);
 
   MigrationContext& context_;
   NameMappings current_, planned_;

@@ -42,9 +42,9 @@ Result<NameSet> create_principals(MigrationContext& context, const std::string& 
                                   const std::map<std::string, Planned>& planned, const NameSet& existing,
                                   const std::function<Result<>(const std::string&)>& create) {
   for (const auto& [name, entry] : planned) {
-    if (!entry.use_existing && !existing.contains(name)) TRYV(context.marks.set(claim_mark(kind, name), "yes"));
+    if (!entry.use_existing && !existing.contains(name)) TRYV(context.import_state.set(claim_mark(kind, name), "yes"));
   }
-  TRYV(context.marks.flush());
+  TRYV(context.import_state.flush());
   NameSet usable;
   ProgressBar progress(tr("users and teams"), planned.size());
   for (const auto& [name, entry] : planned) {
@@ -53,7 +53,7 @@ Result<NameSet> create_principals(MigrationContext& context, const std::string& 
       usable.insert(name);
     } else if (entry.use_existing) {
       context.report.notes[tr("these do not exist here yet; rerun the migration once they do")].insert(mark);
-    } else if (!is_created_by_migration(context.marks, kind, name)) {
+    } else if (!is_created_by_migration(context.import_state, kind, name)) {
       context.report
           .problems[tr("the name is taken here. If it is the same user or team, add `existing: true` in the "
                        "plan; otherwise remove it there")]
@@ -63,7 +63,7 @@ Result<NameSet> create_principals(MigrationContext& context, const std::string& 
       if (exists) {
         usable.insert(name);
       } else {
-        TRYV(context.marks.set(claim_mark(kind, name), ""));
+        TRYV(context.import_state.set(claim_mark(kind, name), ""));
       }
     }
     progress.advance();
@@ -78,7 +78,7 @@ void report_changed_logins(MigrationContext& context, const NameSet& existing,
     if (!hash.empty() && !existing.contains(name) && !context.plan.users.contains(name))
       context.report.notes[tr("these users are not in the plan, so their clients cannot log in here")].insert(name);
   }
-  for (const auto& [name, digest] : context.marks.list_by_prefix("password/")) {
+  for (const auto& [name, digest] : context.import_state.list_by_prefix("password/")) {
     if (!existing.contains(name) || !context.plan.users.contains(name)) continue;
     if (const auto current = password_hashes.find(name);
         current == password_hashes.end() || sha256_hex(current->second) != digest)
@@ -98,7 +98,7 @@ Result<NameSet> migrate_users(MigrationContext& context, const std::map<std::str
     TRYV(context.session.call(
         contract::kPutUser,
         {.name = name, .display_name = context.plan.users.at(name).display_name, .password_hash = hash}));
-    if (!hash.empty()) return context.marks.set("password/" + name, sha256_hex(hash));
+    if (!hash.empty()) return context.import_state.set("password/" + name, sha256_hex(hash));
     context.report.notes[tr("these users need a password: config-center user password NAME")].insert(name);
     return {};
   });
@@ -119,7 +119,7 @@ Result<> migrate_applications(MigrationContext& context, const NameSet& teams) {
   for (const auto& [name, planned] : context.plan.applications) {
     progress.advance();
     const std::string mark = "application/" + name;
-    if (existing.contains(name) && context.marks.get(mark).empty() &&
+    if (existing.contains(name) && context.import_state.get(mark).empty() &&
         belongs_to_other_team(context, existing[name], teams)) {
       context.report
           .problems[tr(
@@ -131,16 +131,16 @@ Result<> migrate_applications(MigrationContext& context, const NameSet& teams) {
     }
     TRY(const bool exists,
         context.ensure_exists(mark, existing.contains(name),
-                              context.make_request_action(contract::kPutApplication, {.name = name})));
+                              context.make_send_callback(contract::kPutApplication, {.name = name})));
     if (!exists) continue;
     const Application& current = context.applications.emplace(name, existing[name]).first->second;
-    TRYV(context.reconcile(
+    TRYV(context.reconcile_property(
         mark + "/description", planned.description, current.description,
-        context.make_request_action(contract::kPutApplication, {.name = name, .description = planned.description})));
+        context.make_send_callback(contract::kPutApplication, {.name = name, .description = planned.description})));
     if (planned.team.empty() || teams.contains(planned.team))
-      TRYV(context.reconcile(
+      TRYV(context.reconcile_property(
           mark + "/team", planned.team, current.team,
-          context.make_request_action(contract::kPutApplication, {.name = name, .team = planned.team})));
+          context.make_send_callback(contract::kPutApplication, {.name = name, .team = planned.team})));
   }
   return {};
 }
@@ -161,9 +161,9 @@ Result<> migrate_members(MigrationContext& context, const Team& team, const Name
                                 : planned.members.contains(user) ? "member"
                                                                  : "";
     if (!desired.empty() && !users.contains(user)) continue;
-    TRYV(context.reconcile(
+    TRYV(context.reconcile_property(
         fmt::format("team/{}/member/{}", team.name, user), desired, current,
-        context.make_request_action(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
+        context.make_send_callback(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
                                     {.team = {team.name}, .user = user, .admin = desired == "admin"})));
   }
   return {};
@@ -174,7 +174,7 @@ Result<> migrate_roles(MigrationContext& context, const Team& team, const NameSe
                        const EnvironmentMigrations& environments) {
   std::set<Grant> desired;
   for (Grant grant : context.plan.teams.at(team.name).roles) {
-    Scope& scope = grant.scope;
+    AccessScope& scope = grant.scope;
     scope.environment = context.plan.environments.at(scope.environment).target;
     if ((scope.application.empty() || context.applications.contains(scope.application)) &&
         (scope.team.empty() || teams.contains(scope.team)))
@@ -189,17 +189,17 @@ Result<> migrate_roles(MigrationContext& context, const Team& team, const NameSe
     if (target == environments.end()) continue;
     const auto change = [&]() -> Result<> {
       if (!desired.contains(grant))
-        return context.make_request_action(contract::kRevokeTeamRole, {{team.name}, grant})();
+        return context.make_send_callback(contract::kRevokeTeamRole, {{team.name}, grant})();
       if (application.empty() && scope_team.empty() && has_local_configs(target->second, "")) {
         return fail(Code::conflict,
                     tr("these roles would also cover the other configs of the environment. List their "
                        "applications in the plan, or if that is intended: config-center team grant TEAM ROLE "
                        "--environment NAME --all-applications"));
       }
-      return context.make_request_action(contract::kGrantTeamRole, {{team.name}, grant})();
+      return context.make_send_callback(contract::kGrantTeamRole, {{team.name}, grant})();
     };
     const std::string scope_name = scope_team.empty() ? application : "team/" + scope_team;
-    TRYV(context.reconcile(
+    TRYV(context.reconcile_property(
         fmt::format("team/{}/role/{}/{}/{}", team.name, to_string(grant.role), environment, scope_name),
         desired.contains(grant) ? "yes" : "", existing.contains(grant) ? "yes" : "", change));
   }
@@ -210,9 +210,9 @@ Result<> migrate_shared_configs(MigrationContext& context, const std::string& te
   const auto shared = context.applications.find(context.plan.shared_application);
   if (shared == context.applications.end()) return {};
   for (const std::string& config : context.plan.teams.at(team).shared_configs) {
-    TRYV(context.reconcile(
+    TRYV(context.reconcile_property(
         "owner/" + config, team, shared->second.config_teams[config],
-        context.make_request_action(contract::kPutApplication,
+        context.make_send_callback(contract::kPutApplication,
                                     {.name = shared->first, .config_teams = TeamByConfigName{{config, team}}})));
   }
   return {};
@@ -230,19 +230,19 @@ Result<> migrate_access_keys(MigrationContext& context, const std::string& envir
                                                                                 .description = "imported from Apollo",
                                                                                 .apollo_secret = secret}));
       valid.insert(created.key.id);
-      if (created.key.revoked) context.report.add_locally_modified(prefix + created.key.id);
-      context.report.other_change_count += context.marks.get(prefix + created.key.id).empty() ? 1 : 0;
-      TRYV(context.marks.set(prefix + created.key.id, "yes"));
-      return context.marks.flush();
+      if (created.key.revoked) context.report.record_local_modification(prefix + created.key.id);
+      context.report.non_config_change_count += context.import_state.get(prefix + created.key.id).empty() ? 1 : 0;
+      TRYV(context.import_state.set(prefix + created.key.id, "yes"));
+      return context.import_state.flush();
     };
-    TRY(const bool is_added, context.check_step_result(prefix + id, add()));
+    TRY(const bool is_added, context.record_step_result(prefix + id, add()));
     if (!is_added) return {};
   }
-  for (const auto& [id, value] : context.marks.list_by_prefix(prefix)) {
+  for (const auto& [id, value] : context.import_state.list_by_prefix(prefix)) {
     if (valid.contains(id)) continue;
-    TRYV(context.session.call_if_found(contract::kRevokeAccessKey, {id}));
+    TRYV(context.session.call_ignoring_not_found(contract::kRevokeAccessKey, {id}));
     context.report.notes[tr("revoked these access keys, which Apollo no longer accepts")].insert(prefix + id);
-    TRYV(context.marks.set(prefix + id, ""));
+    TRYV(context.import_state.set(prefix + id, ""));
   }
   return {};
 }
@@ -251,7 +251,7 @@ Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigr
                                 const std::string& application, bool allow) {
   const std::vector<std::string>& open = context.applications.at(application).anonymous_read_environments;
   const bool is_open = std::ranges::find(open, environment.name) != open.end();
-  TRYV(context.reconcile(
+  TRYV(context.reconcile_property(
       fmt::format("anonymous-read/{}/{}", environment.name, application), allow ? "yes" : "", is_open ? "yes" : "",
       [&]() -> Result<> {
         if (allow && has_local_configs(environment, application)) {
@@ -259,7 +259,7 @@ Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigr
                       tr("anyone could then also read the other configs that the application has here. If "
                          "that is intended: config-center app set NAME --anonymous-read ENVIRONMENT"));
         }
-        return context.make_request_action(
+        return context.make_send_callback(
             contract::kPutApplication,
             {.name = application, .anonymous_read = std::map<std::string, bool>{{environment.name, allow}}})();
       }));
@@ -268,8 +268,8 @@ Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigr
 
 }  // namespace
 
-bool is_created_by_migration(const ImportMarkStore& marks, const std::string& kind, const std::string& name) {
-  return !marks.get(claim_mark(kind, name)).empty();
+bool is_created_by_migration(const ImportStateStore& import_state, const std::string& resource_kind, const std::string& name) {
+  return !import_state.get(claim_mark(resource_kind, name)).empty();
 }
 
 Result<> migrate_ownership(MigrationContext& context, const std::map<std::string, std::string>& password_hashes,
@@ -277,7 +277,7 @@ Result<> migrate_ownership(MigrationContext& context, const std::map<std::string
   TRY(const NameSet users, migrate_users(context, password_hashes));
   TRY(const NameSet teams_before, list_names(context.session, contract::kListTeams));
   const auto add_team = [&](const std::string& name) {
-    return context.make_request_action(contract::kPutTeam, {{name}, context.plan.teams.at(name).description})();
+    return context.make_send_callback(contract::kPutTeam, {{name}, context.plan.teams.at(name).description})();
   };
   TRY(const NameSet teams, create_principals(context, "team", context.plan.teams, teams_before, add_team));
   TRYV(migrate_applications(context, teams));
@@ -290,7 +290,7 @@ Result<> migrate_ownership(MigrationContext& context, const std::map<std::string
     TRYV(migrate_shared_configs(context, team.name));
     progress.advance();
   }
-  return context.marks.flush();
+  return context.import_state.flush();
 }
 
 Result<> migrate_client_access(MigrationContext& context, const EnvironmentMigration& environment) {
@@ -302,7 +302,7 @@ Result<> migrate_client_access(MigrationContext& context, const EnvironmentMigra
     TRYV(migrate_anonymous_read(context, environment, application,
                                 context.allows_anonymous_read(environment, application)));
   }
-  return context.marks.flush();
+  return context.import_state.flush();
 }
 
 }  // namespace cc::cli

@@ -32,7 +32,7 @@ bool fits_one_revision(std::span<const importers::SourceConfig> configs) {
   for (const importers::SourceConfig& config : configs) {
     releases += config.history.size();
     bytes += config.content.size();
-    for (const SourceRelease& release : config.history)
+    for (const ThirdPartyRelease& release : config.history)
       bytes += release.content.size();
   }
   return releases <= kMaxBatchReleases && bytes <= kMaxBatchBytes;
@@ -65,18 +65,18 @@ class ConfigMigrator {
  private:
   // Also the empty ones, which pipelines expect.
   Result<> migrate_clusters() {
-    TRY(const auto clusters, context_.session.list_all(contract::kListClusters, {.environment = environment_.name}));
+    TRY(const auto clusters, context_.session.list_all(contract::kListConfigClusters, {.environment = environment_.name}));
     std::set<std::pair<std::string, std::string>> existing;
-    for (const Cluster& cluster : clusters)
+    for (const ConfigCluster& cluster : clusters)
       existing.emplace(cluster.application, cluster.name);
     for (const importers::ApolloApplication& application : environment_.source.apollo_applications) {
       for (const auto& [name, description] : application.cluster_descriptions) {
-        if (name == importers::kDefaultCluster || !context_.applications.contains(application.id)) continue;
+        if (name == importers::kDefaultConfigCluster || !context_.applications.contains(application.id)) continue;
         TRY(const bool exists,
             context_.ensure_exists(
                 fmt::format("cluster/{}/{}/{}", environment_.name, application.id, name),
                 existing.contains({application.id, name}),
-                context_.make_request_action(contract::kPutCluster,
+                context_.make_send_callback(contract::kPutConfigCluster,
                                              {{environment_.name, application.id, name}, description})));
         if (!exists) missing_clusters_.emplace(application.id, name);
       }
@@ -87,8 +87,8 @@ class ConfigMigrator {
   Result<> migrate_batches() {
     const std::span<const importers::SourceConfig> configs = environment_.source.configs;
     ProgressBar progress(tr("{}: configs", environment_.name), configs.size());
-    for (std::size_t first = 0; first < configs.size(); first += kMaxBatchConfigs) {
-      const auto part = configs.subspan(first, std::min(kMaxBatchConfigs, configs.size() - first));
+    for (std::size_t first = 0; first < configs.size(); first += kMaxConfigsPerBatch) {
+      const auto part = configs.subspan(first, std::min(kMaxConfigsPerBatch, configs.size() - first));
       TRYV(migrate_batch({part.begin(), part.end()}));
       progress.advance(part.size());
     }
@@ -110,7 +110,7 @@ class ConfigMigrator {
       // Clients without a credential get no secret config, and only they can decrypt this one.
       if (!config.encrypted_data_key.empty() && context_.allows_anonymous_read(environment_, config.application))
         config.is_secret = false;
-      std::vector<ErrorValue> reason;
+      std::vector<MessageArg> reason;
       importers::fall_back_to_text_if_invalid(config, reason);
       if (!reason.empty())
         context_.report.notes[tr("treated as text because they are invalid in their format")].insert(
@@ -121,7 +121,7 @@ class ConfigMigrator {
     TRYV(publish(released));
     for (const importers::SourceConfig& config : batch)
       TRYV(migrate_unpublished(config));
-    return context_.marks.flush();
+    return context_.import_state.flush();
   }
 
   // Bisects a batch that is too large or is rejected, until the offending config is isolated.
@@ -165,10 +165,10 @@ class ConfigMigrator {
             config.address);
     }
     counts_.deleted += outcome.deleted.size();
-    counts_.earlier_releases += outcome.imported_history_count;
+    counts_.historical_releases += outcome.imported_history_count;
     if (outcome.skipped_history_count > 0) report_truncated_history(environment_.name);
-    for (const std::string& address : outcome.retained.value_or(std::vector<std::string>()))
-      report.add_locally_modified(address);
+    for (const std::string& address : outcome.retained_configs.value_or(std::vector<std::string>()))
+      report.record_local_modification(address);
     for (const contract::ImportConflict& conflict : outcome.conflicts) {
       report
           .problems[tr("these have changed on both sides, or have a different origin here. Make them match, "
@@ -190,7 +190,7 @@ class ConfigMigrator {
     const bool is_equal = config.is_released ? synced_addresses_.contains(address_text)
                                              : !environment_.target_md5_by_address.contains(address_text);
     if (config.gray_releases && (is_equal || config.gray_releases->empty()))
-      TRYV(context_.check_step_result(address_text, grays_.sync(address, *config.gray_releases, config.is_secret)));
+      TRYV(context_.record_step_result(address_text, grays_.sync(address, *config.gray_releases, config.is_secret)));
     return is_equal || !config.draft_content ? migrate_draft(address, config) : Result<>();
   }
 
@@ -198,10 +198,10 @@ class ConfigMigrator {
     const auto found = drafts_.find(address.to_string());
     const Draft existing = found == drafts_.end() ? Draft() : found->second;
     const contract::Precondition unchanged = contract::make_precondition(existing.revision);
-    TRYV(context_.reconcile("draft/" + address.to_string(), config.draft_content ? md5_hex(*config.draft_content) : "",
+    TRYV(context_.reconcile_property("draft/" + address.to_string(), config.draft_content ? md5_hex(*config.draft_content) : "",
                             existing.md5, [&]() -> Result<> {
                               if (!config.draft_content)
-                                return context_.make_request_action(
+                                return context_.make_send_callback(
                                     contract::kDiscardDraft,
                                     {.address = address, .force = true, .if_match = unchanged.if_match})();
                               TRYV(context_.session.call(contract::kSaveDraft, {.address = address,
@@ -241,7 +241,7 @@ class ConfigMigrator {
       TRY(const ConfigAddress address, parse_config_address(address_text));
       TRYV(grays_.sync(address, {}, false));
       tree.manifest.configs[address_text.substr(environment_.name.size() + 1)].removed = true;
-      if (tree.manifest.configs.size() == kMaxBatchConfigs || address_text == obsolete.back())
+      if (tree.manifest.configs.size() == kMaxConfigsPerBatch || address_text == obsolete.back())
         TRYV(send(std::exchange(tree, {})));
     }
     return {};
@@ -266,7 +266,7 @@ class ConfigMigrator {
 
 Result<> migrate_configs(MigrationContext& context, const EnvironmentMigration& environment) {
   TRY(GrayReleaseImporter grays,
-      GrayReleaseImporter::create(context.session, context.marks, environment.name, context.options.force));
+      GrayReleaseImporter::create(context.session, context.import_state, environment.name, context.options.force));
   return ConfigMigrator(context, environment, std::move(grays)).run();
 }
 

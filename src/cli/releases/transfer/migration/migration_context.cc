@@ -44,34 +44,34 @@ boost::json::array reasons_to_json(const MigrationReport::NamesByReason& names_b
 
 }  // namespace
 
-void MigrationReport::add_locally_modified(const std::string& name) {
+void MigrationReport::record_local_modification(const std::string& name) {
   notes[tr("changed or deleted here, and left as is")].insert(name);
 }
 
 std::string MigrationReport::to_text() const {
   const std::string reasons = format_reasons(problems, true) + format_reasons(notes, false);
-  TextTable table(translate_headers(
+  TextTable table(translate_table_headers(
       {"ENVIRONMENT", "PUBLISHED", "UNCHANGED", "DELETED", "EARLIER RELEASES", "DRAFTS", "GRAY RELEASES"}));
   for (const auto& [name, stats] : counts_by_environment)
-    table.add_row(make_row(name, stats.published, stats.unchanged, stats.deleted, stats.earlier_releases, stats.drafts,
+    table.add_row(make_row(name, stats.published, stats.unchanged, stats.deleted, stats.historical_releases, stats.drafts,
                            stats.gray_releases));
   return reasons + (counts_by_environment.empty()
                         ? ""
                         : table.render() +
-                              tr("other changes, such as to users, teams and access keys: {}\n", other_change_count));
+                              tr("other changes, such as to users, teams and access keys: {}\n", non_config_change_count));
 }
 
 boost::json::object MigrationReport::to_json() const {
   boost::json::object counts;
   for (const auto& [name, stats] : counts_by_environment) {
     counts[name] = {{"published", stats.published}, {"unchanged", stats.unchanged},
-                    {"deleted", stats.deleted},     {"earlier_releases", stats.earlier_releases},
+                    {"deleted", stats.deleted},     {"earlier_releases", stats.historical_releases},
                     {"drafts", stats.drafts},       {"gray_releases", stats.gray_releases}};
   }
   return {{"problems", reasons_to_json(problems)},
           {"notes", reasons_to_json(notes)},
           {"environments", std::move(counts)},
-          {"other_changes", other_change_count}};
+          {"other_changes", non_config_change_count}};
 }
 
 bool MigrationContext::allows_anonymous_read(const EnvironmentMigration& environment,
@@ -80,34 +80,34 @@ bool MigrationContext::allows_anonymous_read(const EnvironmentMigration& environ
          plan.applications.at(application).anonymous_read;
 }
 
-Result<bool> MigrationContext::reconcile(const std::string& name, const std::string& desired,
+Result<bool> MigrationContext::reconcile_property(const std::string& state_key, const std::string& desired,
                                          const std::string& current, const std::function<Result<>()>& apply) {
   if (current != desired) {
-    if (desired.empty() && marks.get(name).empty()) return false;  // not created by a migration
-    if (!options.force && marks.get(name) != mark_digest(current)) {
-      report.add_locally_modified(name);
+    if (desired.empty() && import_state.get(state_key).empty()) return false;  // not created by a migration
+    if (!options.force && import_state.get(state_key) != mark_digest(current)) {
+      report.record_local_modification(state_key);
       return false;
     }
-    TRY(const bool is_done, check_step_result(name, apply()));
+    TRY(const bool is_done, record_step_result(state_key, apply()));
     if (!is_done) return false;
-    ++report.other_change_count;
+    ++report.non_config_change_count;
   }
-  TRYV(marks.set(name, mark_digest(desired)));
+  TRYV(import_state.set(state_key, mark_digest(desired)));
   // Flush now. If an interruption lost the mark, the next run would repeat the change even if a user had undone it.
-  if (current != desired) TRYV(marks.flush());
+  if (current != desired) TRYV(import_state.flush());
   return true;
 }
 
-Result<bool> MigrationContext::check_step_result(const std::string& name, const Result<>& result) {
+Result<bool> MigrationContext::record_step_result(const std::string& step_name, const Result<>& result) {
   if (result) return true;
   const Code code = result.error().code;
   if (code == Code::unavailable || code == Code::timeout || code == Code::unauthenticated)
-    return fail(Error(result.error()).with_context(escape_for_terminal(name)));
-  report.problems[localize_error(result.error())].insert(name);
+    return fail(Error(result.error()).with_context(escape_for_terminal(step_name)));
+  report.problems[localize_error(result.error())].insert(step_name);
   return false;
 }
 
-std::function<Result<>()> MigrationContext::make_request_action(http::ClientRequest request) {
+std::function<Result<>()> MigrationContext::make_send_callback(http::ClientRequest request) {
   return [this, sent = std::move(request)]() -> Result<> {
     TRYV(session.call(sent));
     return {};

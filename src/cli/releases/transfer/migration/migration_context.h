@@ -11,7 +11,7 @@
 #include <boost/json/object.hpp>
 
 #include "base/result.h"
-#include "cli/releases/transfer/import_mark_store.h"
+#include "cli/releases/transfer/import_state_store.h"
 #include "cli/releases/transfer/import_options.h"
 #include "cli/session.h"
 #include "importers/migration/plan.h"
@@ -21,20 +21,20 @@
 namespace cc::cli {
 
 // Maximum number of configs that are read from the source at once, or committed in one revision.
-inline constexpr std::size_t kMaxBatchConfigs = 200;
+inline constexpr std::size_t kMaxConfigsPerBatch = 200;
 
 struct MigrationReport {
   struct Counts {
-    std::size_t published = 0, unchanged = 0, deleted = 0, earlier_releases = 0, drafts = 0, gray_releases = 0;
+    std::size_t published = 0, unchanged = 0, deleted = 0, historical_releases = 0, drafts = 0, gray_releases = 0;
   };
   using NamesByReason = std::map<std::string, std::set<std::string>>;
 
   std::map<std::string, Counts> counts_by_environment;
-  std::size_t other_change_count = 0;
+  std::size_t non_config_change_count = 0;
   NamesByReason problems;  // any problem fails the migration
   NamesByReason notes;
 
-  void add_locally_modified(const std::string& name);
+  void record_local_modification(const std::string& name);
   std::string to_text() const;
   boost::json::object to_json() const;
 };
@@ -59,33 +59,33 @@ struct MigrationContext {
   Session& session;
   const ImportOptions& options;
   const importers::MigrationPlan& plan;
-  ImportMarkStore marks{session, plan.product_name()};
+  ImportStateStore import_state{session, plan.product_name()};
   MigrationReport report{};
   std::map<std::string, Application> applications{};  // the planned applications that exist locally
 
   // Calls `apply` to change one property, such as an application's team, from `current` to `desired`. "" means absent.
-  // The import mark `name` has a digest of the value that was last migrated. If `current` differs from that, it was
+  // The import mark `state_key` has a digest of the value that was last migrated. If `current` differs from that, it was
   // modified locally and is left alone, except with --force. Returns true if the property now has the desired value.
-  Result<bool> reconcile(const std::string& name, const std::string& desired, const std::string& current,
+  Result<bool> reconcile_property(const std::string& state_key, const std::string& desired, const std::string& current,
                          const std::function<Result<>()>& apply);
-  // Like reconcile(), but for something that either exists or does not.
-  Result<bool> ensure_exists(const std::string& name, bool exists, const std::function<Result<>()>& create) {
-    return reconcile(name, "yes", exists ? "yes" : "", create);
+  // Like reconcile_property(), but for something that either exists or does not.
+  Result<bool> ensure_exists(const std::string& state_key, bool already_exists, const std::function<Result<>()>& create) {
+    return reconcile_property(state_key, "yes", already_exists ? "yes" : "", create);
   }
   // Returns true if clients need no credential.
   // requires: both the source and the plan have the application
   bool allows_anonymous_read(const EnvironmentMigration& environment, const std::string& application) const;
   // Returns true if `result` is a success. Otherwise records a problem and returns false, so that other steps can
   // continue. Propagates unavailable, timeout and unauthenticated, which would fail those steps too.
-  Result<bool> check_step_result(const std::string& name, const Result<>& result);
+  Result<bool> record_step_result(const std::string& step_name, const Result<>& result);
 
-  // Returns an `apply` callback for reconcile() that sends the request. It must not outlive the context.
+  // Returns an `apply` callback for reconcile_property() that sends the request. It must not outlive the context.
   template <class Request, class Response>
-  std::function<Result<>()> make_request_action(const contract::Operation<Request, Response>& operation,
+  std::function<Result<>()> make_send_callback(const contract::Operation<Request, Response>& operation,
                                                 const std::type_identity_t<Request>& request) {
-    return make_request_action(api_client::make_request(operation, request));
+    return make_send_callback(api_client::make_request(operation, request));
   }
-  std::function<Result<>()> make_request_action(http::ClientRequest request);
+  std::function<Result<>()> make_send_callback(http::ClientRequest request);
 };
 
 // Fetches the names of all environments, applications, teams or users.

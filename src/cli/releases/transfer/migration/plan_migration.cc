@@ -31,7 +31,7 @@ namespace {
 using importers::MigrationPlan;
 
 Result<> check_plan_options(const ImportOptions& options) {
-  const ImportSourceOptions& source = options.source;
+  const ImportSourceFlags& source = options.source_flags;
   if ((source.product != "apollo" && source.product != "nacos") || !is_server_url(options.source_path))
     return usage_error(tr("--plan needs the URL of a running Apollo or Nacos"));
   const bool has_all_environments = source.product == "nacos" || !source.user.empty();
@@ -55,13 +55,13 @@ struct EnvironmentSize {
 // Reads each config, so that the plan can name what cannot be migrated.
 Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string& name,
                                          const importers::SourceOptions& credentials, const NameMappings& mappings) {
-  TRY(importers::SourceEnvironment old, importers::list_source_environment(plan, name, credentials, mappings));
+  TRY(importers::SourceEnvironment old, importers::fetch_source_environment(plan, name, credentials, mappings));
   std::erase_if(old.configs, [&](const importers::SourceConfig& config) { return is_excluded(plan, config); });
   EnvironmentSize size;
   std::map<std::string, std::string> sources;
   ProgressBar progress(tr("{}: configs", escape_for_terminal(name)), old.configs.size());
-  for (std::size_t first = 0; first < old.configs.size(); first += kMaxBatchConfigs) {
-    const auto part = std::span(old.configs).subspan(first, std::min(kMaxBatchConfigs, old.configs.size() - first));
+  for (std::size_t first = 0; first < old.configs.size(); first += kMaxConfigsPerBatch) {
+    const auto part = std::span(old.configs).subspan(first, std::min(kMaxConfigsPerBatch, old.configs.size() - first));
     std::vector<importers::SourceConfig> batch(part.begin(), part.end());
     TRYV(old.fetch_configs(batch, [](const importers::SourceConfig&) { return false; }));
     for (const importers::SourceConfig& config : batch) {
@@ -81,7 +81,7 @@ Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string&
         add_skipped(tr("reading it without a login. It becomes a secret config, so its clients need an access key"));
       if (config.content.size() > SizeLimits{}.max_content_bytes)
         add_skipped(tr("its size is {}; set server.max_content on the nodes to at least that",
-                       format_size(config.content.size())));
+                       format_byte_size(config.content.size())));
       sources.emplace(config.path(), config.source_name);
     }
     progress.advance(batch.size());
@@ -89,7 +89,7 @@ Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string&
   return size;
 }
 
-Result<> annotate_name_conflicts(Session& session, const ImportMarkStore& marks, MigrationPlan& plan) {
+Result<> annotate_name_conflicts(Session& session, const ImportStateStore& marks, MigrationPlan& plan) {
   const auto annotate = [&](auto& planned, const std::string& kind, const std::set<std::string>& existing) {
     for (auto& [name, entry] : planned) {
       if (entry.use_existing || !existing.contains(name) || is_created_by_migration(marks, kind, name)) continue;
@@ -114,7 +114,7 @@ Result<> annotate_name_conflicts(Session& session, const ImportMarkStore& marks,
 }
 
 std::string format_apply_command(const ImportOptions& options) {
-  const ImportSourceOptions& source = options.source;
+  const ImportSourceFlags& source = options.source_flags;
   std::string command = "config-center apply " + options.plan_file;
   if (source.product == "nacos" && !source.password_source.file.empty())
     command += " --password-file " + source.password_source.file;
@@ -127,25 +127,25 @@ std::string format_apply_command(const ImportOptions& options) {
 
 Result<int> plan_migration(Session& session, const ImportOptions& options) {
   TRYV(check_plan_options(options));
-  ImportMarkStore marks(session, options.source.product);
+  ImportStateStore marks(session, options.source_flags.product);
   TRYV(marks.load());
   TRY(const std::set<std::string> environments, list_names(session, contract::kListEnvironments));
   TRY(const importers::SourceOptions source,
-      make_importer_options(options.source, options.source_path,
+      make_importer_options(options.source_flags, options.source_path,
                             make_import_target(session, {.environment = options.target_scope})));
   TRY(const NameMappings mappings, source.target.load_mappings());
   MigrationPlan plan;
   {
     const WaitIndicator waiting(tr("reading {}", escape_for_terminal(options.source_path)));
-    TRY(plan, options.source.product == "nacos"
+    TRY(plan, options.source_flags.product == "nacos"
                   ? importers::plan_nacos_migration(source, mappings, environments)
-                  : importers::plan_apollo_migration(source, options.source.verify_server_url));
+                  : importers::plan_apollo_migration(source, options.source_flags.verify_server_url));
   }
-  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(),
-                      options.source.exclude_patterns.end());
+  plan.exclude.insert(plan.exclude.end(), options.source_flags.exclude_patterns.begin(),
+                      options.source_flags.exclude_patterns.end());
   TRYV(annotate_name_conflicts(session, marks, plan));
 
-  TextTable table(translate_headers({"SOURCE", "ENVIRONMENT", "CONFIGS", "DRAFTS", "GRAY RELEASES"}));
+  TextTable table(translate_table_headers({"SOURCE", "ENVIRONMENT", "CONFIGS", "DRAFTS", "GRAY RELEASES"}));
   boost::json::array items, left_behind;
   for (auto& [name, environment] : plan.environments) {
     if (environment.target.empty()) {
@@ -161,9 +161,9 @@ Result<int> plan_migration(Session& session, const ImportOptions& options) {
         size.configs, size.drafts, size.gray_releases));
     items.push_back({{"source", name}, {"to", environment.target}, {"configs", size.configs}});
   }
-  for (const ErrorValue& reason : plan.not_migrated)
-    left_behind.emplace_back(localize_phrase(reason));
-  TRYV(write_output_file(options.plan_file, importers::serialize_plan(plan, localize_phrase)));
+  for (const MessageArg& reason : plan.not_migrated)
+    left_behind.emplace_back(localize_message(reason));
+  TRYV(write_output_file(options.plan_file, importers::serialize_plan(plan, localize_message)));
   TRYV(session.print({{"plan", options.plan_file}, {"environments", items}, {"left_behind", left_behind}}, [&] {
     return table.render() +
            tr("applications: {}, teams: {}, users: {}; nothing was changed\n", plan.applications.size(),

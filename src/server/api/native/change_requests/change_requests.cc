@@ -34,7 +34,7 @@ Task<Result<ChangeRequestReply>> reply_with_request(ServiceContext& services, co
   auto current = co_await service::read_change_request(services, ctx, result->number);
   if (!current)
     co_return fail(std::move(current).error().with_advice(errors::ChangeRequestWasChanged{.number = result->number}));
-  co_return ChangeRequestReply{*std::move(current), {.replayed = result->replayed}};
+  co_return ChangeRequestReply{*std::move(current), {.is_idempotent_replay = result->replayed}};
 }
 
 Task<Result<ChangeRequestReply>> open_request(ServiceContext& services, const RequestContext& ctx,
@@ -46,12 +46,12 @@ Task<Result<ChangeRequestReply>> open_request(ServiceContext& services, const Re
   CO_TRY(const service::ChangeRequestResult result,
          co_await service::put_change_request(services, ctx, std::move(change)));
   CO_TRY(ChangeRequestReply reply, co_await reply_with_request(services, ctx, result));
-  if (!result.created && !ctx.dry_run) reply.head.status = 200;
+  if (!result.created && !ctx.dry_run) reply.metadata.status = 200;
   co_return reply;
 }
 
 Task<Result<ChangeRequestReply>> open_for_rollback(ServiceContext& services, const RequestContext& ctx,
-                                                   contract::RollbackProposal params) {
+                                                   contract::ProposeRollbackRequest params) {
   co_return co_await reply_with_request(services, ctx,
                                         co_await service::open_rollback_request(services, ctx, std::move(params)));
 }
@@ -114,7 +114,7 @@ Task<Result<http::Response>> publish_request(ServiceContext& services, const Req
     CO_TRY(const service::PublishResult change, co_await service::publish_change_request(services, ctx, publish));
     if (!change.rollout) {
       const auto committed = make_commit_reply(change);
-      co_return encode_response(contract::kPublishChangeRequestNow, ctx, &committed.body, committed.head);
+      co_return encode_response(contract::kPublishChangeRequestNow, ctx, &committed.body, committed.metadata);
     }
     const service::ChangeRequestResult result{.number = publish.number, .replayed = change.replayed};
     CO_TRY(accepted, co_await reply_with_request(services, ctx, result));
@@ -125,8 +125,8 @@ Task<Result<http::Response>> publish_request(ServiceContext& services, const Req
     auto result = co_await service::schedule_change_request(services, ctx, publish.number, params.publish_at, seen);
     CO_TRY(accepted, co_await reply_with_request(services, ctx, std::move(result)));
   }
-  accepted.head.status = 202;
-  co_return encode_response(contract::kPublishChangeRequestLater, ctx, &accepted.body, accepted.head);
+  accepted.metadata.status = 202;
+  co_return encode_response(contract::kPublishChangeRequestLater, ctx, &accepted.body, accepted.metadata);
 }
 
 Task<Result<ChangeRequestReply>> unschedule_request(ServiceContext& services, const RequestContext& ctx,
@@ -142,7 +142,7 @@ void add_change_request_routes(RouteRegistry& routes) {
                           .max_values = 10'000};  // for 1,000 configs
   routes.add_route(contract::kListChangeRequests, service::list_change_requests);
   routes.add_route(contract::kOpenChangeRequest, open_request, {.json_limits = limits});
-  routes.add_route(contract::kOpenRollbackRequest, open_for_rollback);
+  routes.add_route(contract::kProposeRollback, open_for_rollback);
   routes.add_route(contract::kReadChangeRequest, get_request);
   routes.add_route(contract::kUpdateChangeRequest, update_request, {.json_limits = limits});
   routes.add_route(contract::kReviewChangeRequest, review_request);

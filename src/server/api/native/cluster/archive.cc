@@ -14,7 +14,7 @@ Task<Result<contract::VerifyArchiveResponse>> verify_archive_part(service::Servi
   const state::FeedPosition after{.release_id = request.after.release_id, .audit_id = request.after.audit_id};
   CO_TRY(auto found, co_await service::verify_archive(services, ctx, after));
   co_return contract::VerifyArchiveResponse{
-      .verified_until = {found.end_position.release_id, found.end_position.audit_id},
+      .verified_until = {found.batch_end_position.release_id, found.batch_end_position.audit_id},
       .archive_position = {found.archive_position.release_id, found.archive_position.audit_id},
       .compared = {.releases = found.release_count, .audit_records = found.audit_record_count},
       .mismatches = std::move(found.mismatches),
@@ -33,7 +33,7 @@ Task<Result<contract::Empty>> start_rebuild(service::ServiceContext& services, c
 }  // namespace
 
 void add_archive_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadArchive, [](service::ServiceContext& services, const service::RequestContext& ctx,
+  routes.add_route(contract::kReadArchiveStatus, [](service::ServiceContext& services, const service::RequestContext& ctx,
                                               contract::Empty) { return service::read_archive_status(services, ctx); });
   routes.add_route(contract::kVerifyArchive, verify_archive_part);
   routes.add_route(contract::kRebuildArchive, start_rebuild);

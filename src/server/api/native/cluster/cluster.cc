@@ -14,7 +14,7 @@ Task<Result<contract::ClusterStatus>> apply_membership_change(service::ServiceCo
                                                               const service::RequestContext& ctx,
                                                               consensus::MembershipChange change) {
   CO_TRYV(co_await service::change_membership(services, ctx, std::move(change)));
-  co_return service::to_cluster_status(services.cluster->status());
+  co_return service::to_cluster_status(services.raft_cluster->status());
 }
 
 auto add_node(service::ServiceContext& services, const service::RequestContext& ctx,
@@ -63,19 +63,19 @@ Result<Reply<contract::HealthReport>> health_report(service::ServiceContext& ser
   const char* const status = !health.serves_reads ? "failing" : health.degraded ? "degraded" : "ok";
   return Reply<contract::HealthReport>{
       .body = {.status = status, .revision = health.revision, .checks = std::move(health.checks)},
-      .head = {.status = health.serves_reads ? 200U : 503U}};
+      .metadata = {.status = health.serves_reads ? 200U : 503U}};
 }
 
 }  // namespace
 
 void add_node_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadCluster, service::read_node_status);
-  routes.add_route(contract::kAddNode, add_node);
-  routes.add_route(contract::kChangeNode, change_node, {.forward_to_voter = true});
-  routes.add_route(contract::kRemoveNode, remove_node);
+  routes.add_route(contract::kReadNodeStatus, service::read_node_status);
+  routes.add_route(contract::kAddMember, add_node);
+  routes.add_route(contract::kChangeMembership, change_node, {.forward_to_voter = true});
+  routes.add_route(contract::kRemoveMember, remove_node);
   routes.add_route(contract::kTransferLeadership, transfer_leadership, {.forward_to_voter = true});
-  routes.add_route(contract::kIsAlive, liveness, {.cost = http::HandlerCost::bounded});
-  routes.add_route(contract::kIsReady, readiness, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kLivenessProbe, liveness, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kReadinessProbe, readiness, {.cost = http::HandlerCost::bounded});
   routes.add_route(contract::kReadHealth, health_report, {.cost = http::HandlerCost::bounded});
 }
 

@@ -6,11 +6,11 @@
 namespace cc::api::native {
 
 void add_encryption_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadEncryption,
+  routes.add_route(contract::kReadEncryptionStatus,
                    [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
                      return service::read_encryption_status(services, ctx);
                    });
-  routes.add_route(contract::kRotateEncryption,
+  routes.add_route(contract::kRotateEncryptionKey,
                    [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
                      return service::rotate_encryption_key(services, ctx);
                    });

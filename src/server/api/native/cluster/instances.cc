@@ -19,7 +19,7 @@ namespace {
 bool can_see_access_key(const service::ServiceContext& services, const identity::Caller& caller,
                         const service::MergedInstance& instance) {
   const ConfigAddress config = ConfigAddress::from_parts(split_config_address(instance.config_address));
-  return config.application != services.user_directory->policy().shared_application ||
+  return config.application != services.user_directory->auth_policy().shared_application ||
          caller.has_permission(Permission::read_draft, config) ||
          caller.has_permission(Permission::read, config.environment, instance.access_key_application);
 }
@@ -39,7 +39,7 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
                             .release_number = instance.running_content.release_number,
                             .revision = instance.running_content.revision,
                             .gray_name = instance.running_content.gray_name,
-                            .is_outdated = latest != nullptr && view::effective_revision(*latest, instance.identity) >
+                            .has_outdated_release = latest != nullptr && view::effective_revision(*latest, instance.identity) >
                                                                     instance.running_content.revision,
                             .state = instance.state,
                             .received_at = instance.received_at,
@@ -49,7 +49,7 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
                             .access_key_id = std::string(credential.id),
                             .access_key_name = escape_unprintable(credential.name)};
   if (const auto& refusal = instance.refusal) {
-    record.refusal = contract::InstanceRefusal{.release_number = refusal->content.release_number,
+    record.refusal = contract::InstanceConfigRefusal{.release_number = refusal->content.release_number,
                                                .gray_name = refusal->content.gray_name,
                                                .reason = refusal->reason,
                                                .time = refusal->refused_at};
@@ -59,11 +59,11 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
 
 Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceContext& services,
                                                            const service::RequestContext& ctx,
-                                                           contract::InstanceFilter filter) {
-  CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::instances_list));
+                                                           contract::ListInstancesRequest filter) {
+  CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::instances_list));
   const auto after = from_base64url(filter.page.cursor);
   if (!after) co_return fail(errors::InstanceCursorInvalid{});
-  const service::InstanceRange range{
+  const service::InstanceQueryRange range{
       .address = filter.address.value_or(filter.prefix.value_or("")), .is_prefix = !filter.address, .cursor = *after};
   CO_TRY(service::InstancePage found, co_await service::list_instances(services, ctx, range, filter.page.limit));
   contract::InstancePage page{.next = to_base64url(found.next_cursor),
@@ -77,7 +77,7 @@ Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceConte
 Task<Result<contract::InstanceCountsResponse>> handle_count_instances(service::ServiceContext& services,
                                                                       const service::RequestContext& ctx,
                                                                       contract::InstanceCountsRequest request) {
-  CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::instances_list));
+  CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::instances_list));
   CO_TRY(service::CountInstancesResult found, co_await service::count_instances(services, ctx, {request.address}));
   contract::InstanceCountsResponse counts{.missing_nodes = std::move(found.missing_nodes),
                                           .warming_up = found.is_warming_up};
@@ -96,7 +96,7 @@ Result<contract::Empty> handle_instance_report(service::ServiceContext& services
                                                const contract::InstanceReport& report, const http::Request& request) {
   // Also for a user: clients of Nacos log in as users.
   const service::Requester requester =
-      make_requester(request, *ctx.caller, kNativeProtocol, identify_client_instance(request, *ctx.caller));
+      make_requester(request, *ctx.caller, kNativeProtocolName, identify_client_instance(request, *ctx.caller));
   TRYV(service::record_instance_report(services, ctx, requester, report));
   return contract::Empty{};
 }
@@ -106,7 +106,7 @@ Result<contract::Empty> handle_instance_report(service::ServiceContext& services
 void add_instance_routes(RouteRegistry& routes) {
   routes.add_route(contract::kListInstances, handle_list_instances);
   routes.add_route(contract::kCountInstances, handle_count_instances);
-  routes.add_route(contract::kReportInstance, handle_instance_report,
+  routes.add_route(contract::kReportInstanceState, handle_instance_report,
                    {.json_limits = {.max_bytes = 1U << 20, .max_values = 4 * contract::InstanceReport::kMaxConfigs}});
 }
 

@@ -25,7 +25,7 @@ Task<Result<contract::MetricSamples>> read_recent_samples(service::ServiceContex
   CO_TRY(const service::ClusterMetrics metrics,
          co_await service::query_cluster_metrics(services, ctx, request.node.value_or(NodeId()), samples));
   const RecentMetrics::Window& found = metrics.window;
-  contract::MetricSamples out{.node_id = services.cluster->status().node_id,
+  contract::MetricSamples out{.node_id = services.raft_cluster->status().node_id,
                               .step_seconds = RecentMetrics::kSampleInterval.count(),
                               .start_time = found.start,
                               .nodes = metrics.responding_nodes,
@@ -43,7 +43,7 @@ Task<Result<contract::MetricSamples>> read_recent_samples(service::ServiceContex
 }  // namespace
 
 void add_metrics_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kRecentMetrics, read_recent_samples);
+  routes.add_route(contract::kReadRecentMetrics, read_recent_samples);
 }
 
 }  // namespace cc::api::native

@@ -5,7 +5,7 @@
 namespace cc::api::native {
 
 void add_compare_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kCompare, service::compare_scopes);
+  routes.add_route(contract::kCompareConfigs, service::compare_scopes);
 }
 
 }  // namespace cc::api::native

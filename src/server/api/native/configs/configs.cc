@@ -27,7 +27,7 @@ ReleasePtr find_for_fast_read(service::ServiceContext& services, const http::Req
   const std::string_view path = request.path();
   if (!path.starts_with(kConfigsPathPrefix) || path.contains('%') || !request.header("Cookie").empty()) return nullptr;
   return try_fast_read(services, request, path.substr(kConfigsPathPrefix.size()), request.header("Authorization"),
-                       kNativeProtocol);
+                       kNativeProtocolName);
 }
 
 service::ValueEncryptionMode requested_value_mode(const http::Request& request) {
@@ -44,7 +44,7 @@ Result<http::Response> read_latest(service::ServiceContext& services, const serv
                                    const http::Request& request) {
   TRY(const ConfigAddress address, parse_config_address(request));
   TRY(ReleasePtr release, service::read_config(services, ctx, address, requested_value_mode(request)));
-  if (release && !release->deleted) record_instance_read(services, request, ctx, *release, kNativeProtocol);
+  if (release && !release->deleted) record_instance_read(services, request, ctx, *release, kNativeProtocolName);
   return latest_response(request, address.to_string(), std::move(release));
 }
 
@@ -57,7 +57,7 @@ http::Response read_now(service::ServiceContext& services, const http::Request& 
     auto result = ctx ? read_latest(services, *ctx, request) : fail(ctx.error());
     response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
   }
-  mark_if_stale(services, response);
+  mark_response_if_stale(services, response);
   return response;
 }
 
@@ -66,13 +66,13 @@ Task<Result<http::Response>> read_with_options(service::ServiceContext& services
   CO_TRY(http::Response full_response, read_latest(services, ctx, request));
   auto dictionary = parse_dictionary_headers(request);
   if (!dictionary) co_return full_response;
-  co_return co_await try_encode_as_delta(services, ctx.owner(), ctx.instance, *std::move(dictionary),
+  co_return co_await try_encode_as_delta(services, ctx.quota_owner(), ctx.instance, *std::move(dictionary),
                                          make_ready_task(std::move(full_response)));
 }
 
 Task<Result<http::Response>> read_gray(service::ServiceContext& services, service::RequestContext ctx,
                                        http::Request& request) {
-  CO_TRYV(validate_read_query_names(request, {"gray"}));
+  CO_TRYV(validate_read_query_parameter_names(request, {"gray"}));
   CO_TRY(const ConfigAddress address, parse_config_address(request));
   const std::string name(request.query_param("gray").value_or(""));
   if (name.starts_with('@')) {
@@ -126,20 +126,20 @@ Task<http::Response> build_poll_response(service::ServiceContext& services, http
   auto changes = watch.collect_changes();
   if (!changes.releases.empty()) {
     ReleasePtr& release = changes.releases.front();
-    if (release->requires_reveal() || release->revealed_copy) {
+    if (release->requires_reveal_permission() || release->revealed_copy) {
       service::RequestContext ctx = make_unauthenticated_context(services, request);
       ctx.caller = watch.caller();
       release = services.view.find(release->address_text, watch.instance());
-      if (requests_encrypted_values(request)) release = service::with_encrypted_values(std::move(release));
-      auto visible = service::reveal_or_mask(services, ctx, std::move(release));
+      if (requests_encrypted_values(request)) release = service::without_decrypted_values(std::move(release));
+      auto visible = service::reveal_or_mask_secrets(services, ctx, std::move(release));
       if (!visible) co_return http::Response::error(visible.error(), request.request_id);
       release = *std::move(visible);
     }
-    watch.instance_wait().record_delivery(release->address_text);
+    watch.wait_guard().record_delivery(release->address_text);
     co_return latest_response(request, release->address_text, release);
   }
   http::Response response(304);
-  response.add_header("X-Config-Revision", std::to_string(changes.revision));
+  response.add_header("X-Config-Revision", std::to_string(changes.resume_revision));
   // A client that waits for a mistyped name must get the error.
   const auto address = parse_config_address(request);
   const ReleasePtr published = address ? services.view.find(address->to_string()) : nullptr;
@@ -155,11 +155,11 @@ Task<http::Response> wait_for_config(service::ServiceContext& services, http::Re
   auto dictionary = parse_dictionary_headers(request);  // waiting frees the headers
   auto watch_params = parse_watch_query(services, request);
   if (!dictionary || !watch_params)
-    return wait_or_stream(services, request, std::move(watch_params), build_poll_response);
-  identity::Owner owner = watch_params->session->owner();
+    return serve_watch(services, request, std::move(watch_params), build_poll_response);
+  identity::QuotaOwner owner = watch_params->session->quota_owner();
   InstanceIdentity instance = watch_params->instance;
   return try_encode_as_delta(services, std::move(owner), std::move(instance), *std::move(dictionary),
-                             wait_or_stream(services, request, std::move(watch_params), build_poll_response));
+                             serve_watch(services, request, std::move(watch_params), build_poll_response));
 }
 
 // --- changing ---
@@ -182,7 +182,7 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
     co_return make_publish_reply(change);
   }
   CO_TRYV(validate_document_body(request));
-  CO_TRY(const service::PublishResult change, co_await service::publish(services, ctx,
+  CO_TRY(const service::PublishResult change, co_await service::publish_config(services, ctx,
                                                                         {.address = std::move(config.address),
                                                                          .content = std::move(request.body),
                                                                          .format = config.format,
@@ -202,9 +202,9 @@ Task<Result<Reply<contract::DeleteConfigResponse>>> delete_config(service::Servi
   CO_TRY(const service::PublishResult change,
          co_await service::delete_config(services, ctx, config.address, std::move(config.comment), expected));
   contract::DeleteConfigResponse deleted{
-      .address = config.address.to_string(), .revision = change.revision, .emergency = change.emergency};
+      .address = config.address.to_string(), .revision = change.revision, .emergency = change.is_emergency};
   if (!change.published.empty()) deleted.release_number = change.published.front().release_number;
-  co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_publish_reply_head(change)};
+  co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_publish_reply_metadata(change)};
 }
 
 Result<contract::EncryptValueResponse> handle_encrypt_value(service::ServiceContext& services,
@@ -234,7 +234,7 @@ contract::ConfigInfo to_config_record(state::ConfigSearchResult found) {
           .cluster = std::move(address.cluster),
           .name = std::move(address.name),
           .format = found.format,
-          .secret = found.secret,
+          .secret = found.is_secret,
           .release_number = found.number,
           .revision = found.revision,
           .size = found.size_bytes,
@@ -252,7 +252,7 @@ Result<state::ConfigFilter::SearchTarget> parse_search_target(std::string_view w
   if (word == "content") return In::content;
   if (word == "keys") return In::keys;
   if (word == "all") return In::all;
-  if (word == "passwords") return In::passwords;
+  if (word == "passwords") return In::plaintext_passwords;
   return fail(errors::SearchTargetInvalid{.value = word});
 }
 
@@ -286,7 +286,7 @@ void add_config_routes(RouteRegistry& routes) {
         const bool events = accepts_event_stream(request);
         if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
           return make_ready_task(read_now(services, request));
-        if (const auto valid = validate_read_query_names(request, {"release", "after", "wait", "gray"}); !valid) {
+        if (const auto valid = validate_read_query_parameter_names(request, {"release", "after", "wait", "gray"}); !valid) {
           return make_ready_task(http::Response::error(valid.error(), request.request_id));
         }
         if (request.query_param("gray")) return by_gray(request);
@@ -300,7 +300,7 @@ void add_config_routes(RouteRegistry& routes) {
         return with_options(request);
       },
       http::HandlerCost::bounded);
-  routes.add_to_openapi(contract::kReadConfigHead);
+  routes.add_to_openapi(contract::kHeadConfig);
   routes.add_route(contract::kPublishConfig, put_config, {.cost = http::HandlerCost::bounded});
   routes.add_route(contract::kDeleteConfig, delete_config, {.cost = http::HandlerCost::bounded});
   routes.add_route(contract::kListConfigs, list_configs);

@@ -32,7 +32,7 @@ TEST(Configs, ReturnsPublishedVersionsWithHeaders) {
   const auto read = api.get(kConfig);
   EXPECT_EQ(read.status, 200u);
   EXPECT_EQ(read.body(), "a: 2\n");
-  EXPECT_EQ(read.header("Content-Type"), media_type(Format::yaml));
+  EXPECT_EQ(read.header("Content-Type"), media_type(ConfigFormat::yaml));
   EXPECT_EQ(read.header("X-Config-Release"), "2");
   EXPECT_EQ(read.header("X-Config-Format"), "yaml");
   EXPECT_EQ(read.header("X-Config-Md5"), md5_hex("a: 2\n"));

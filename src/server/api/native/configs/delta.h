@@ -19,8 +19,8 @@ struct CompressionDictionary {
 std::optional<CompressionDictionary> parse_dictionary_headers(const http::Request& request);
 
 // Awaits `full_response`. If its body is a release's content, replaces it with a delta where that is possible and
-// worthwhile. `owner` is the request's owner.
-Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner,
+// worthwhile. `quota_owner` is the request's owner.
+Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::QuotaOwner quota_owner,
                                          InstanceIdentity instance, CompressionDictionary dictionary,
                                          Task<http::Response> full_response);
 

@@ -25,7 +25,7 @@ Task<Result<http::Response>> get_draft(service::ServiceContext& services, const 
       .add_header("X-Config-Base-Release", std::to_string(draft.base_release));
   if (not_modified) co_return response;
   if (draft.secret) response.add_header("X-Config-Secret", "true");
-  mark_untrusted_content(response, media_type(draft.format))
+  add_untrusted_content_headers(response, media_type(draft.format))
       .add_header("X-Config-Format", to_string(draft.format))
       .add_header(draft.md5.empty() ? "X-Config-Masked" : "X-Config-Md5", draft.md5.empty() ? "true" : draft.md5)
       .set_body(std::move(draft.content));
@@ -37,7 +37,7 @@ Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceConte
                                                            contract::SaveDraftRequest draft, http::Request& request) {
   CO_TRYV(validate_document_body(request));
   CO_TRY(const auto expected, parse_precondition(request));
-  CO_TRY(const service::DraftResult saved, co_await service::save_draft(services, ctx,
+  CO_TRY(const service::DraftWriteResult saved, co_await service::save_draft(services, ctx,
                                                                         {.address = std::move(draft.address),
                                                                          .content = std::move(request.body),
                                                                          .format = draft.format,
@@ -52,7 +52,7 @@ Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceConte
                                    .valid = !saved.validation_error,
                                    .warnings = contract::to_warnings(saved.warnings)};
   if (saved.validation_error) body.problem = contract::ValidationFailure{*saved.validation_error};
-  co_return Reply<contract::SaveDraftResponse>{std::move(body), {.replayed = saved.replayed}};
+  co_return Reply<contract::SaveDraftResponse>{std::move(body), {.is_idempotent_replay = saved.replayed}};
 }
 
 Task<Result<Reply<contract::DiscardDraftResponse>>> discard_draft(service::ServiceContext& services,
@@ -60,10 +60,10 @@ Task<Result<Reply<contract::DiscardDraftResponse>>> discard_draft(service::Servi
                                                                   contract::DiscardDraftRequest draft,
                                                                   http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
-  CO_TRY(const service::DraftResult discarded,
+  CO_TRY(const service::DraftWriteResult discarded,
          co_await service::discard_draft(services, ctx, draft.address, expected, draft.force));
   co_return Reply<contract::DiscardDraftResponse>{{discarded.address, discarded.revision},
-                                                  {.replayed = discarded.replayed}};
+                                                  {.is_idempotent_replay = discarded.replayed}};
 }
 
 Task<Result<Page<Draft>>> list_drafts(service::ServiceContext& services, const service::RequestContext& ctx,
@@ -75,7 +75,7 @@ Task<Result<Page<Draft>>> list_drafts(service::ServiceContext& services, const s
 
 void add_draft_routes(RouteRegistry& routes) {
   routes.add_route(contract::kReadDraft, get_draft);
-  routes.add_to_openapi(contract::kReadDraftHead);
+  routes.add_to_openapi(contract::kHeadDraft);
   routes.add_route(contract::kSaveDraft, put_draft);
   routes.add_route(contract::kDiscardDraft, discard_draft);
   routes.add_route(contract::kListDrafts, list_drafts);

@@ -14,17 +14,17 @@
 namespace cc::api::native {
 namespace {
 
-Result<std::optional<Format>> document_format(const std::optional<std::string>& name) {
+Result<std::optional<ConfigFormat>> document_format(const std::optional<std::string>& name) {
   if (!name) return std::nullopt;
-  if (*name == "json") return Format::json;
-  if (*name == "yaml") return Format::yaml;
+  if (*name == "json") return ConfigFormat::json;
+  if (*name == "yaml") return ConfigFormat::yaml;
   return fail(errors::MergedFormatInvalid{});
 }
 
 Result<std::string> merged_json(const service::RequestContext& ctx, const service::PropertySources& sources,
-                                bool resolve, std::optional<Format> output_format,
+                                bool resolve, std::optional<ConfigFormat> output_format,
                                 const std::vector<std::string>& omitted) {
-  FlatKeyValues unresolved = service::merge_sources(sources);
+  FlatKeyValues unresolved = service::merge_property_sources(sources);
   FlatKeyValues resolved;
   if (resolve) {
     TRY(resolved, service::resolve_source_placeholders(sources, unresolved));
@@ -47,31 +47,31 @@ Result<std::string> merged_json(const service::RequestContext& ctx, const servic
 
 Task<Result<http::Response>> read_merged(service::ServiceContext& services, const service::RequestContext& ctx,
                                          contract::ReadMergedConfigRequest params, http::Request& request) {
-  CO_TRY(const std::optional<Format> output_format, document_format(params.output_format));
+  CO_TRY(const std::optional<ConfigFormat> output_format, document_format(params.output_format));
   service::PropertySourcesRequest sources_request{.environment = std::move(params.environment),
                                                   .applications = {std::move(params.application)},
                                                   .cluster = std::move(params.cluster)};
   if (params.profiles) sources_request.profiles = service::parse_name_list(*params.profiles);
   std::vector<std::string> omitted = service::apply_config_selection(services, ctx, params.configs, sources_request);
-  if (service::is_selection_expensive(services, ctx, sources_request) && request.try_defer_to_background())
+  if (service::is_property_source_lookup_expensive(services, ctx, sources_request) && request.try_defer_to_background())
     co_return http::Response();
   CO_TRYV(validate_name(sources_request.cluster, "cluster", services.limits.max_name_bytes));
-  CO_TRYV(service::authorize_sources(services, ctx, sources_request));
-  CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, sources_request));
-  record_instance_read(services, request, ctx, *found, kNativeProtocol);
-  omitted = service::remove_selected_names(std::move(omitted), found->sources);
+  CO_TRYV(service::authorize_property_sources(services, ctx, sources_request));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, sources_request));
+  record_instance_read(services, request, ctx, *found, kNativeProtocolName);
+  omitted = service::exclude_resolved_config_names(std::move(omitted), found->sources);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("merged"),
-                      .owner = ctx.owner(),
+                      .quota_owner = ctx.quota_owner(),
                       // A document needs the configs to be parsed again.
                       .estimated_bytes = output_format
-                                             ? service::kLargeResponseBytes
+                                             ? service::kLargeResponseThresholdBytes
                                              : service::estimate_merge_bytes(*found, params.resolve_placeholders),
                       .build_body = [&] {
                         return merged_json(ctx, found->sources, params.resolve_placeholders, output_format, omitted);
                       }};
   body.cache_key.add_parameter(params.resolve_placeholders ? "resolved" : "")
       .add_parameter(output_format ? to_string(*output_format) : "")
-      .add_sources(found->cache_key);
+      .append_key(found->cache_key);
   for (const std::string& name : omitted)
     body.cache_key.add_parameter(name);
   co_return co_await make_cached_response(services, request, http::Response::json(200, {}), std::move(body));
@@ -79,8 +79,8 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
 
 }  // namespace
 
-void add_merged_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadMerged, read_merged, {.cost = http::HandlerCost::bounded});
+void add_merged_config_routes(RouteRegistry& routes) {
+  routes.add_route(contract::kReadMergedConfig, read_merged, {.cost = http::HandlerCost::bounded});
 }
 
 }  // namespace cc::api::native

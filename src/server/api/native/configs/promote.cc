@@ -16,20 +16,20 @@ Task<Result<Reply<contract::PromotionResponse>>> promote(service::ServiceContext
   ctx.dry_run = params.dry_run;
   CO_TRY(service::PromotionResult result, co_await service::promote_configs(services, ctx, std::move(params)));
   contract::PromotionResponse& body = result;
-  co_return Reply{std::move(body), {.replayed = result.replayed}};
+  co_return Reply{std::move(body), {.is_idempotent_replay = result.replayed}};
 }
 
 }  // namespace
 
 void add_promote_routes(RouteRegistry& routes) {
   routes.add_route(
-      contract::kPromote, promote,
+      contract::kPromoteConfigs, promote,
       {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = kMaxPromotedValues}});
-  routes.add_route(contract::kReadEnvironmentKeys,
+  routes.add_route(contract::kReadEnvironmentKeyPatterns,
                    [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                     return service::read_environment_keys(services, ctx);
+                     return service::read_environment_key_patterns(services, ctx);
                    });
-  routes.add_route(contract::kPutEnvironmentKeys, service::put_environment_keys);
+  routes.add_route(contract::kPutEnvironmentKeyPatterns, service::put_environment_key_patterns);
 }
 
 }  // namespace cc::api::native

@@ -20,7 +20,7 @@ namespace {
 // Each form of the request rejects the parameters of the others.
 Result<> validate_releases_query(const http::Request& request, std::vector<std::string_view> known) {
   known.insert(known.end(), {"consistency", "min_revision"});
-  return validate_query(request, known);
+  return validate_query_parameters(request, known);
 }
 
 Task<Result<http::Response>> get_release(service::ServiceContext& services, const service::RequestContext& ctx,
@@ -164,7 +164,7 @@ Task<Result<http::Response>> get_releases(service::ServiceContext& services, con
 
 Task<Result<Reply<contract::PublishResponse>>> roll_back_config(service::ServiceContext& services,
                                                                 const service::RequestContext& ctx,
-                                                                contract::RollBackConfigRequest params,
+                                                                contract::RollbackConfigRequest params,
                                                                 http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::PublishResult change,

@@ -17,7 +17,7 @@ namespace {
 
 Task<Result<Reply<contract::CommitResponse>>> roll_back(service::ServiceContext& services,
                                                         const service::RequestContext& ctx,
-                                                        contract::RollBackRevisionRequest params) {
+                                                        contract::RollbackRevisionRequest params) {
   CO_TRY(const service::PublishResult change, co_await service::roll_back_revision(services, ctx, std::move(params)));
   co_return make_commit_reply(change);
 }
@@ -59,7 +59,7 @@ http::Response revision_response(const service::ServiceContext& services, const 
                                  const Result<contract::WatchRevisionsResponse>& revision) {
   http::Response response = revision ? json_response(200, contract::to_json(*revision))
                                      : http::Response::error(revision.error(), request.request_id);
-  mark_if_stale(services, response);
+  mark_response_if_stale(services, response);
   return response;
 }
 
@@ -67,7 +67,7 @@ http::Response revision_response(const service::ServiceContext& services, const 
 Task<http::Response> wait_for_revision(service::ServiceContext& services, http::Request& request,
                                        service::SessionPtr session, Revision after, SteadyTime deadline) {
   service::RevisionWatch watch(services, std::move(session), after);
-  while (watch.prepare_wait(deadline))
+  while (watch.arm_if_unchanged(deadline))
     co_await watch.async_wait();
   const auto revision = watch.make_response();
   co_await service::await_propagation(services, services.view.revision());
@@ -89,7 +89,7 @@ Task<http::Response> watch_revisions(service::ServiceContext& services, http::Re
   auto watch_params = parse_revision_watch(services, request);
   if (!watch_params) return make_ready_task(http::Response::error(watch_params.error(), request.request_id));
   watch_params->deadline = request.start_long_poll(watch_params->deadline);
-  if (watch_params->consistency.is_requested())
+  if (watch_params->consistency.has_requirements())
     return catch_up_with_revision(services, request, *std::move(watch_params));
   return wait_for_revision(services, request, std::move(watch_params->session), watch_params->after,
                            watch_params->deadline);

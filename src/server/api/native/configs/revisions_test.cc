@@ -67,7 +67,7 @@ TEST_F(RevisionWatch, EndsWithTheSessionAndWithTheNode) {
   EXPECT_EQ(watch_params->wait_for_result().status, 401u);
 
   auto last = api.start_request(Method::get, after(latest()));
-  service::cancel_all_waits(api.node.services());
+  service::cancel_waiting_requests(api.node.services());
   EXPECT_EQ(revision_in(last->wait_for_result()), latest());
 }
 

@@ -23,12 +23,12 @@ class SnapshotPoll {
   SnapshotPoll(service::ServiceContext& services, http::Request& request) : services_(services), request_(request) {}
 
   Task<Result<http::Response>> run() {
-    CO_TRY(ctx_, authenticate(services_, request_, FingerprintSource::handler));
-    CO_TRYV(decode_request(contract::kFollowConfigs, request_, {}, &params_, ctx_));
+    CO_TRY(ctx_, authenticate(services_, request_, RequestFingerprintSource::handler));
+    CO_TRYV(decode_request(contract::kPollConfigSnapshot, request_, {}, &params_, ctx_));
     CO_TRY(const std::chrono::milliseconds wait,
            parse_wait_duration(params_.wait_timeout.empty() ? "0s" : params_.wait_timeout));
     const SteadyTime deadline = services_.clock.now() + wait;
-    if (service::is_selection_expensive(services_, ctx_, service::make_sources_request(services_, ctx_, params_)) &&
+    if (service::is_property_source_lookup_expensive(services_, ctx_, service::make_property_sources_request(services_, ctx_, params_)) &&
         request_.try_defer_to_background())
       co_return http::Response();
     // Only a node that has all changes can tell that the program's snapshot is not newer than its own.
@@ -36,8 +36,8 @@ class SnapshotPoll {
       CO_TRYV(co_await catch_up());
     const auto client_cursor = service::parse_snapshot_cursor(services_, params_.after_cursor);
 
-    CO_TRY(snapshot_, co_await service::take_snapshot(services_, ctx_, params_));
-    CO_TRYV(service::record_snapshot_report(services_, ctx_, requester(), params_, snapshot_));
+    CO_TRY(snapshot_, co_await service::take_config_snapshot(services_, ctx_, params_));
+    CO_TRYV(service::record_snapshot_apply_report(services_, ctx_, requester(), params_, snapshot_));
     if (client_cursor && wait.count() != 0 && client_cursor->release_hashes == snapshot_.cursor.release_hashes) {
       CO_TRY(const bool has_changed, co_await wait_for_change(*client_cursor, deadline));
       if (!has_changed) co_return http::Response(204);
@@ -47,12 +47,12 @@ class SnapshotPoll {
 
  private:
   service::Requester requester() const {
-    return make_requester(request_, *ctx_.caller, kNativeProtocol, ctx_.instance);
+    return make_requester(request_, *ctx_.caller, kNativeProtocolName, ctx_.instance);
   }
 
   Task<Result<>> catch_up() {
     CO_TRY(const Authorization authorization, extract_authorization(services_, request_));
-    CO_TRY(ctx_, co_await await_read_consistency(services_, ctx_, request_, authorization.view(), {.strong = true}));
+    CO_TRY(ctx_, co_await await_read_consistency(services_, ctx_, request_, authorization.header_value(), {.linearizable = true}));
     co_return Result<>();
   }
 
@@ -60,7 +60,7 @@ class SnapshotPoll {
   Task<Result<bool>> wait_for_change(const service::SnapshotCursor& client_cursor, SteadyTime deadline) {
     deadline =
         request_.start_long_poll(deadline, {"X-Config-Instance", "X-Config-Labels", "User-Agent", "Accept-Encoding"});
-    service::InstanceWait instance;
+    service::InstanceWaitGuard instance;
     {
       std::vector<view::WatchKey> configs;
       for (std::string& address : service::snapshot_addresses(snapshot_))
@@ -72,20 +72,20 @@ class SnapshotPoll {
     deadline = watch.clamp_deadline(deadline);
     for (;;) {
       snapshot_ = {};
-      const SteadyTime next_check = std::min<SteadyTime>(deadline, services_.clock.now() + kStalenessCheckInterval);
-      while (watch.prepare_wait(next_check))
+      const SteadyTime next_check = std::min<SteadyTime>(deadline, services_.clock.now() + kNodeStalenessCheckInterval);
+      while (watch.arm_if_unchanged(next_check))
         co_await watch.async_wait();
       if (watch.error()) co_return fail(*watch.error());
-      if (watch.is_stopping()) co_return fail(errors::NodeStoppingUseAnother{});
+      if (watch.is_server_stopping()) co_return fail(errors::NodeStoppingUseAnother{});
       if (watch.has_changes() || watch.caller() != ctx_.caller) {
         ctx_.caller = watch.caller();
         ctx_.deadline = services_.clock.now() + services_.request_timeout;
-        CO_TRY(snapshot_, co_await service::take_snapshot(services_, ctx_, params_));
+        CO_TRY(snapshot_, co_await service::take_config_snapshot(services_, ctx_, params_));
         if (snapshot_.cursor.release_hashes != client_cursor.release_hashes) co_return true;
         watch.advance_to(snapshot_.view_revision);
       }
-      if (services_.clock.now() >= deadline || services_.cluster->is_stale() ||
-          services_.timeline != client_cursor.timeline)
+      if (services_.clock.now() >= deadline || services_.raft_cluster->is_local_node_stale() ||
+          services_.timeline_id != client_cursor.timeline_id)
         co_return false;
     }
   }
@@ -95,12 +95,12 @@ class SnapshotPoll {
     service::record_instance_reads(services_, requester(), service::snapshot_addresses(snapshot_), is_start);
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey("snapshot"),
-        .owner = ctx_.owner(),
+        .quota_owner = ctx_.quota_owner(),
         .estimated_bytes =
-            kParseCostFactor * service::estimate_merge_bytes(*snapshot_.selection, params_.resolve_placeholders),
+            kParseCostFactor * service::estimate_merge_bytes(*snapshot_.property_sources, params_.resolve_placeholders),
         .build_body = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
     body.cache_key.add_parameter(params_.resolve_placeholders ? "resolved" : "")
-        .add_sources(snapshot_.selection->cache_key);
+        .append_key(snapshot_.property_sources->cache_key);
     body.cache_key.add_version(snapshot_.cursor.to_string());
     auto response = co_await make_cached_response(services_, request_, http::Response::json(200, {}), std::move(body));
     if (!service::is_fully_propagated(services_))
@@ -114,7 +114,7 @@ class SnapshotPoll {
   service::ServiceContext& services_;
   http::Request& request_;
   service::RequestContext ctx_;
-  contract::SnapshotRequest params_;
+  contract::ConfigSnapshotRequest params_;
   service::ConfigSnapshot snapshot_;
 };
 
@@ -122,7 +122,7 @@ Task<http::Response> follow_configs(service::ServiceContext& services, http::Req
   SnapshotPoll poll(services, request);
   Result<http::Response> result = co_await poll.run();
   http::Response response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
-  mark_if_stale(services, response);
+  mark_response_if_stale(services, response);
   co_return response;
 }
 
@@ -130,7 +130,7 @@ Task<http::Response> follow_configs(service::ServiceContext& services, http::Req
 
 void add_snapshot_routes(RouteRegistry& routes) {
   routes.add_raw_route(
-      contract::kFollowConfigs,
+      contract::kPollConfigSnapshot,
       [&services = routes.services()](http::Request& request) { return follow_configs(services, request); },
       http::HandlerCost::bounded);
 }

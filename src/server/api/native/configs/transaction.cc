@@ -19,13 +19,13 @@ Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::Serv
         ctx.caller->has_permission(Permission::read, write.address.environment, write.address.application)) {
       const std::string address = write.address.to_string();
       const view::PackedRelease* const release = services.view.find_packed(address);
-      if (release == nullptr || release->deleted()) co_return fail(errors::ConfigToDeleteNotFound{.key = address});
+      if (release == nullptr || release->is_deleted()) co_return fail(errors::ConfigToDeleteNotFound{.key = address});
     }
     transaction.writes.push_back({.address = std::move(write.address),
                                   .is_deletion = write.remove,
                                   .content = std::move(write.content).value_or(""),
                                   .format = write.format,
-                                  .flags = {},
+                                  .consul_flags = {},
                                   .expected_revision = write.if_match,
                                   .draft_revision = write.draft_revision,
                                   .allow_empty = write.allow_empty.value_or(false)});

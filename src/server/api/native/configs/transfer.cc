@@ -13,7 +13,7 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Chunk>> next_export_chunk(service::ServiceContext& services, identity::Owner owner,
+Task<Result<http::Chunk>> next_export_chunk(service::ServiceContext& services, identity::QuotaOwner owner,
                                             service::ExportStreamPtr exporter) {
   CO_TRY(std::string bytes,
          co_await service::read_export_chunk(services, std::move(owner), *exporter, http::Chunk::kTargetBytes));
@@ -25,10 +25,10 @@ Task<Result<http::Response>> send_export(service::ServiceContext& services, cons
   CO_TRY(const service::ExportStreamPtr exporter,
          co_await service::export_configs(services, ctx, params.environment, params.application));
   // One chunk, the config at its end, and the buffers of the compression.
-  CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + exporter->max_config_bytes()));
+  CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + exporter->largest_config_bytes()));
   http::Response response(200);
   response.add_header("Content-Type", "application/zip");
-  co_return co_await http::make_chunked_response(std::move(response), [&services, owner = ctx.owner(), exporter] {
+  co_return co_await http::make_chunked_response(std::move(response), [&services, owner = ctx.quota_owner(), exporter] {
     return next_export_chunk(services, owner, exporter);
   });
 }
@@ -46,13 +46,13 @@ contract::ImportResponse to_import_response(const service::ImportResult& result,
       .deleted = printable_names(result.deleted_addresses),
       .skipped_files = printable_names(result.ignored_files),
       .imported_as_text = printable_names(result.imported_as_text),
-      .revisions_compared = result.revisions_compared,
-      .retained = is_migration ? std::optional(printable_names(result.skipped_addresses)) : std::nullopt,
-      .rejection = result.rejection,
-      .emergency = result.emergency,
+      .was_conflict_checked = result.was_checked_for_conflicts,
+      .retained_configs = is_migration ? std::optional(printable_names(result.skipped_addresses)) : std::nullopt,
+      .rejection = result.dry_run_rejection,
+      .emergency = result.is_emergency,
       .rollout = result.rollout,
       .conflicts = result.conflicts,
-      .other_sources = {result.other_sources.begin(), result.other_sources.end()},
+      .other_sources = {result.other_migration_sources.begin(), result.other_migration_sources.end()},
       .imported_history_count = result.imported_history_count,
       .skipped_history_count = result.omitted_history_count};
   for (const service::PublishedConfig& published : result.published) {
@@ -79,23 +79,23 @@ Task<Result<Reply<contract::ImportResponse>>> receive_import(service::ServiceCon
   CO_TRYV(validate_zip_body(request));
   ctx.dry_run = params.dry_run;
   params.params.zip = std::exchange(request.body, {});
-  set_fingerprints(ctx, services, request);  // without the zip: the service adds its files
+  set_request_fingerprints(ctx, services, request);  // without the zip: the service adds its files
   const bool is_migration = params.params.migration;
   CO_TRY(const service::ImportResult result, co_await service::import_configs(services, ctx, std::move(params.params)));
   co_return Reply{to_import_response(result, is_migration),
-                  ctx.dry_run ? ReplyHead{} : make_publish_reply_head(result)};
+                  ctx.dry_run ? ReplyMetadata{} : make_publish_reply_metadata(result)};
 }
 
 Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& services,
                                                        const service::RequestContext& ctx,
                                                        contract::PutImportMarksRequest marks) {
   CO_TRY(const auto result, co_await service::put_import_marks(services, ctx, std::move(marks)));
-  co_return Reply{contract::Empty{}, {.replayed = result.replayed}};
+  co_return Reply{contract::Empty{}, {.is_idempotent_replay = result.replayed}};
 }
 
 }  // namespace
 
-void add_transfer_routes(RouteRegistry& routes) {
+void add_import_export_routes(RouteRegistry& routes) {
   routes.add_route(
       contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
                                        contract::EnvironmentRef target, http::Request& request) {
@@ -106,9 +106,9 @@ void add_transfer_routes(RouteRegistry& routes) {
   routes.add_route(contract::kListImportMarks, service::list_import_marks);
   routes.add_route(contract::kPutImportMarks, mark_import_steps);
   routes.add_route(contract::kImportEnvironment, receive_import<contract::ImportEnvironmentRequest>,
-                   {.fingerprint_source = FingerprintSource::handler});
+                   {.fingerprint_source = RequestFingerprintSource::handler});
   routes.add_route(contract::kImportApplication, receive_import<contract::ImportApplicationRequest>,
-                   {.fingerprint_source = FingerprintSource::handler});
+                   {.fingerprint_source = RequestFingerprintSource::handler});
 }
 
 }  // namespace cc::api::native

@@ -43,7 +43,7 @@ Result<WatchParams> parse_watch_body(service::ServiceContext& services, const ht
                                        .after_revision = std::max(item.revision, params.last_event_id)});
   }
   TRYV(service::authorize_watch(services, ctx, watch_params.watch_keys));
-  if (params.timeline == services.timeline) {
+  if (params.timeline == services.timeline_id) {
     watch_params.required_revision =
         std::ranges::min(watch_params.watch_keys, {}, &view::WatchKey::after_revision).after_revision;
   } else if (params.timeline) {  // the client's revisions mean nothing here: do not wait for them
@@ -55,7 +55,7 @@ Result<WatchParams> parse_watch_body(service::ServiceContext& services, const ht
 }
 
 std::string changes_json(const service::Watch::Changes& found) {
-  contract::WatchResponse body{.revision = found.revision};
+  contract::WatchResponse body{.revision = found.resume_revision};
   body.changes.reserve(found.releases.size());
   for (const ReleasePtr& release : found.releases)
     body.changes.push_back(to_watch_event(*release));
@@ -66,10 +66,10 @@ std::string changes_json(const service::Watch::Changes& found) {
 service::ResponseCacheKey changes_cache_key(const service::Watch::Changes& found) {
   service::ResponseCacheKey all_sources;
   for (const ReleasePtr& release : found.releases)
-    all_sources.add_source(release.get());
+    all_sources.add_release(release.get());
   service::ResponseCacheKey key("changes");
-  key.add_source(found.releases.front().get()).add_parameter(std::to_string(found.releases.size()));
-  key.add_version(found.revision).add_version(all_sources.name()).add_version(all_sources.version());
+  key.add_release(found.releases.front().get()).add_parameter(std::to_string(found.releases.size()));
+  key.add_version(found.resume_revision).add_version(all_sources.request_key()).add_version(all_sources.version());
   return key;
 }
 
@@ -83,15 +83,15 @@ Task<http::Response> build_changes_response(service::ServiceContext& services, h
   }
   const bool is_shared = found.releases.size() > kMaxUnsharedChanges;
   http::Response head = http::Response::json(200, is_shared ? std::string() : changes_json(found));
-  head.add_header(contract::kTimelineHeader, services.timeline);
+  head.add_header(contract::kTimelineIdHeader, services.timeline_id);
   set_purged_revision_header(services, head);
   head.add_header("X-Config-Revision", std::to_string(services.view.revision()));
   if (!is_shared) co_return head;
   auto response =
       co_await make_cached_response(services, request, std::move(head),
                                     {.cache_key = changes_cache_key(found),
-                                     .owner = watch.caller()->owner(request.remote_address),
-                                     .estimated_bytes = found.releases.size() * service::kResponseBytesPerItem,
+                                     .quota_owner = watch.caller()->quota_owner(request.remote_address),
+                                     .estimated_bytes = found.releases.size() * service::kEstimatedResponseBytesPerItem,
                                      .build_body = [&] { return changes_json(found); }});
   co_return response ? *std::move(response) : http::Response::error(response.error(), request.request_id);
 }
@@ -107,7 +107,7 @@ void add_watch_routes(RouteRegistry& routes) {
         if (watch_params && !services.view.is_cheap_to_scan(watch_params->watch_keys) &&
             request.try_defer_to_background())
           return make_ready_task({});
-        return wait_or_stream(services, request, std::move(watch_params), build_changes_response);
+        return serve_watch(services, request, std::move(watch_params), build_changes_response);
       },
       http::HandlerCost::bounded);
 }

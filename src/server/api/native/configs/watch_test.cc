@@ -199,7 +199,7 @@ TEST_F(Watch, SendsOnlyTheLatestReleaseToASlowClient) {
 }
 
 TEST_F(Watch, LetsOtherRequestsRunDuringALongStream) {
-  std::vector<ConfigEvent> events;
+  std::vector<ConfigChangeEvent> events;
   const Revision before = api.node.view().revision();
   for (int i = 1; i <= 2'000; ++i) {
     auto release = std::make_shared<Release>();

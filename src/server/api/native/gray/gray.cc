@@ -30,7 +30,7 @@ Task<std::vector<GrayReleaseResponse>> with_instances(ServiceContext& services, 
   auto counts = co_await service::count_instances(services, ctx, std::move(addresses));
   if (!counts) {
     counts.emplace();
-    for (const auto& server : services.cluster->status().members)
+    for (const auto& server : services.raft_cluster->status().members)
       counts->missing_nodes.push_back(server.id);
   }
   std::map<std::pair<std::string, std::string>, InstanceStateCounts> states;  // by key and name
@@ -61,12 +61,12 @@ Task<Result<Reply<GrayReleaseResponse>>> put_gray(ServiceContext& services, cons
   change.allow_empty = params.allow_empty;
   CO_TRY(const service::GrayChangeResult changed, co_await service::put_gray_release(services, ctx, std::move(change)));
   if (ctx.dry_run) co_return Reply<GrayReleaseResponse>{};
-  const RequestContext brief = service::with_short_deadline(services, ctx);
+  const RequestContext brief = service::with_short_fan_out_deadline(services, ctx);
   GrayReleaseResponse response = (co_await with_instances(services, brief, {changed.release})).front();
   response.warnings = contract::to_warnings(changed.warnings);
   response.selects_no_instance =
       co_await service::selects_no_instance(services, brief, {response.address}, params.gray.name);
-  co_return Reply{std::move(response), make_reply_head(changed)};
+  co_return Reply{std::move(response), make_reply_metadata(changed)};
 }
 
 Task<Result<Reply<contract::PublishResponse>>> promote_gray(ServiceContext& services, const RequestContext& ctx,
@@ -85,8 +85,8 @@ Task<Result<Reply<contract::AbandonGrayReleaseResponse>>> abandon_gray(ServiceCo
   CO_TRY(const service::PublishResult change,
          co_await service::abandon_gray_release(services, ctx, end.gray.address, end.gray.name, end.comment, expected));
   co_return Reply{contract::AbandonGrayReleaseResponse{end.gray.address.to_string(), end.gray.name, change.revision,
-                                                       change.gray_group_configs},
-                  {.replayed = change.replayed}};
+                                                       change.other_gray_release_addresses},
+                  {.is_idempotent_replay = change.replayed}};
 }
 
 Task<Result<contract::ListGrayReleasesResponse>> list_gray(ServiceContext& services, const RequestContext& ctx,
@@ -116,7 +116,7 @@ Result<service::GrayChange> make_gray_change(const std::string& name, const cont
   return change;
 }
 
-void add_gray_routes(RouteRegistry& routes) {
+void add_gray_release_routes(RouteRegistry& routes) {
   // JSON needs up to six bytes for each byte of the content.
   const JsonLimits limits{.max_bytes = 6 * routes.services().limits.max_content_bytes + (1U << 20), .max_values = 3000};
   routes.add_route(contract::kListGrayReleases, list_gray);

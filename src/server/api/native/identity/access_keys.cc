@@ -21,13 +21,13 @@ Task<Result<Page<contract::AccessKeyResponse>>> list_keys(ServiceContext& servic
 Task<Result<Reply<contract::CreateAccessKeyResponse>>> create_key(ServiceContext& services, const RequestContext& ctx,
                                                                   contract::CreateAccessKeyRequest request) {
   CO_TRY(const auto created, co_await service::create_access_key(services, ctx, std::move(request)));
-  co_return Reply{created, {.replayed = created.replayed, .headers = {{"Cache-Control", "no-store"}}}};
+  co_return Reply{created, {.is_idempotent_replay = created.replayed, .headers = {{"Cache-Control", "no-store"}}}};
 }
 
 Task<Result<Reply<contract::AccessKeyResponse>>> revoke_key(ServiceContext& services, const RequestContext& ctx,
                                                             contract::RevokeAccessKeyRequest target) {
   CO_TRY(const auto revoked, co_await service::revoke_access_key(services, ctx, target.id));
-  co_return Reply{revoked.item, {.replayed = revoked.replayed, .send_body_on_dry_run = true}};
+  co_return Reply{revoked.item, {.is_idempotent_replay = revoked.replayed, .send_body_on_dry_run = true}};
 }
 
 }  // namespace
@@ -36,7 +36,7 @@ void add_access_key_routes(RouteRegistry& routes) {
   routes.add_route(contract::kListAccessKeys, list_keys);
   routes.add_route(contract::kCreateAccessKey, create_key);
   routes.add_route(contract::kRevokeAccessKey, revoke_key);
-  routes.add_route(contract::kReportAccess, service::build_access_report);
+  routes.add_route(contract::kReadAccessReport, service::build_access_report);
 }
 
 }  // namespace cc::api::native

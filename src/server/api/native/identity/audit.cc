@@ -73,7 +73,7 @@ Task<Result<http::Response>> read_audit(service::ServiceContext& services, const
     co_return co_await export_audit_log(services, ctx, std::move(query.filter));
   }
   CO_TRY(const auto found, co_await service::list_audit_records(services, ctx, std::move(query.filter), query.page));
-  http::Response response = encode_response(contract::kReadAudit, ctx, &found.value, {});
+  http::Response response = encode_response(contract::kListAuditRecords, ctx, &found.value, {});
   set_result_source_header(found.source, response);
   co_return response;
 }
@@ -81,7 +81,7 @@ Task<Result<http::Response>> read_audit(service::ServiceContext& services, const
 }  // namespace
 
 void add_audit_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadAudit, read_audit);
+  routes.add_route(contract::kListAuditRecords, read_audit);
 }
 
 }  // namespace cc::api::native

@@ -20,14 +20,14 @@ Task<Result<Reply<contract::LoginResponse>>> log_in(ServiceContext& services, co
 
 // A client that is logged in at another node calls this before it sends its token here. A man in the middle cannot
 // reuse the response as its own: the proof includes the connection.
-Result<contract::ClusterProofResponse> prove(ServiceContext& services, const RequestContext&,
-                                             const contract::ClusterProofRequest& params, http::Request& request) {
+Result<contract::ClusterIdentityProofResponse> prove(ServiceContext& services, const RequestContext&,
+                                             const contract::ClusterIdentityProofRequest& params, http::Request& request) {
   const std::string& secret = identity::key_id_matches_secret(params.claims, services.previous_jwt_secret)
                                   ? services.previous_jwt_secret
                                   : services.jwt_secret;
   TRY(std::string proof,
-      identity::compute_secret_proof(params.claims, secret, params.challenge + "\n" + request.channel_binding()));
-  return contract::ClusterProofResponse{std::move(proof)};
+      identity::compute_challenge_response(params.claims, secret, params.challenge + "\n" + request.channel_binding()));
+  return contract::ClusterIdentityProofResponse{std::move(proof)};
 }
 
 Task<Result<contract::Empty>> log_out(ServiceContext& services, const RequestContext& ctx, contract::Empty) {

@@ -30,7 +30,7 @@ SessionReply session_reply(const ServiceContext& services, const User* user, Tim
                     .display_name = user->display_name,
                     .expires_at = expires,
                     .grants = caller ? caller->grants : std::vector<Grant>()};
-    session.shared_application = services.user_directory->policy().shared_application;
+    session.shared_application = services.user_directory->auth_policy().shared_application;
   }
   return {std::move(session), {.headers = {{"Cache-Control", "no-store"}}}};
 }
@@ -39,7 +39,7 @@ SessionReply login_reply(const ServiceContext& services, const http::Request& re
                          const contract::LoginResponse& login) {
   const auto lifetime = std::chrono::ceil<std::chrono::seconds>(login.expires_at - services.clock.wall_time());
   SessionReply reply = session_reply(services, services.user_directory->find_user(login.user), login.expires_at);
-  reply.head.headers.emplace_back("Set-Cookie", make_session_cookie(services, request, login.token, lifetime));
+  reply.metadata.headers.emplace_back("Set-Cookie", make_session_cookie(services, request, login.token, lifetime));
   return reply;
 }
 
@@ -54,7 +54,7 @@ Task<Result<http::Response>> get_session(ServiceContext& services, const Request
                                          http::Request& request) {
   CO_TRY(const service::ReadConsistency consistency, parse_consistency(request));
   CO_TRY(RequestContext ctx, authenticate_or_anonymous(services, request));
-  if (consistency.is_requested() && ctx.caller->kind != identity::Caller::Kind::anonymous) {
+  if (consistency.has_requirements() && ctx.caller->kind != identity::Caller::Kind::anonymous) {
     CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, consistency));
     CO_TRY(ctx, authenticate_or_anonymous(services, request));
   }
@@ -63,9 +63,9 @@ Task<Result<http::Response>> get_session(ServiceContext& services, const Request
   SessionReply reply =
       session_reply(services, is_user ? services.user_directory->find_user(caller.name) : nullptr, caller.expires_at);
   if (caller.has_permission_anywhere(Permission::read))  // also access keys, and anonymous readers
-    reply.body.shared_application = services.user_directory->policy().shared_application;
-  http::Response response = encode_response(contract::kGetSession, ctx, &reply.body, reply.head);
-  mark_if_stale(services, response);
+    reply.body.shared_application = services.user_directory->auth_policy().shared_application;
+  http::Response response = encode_response(contract::kGetSession, ctx, &reply.body, reply.metadata);
+  mark_response_if_stale(services, response);
   co_return response;
 }
 
@@ -75,11 +75,11 @@ Task<Result<SessionReply>> create_session(ServiceContext& services, const Reques
   CO_TRY(const auto login, co_await service::log_in(services, ctx, std::move(credentials.username),
                                                     std::move(credentials.password), std::move(device_token)));
   SessionReply reply = login_reply(services, request, login);
-  reply.head.headers.emplace_back("Set-Cookie", make_device_cookie(services, request, login.device_token));
+  reply.metadata.headers.emplace_back("Set-Cookie", make_device_cookie(services, request, login.device_token));
   co_return reply;
 }
 
-Result<SessionReply> renew_session(ServiceContext& services, const RequestContext& ctx, const contract::ConsoleRequest&,
+Result<SessionReply> renew_session(ServiceContext& services, const RequestContext& ctx, const contract::ConsoleSessionRequest&,
                                    http::Request& request) {
   TRY(const auto login, service::renew_login(services, ctx));
   return login_reply(services, request, login);
@@ -87,7 +87,7 @@ Result<SessionReply> renew_session(ServiceContext& services, const RequestContex
 
 // Removes the cookie also if the session has already ended.
 Task<Result<Reply<contract::Empty>>> end_session(ServiceContext& services, const RequestContext& anonymous,
-                                                 contract::ConsoleRequest, http::Request& request) {
+                                                 contract::ConsoleSessionRequest, http::Request& request) {
   CO_TRY(RequestContext ctx, authenticate_or_anonymous(services, request));
   ctx.freshness = anonymous.freshness;
   if (ctx.caller->kind != identity::Caller::Kind::anonymous) CO_TRYV(co_await service::log_out(services, ctx));

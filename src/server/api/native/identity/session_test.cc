@@ -131,9 +131,9 @@ TEST_F(SessionApi, ReadsAConfigWithTheCookie) {
 
 TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
   service::ServiceContext& services = api.node.services();
-  identity::UserDirectory::Data content;
+  identity::UserDirectory::Snapshot content;
   content.users.assign(services.user_directory->users().begin(), services.user_directory->users().end());
-  identity::AuthPolicy policy = services.user_directory->policy();
+  identity::AuthPolicy policy = services.user_directory->auth_policy();
   policy.allow_anonymous_read = true;
   service::replace_user_directory(services,
                                   std::make_shared<const identity::UserDirectory>(std::move(content), policy));
@@ -213,7 +213,7 @@ TEST_F(SessionApi, AcceptsTheCookieOnlyForThisApi) {
   request.add_header("Cookie", log_in());
   for (const auto& [target, taken] : {std::pair{"/v1/whoami", true}, {"/apollo/dev/configs", false}, {"/", false}}) {
     request.target = target;
-    EXPECT_EQ(extract_authorization(api.node.services(), request).value().view().starts_with("Bearer ey"), taken)
+    EXPECT_EQ(extract_authorization(api.node.services(), request).value().header_value().starts_with("Bearer ey"), taken)
         << target;
   }
 }

@@ -22,7 +22,7 @@ Result<TeamReply> team_reply(const ServiceContext& services, const RequestContex
   TRY(contract::TeamResponse response, service::describe_team(services, ctx, name));
   response.dependents = result.dependents;
   return TeamReply{std::move(response),
-                   {.status = result.created ? 201U : 200U, .replayed = result.replayed, .send_body_on_dry_run = true}};
+                   {.status = result.created ? 201U : 200U, .is_idempotent_replay = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Task<Result<TeamReply>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest change) {
@@ -33,20 +33,20 @@ Task<Result<TeamReply>> put_team(ServiceContext& services, const RequestContext&
 Task<Result<Reply<contract::DeleteResponse>>> delete_team(ServiceContext& services, const RequestContext& ctx,
                                                           contract::TeamRef target) {
   CO_TRY(const auto result, co_await service::delete_team(services, ctx, target.name));
-  co_return Reply{contract::DeleteResponse{target.name, result.revision}, make_reply_head(result)};
+  co_return Reply{contract::DeleteResponse{target.name, result.revision}, make_reply_metadata(result)};
 }
 
 Task<Result<TeamReply>> change_team_member(ServiceContext& services, const RequestContext& ctx,
                                            contract::TeamMemberRequest change, http::Request& request) {
   const bool remove = request.method == http::Method::delete_;
-  CO_TRY(const auto result, co_await service::change_team_member(services, ctx, change, remove));
+  CO_TRY(const auto result, co_await service::add_or_remove_team_member(services, ctx, change, remove));
   co_return team_reply(services, ctx, change.team.name, result);
 }
 
-Task<Result<TeamReply>> change_team_grant(ServiceContext& services, const RequestContext& ctx,
+Task<Result<TeamReply>> add_or_revoke_team_grant(ServiceContext& services, const RequestContext& ctx,
                                           contract::TeamGrantRequest change, http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
-  CO_TRY(const auto result, co_await service::change_team_grant(services, ctx, change, revoke));
+  CO_TRY(const auto result, co_await service::add_or_revoke_team_grant(services, ctx, change, revoke));
   co_return team_reply(services, ctx, change.team.name, result);
 }
 
@@ -65,8 +65,8 @@ void add_team_routes(RouteRegistry& routes) {
   routes.add_route(contract::kDeleteTeam, delete_team);
   routes.add_route(contract::kAddTeamMember, change_team_member);
   routes.add_route(contract::kRemoveTeamMember, change_team_member);
-  routes.add_route(contract::kGrantTeamRole, change_team_grant);
-  routes.add_route(contract::kRevokeTeamRole, change_team_grant);
+  routes.add_route(contract::kGrantTeamRole, add_or_revoke_team_grant);
+  routes.add_route(contract::kRevokeTeamRole, add_or_revoke_team_grant);
   routes.add_route(contract::kPutTeamRules, put_team_rules);
 }
 

@@ -21,7 +21,7 @@ using contract::UserRef;
 using contract::UserResponse;
 
 UserResponse to_user_response(const ServiceContext& services, const RequestContext& ctx, const User& user) {
-  const identity::Lockout::Status status = services.lockout.get_status(user.name);
+  const identity::LoginLockout::Status status = services.lockout.get_status(user.name);
   UserResponse response{user};
   response.grants = service::visible_grants(*ctx.caller, user);
   response.teams = service::visible_teams(services, *ctx.caller, user);
@@ -41,7 +41,7 @@ Result<Reply<UserResponse>> user_reply(const ServiceContext& services, const Req
   if (user == nullptr) return fail(errors::UserDeletedMeanwhile{});
   UserResponse response = to_user_response(services, ctx, *user);
   response.dependents = result.dependents;
-  return Reply{std::move(response), {.status = status, .replayed = result.replayed, .send_body_on_dry_run = true}};
+  return Reply{std::move(response), {.status = status, .is_idempotent_replay = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Result<Page<UserResponse>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
@@ -67,7 +67,7 @@ Task<Result<Reply<contract::DeleteUserResponse>>> delete_user(ServiceContext& se
                                                               UserRef target) {
   CO_TRY(const auto result, co_await service::delete_user(services, ctx, target.name));
   co_return Reply{contract::DeleteUserResponse{target.name, result.revision, result.dependents},
-                  {.replayed = result.replayed, .send_body_on_dry_run = true}};
+                  {.is_idempotent_replay = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Task<Result<Reply<UserResponse>>> unlock_user(ServiceContext& services, const RequestContext& ctx, UserRef target) {
@@ -79,13 +79,13 @@ Task<Result<Reply<contract::Empty>>> set_password(ServiceContext& services, cons
                                                   contract::SetPasswordRequest change) {
   CO_TRY(const auto result, co_await service::set_password(services, ctx, change.user.name, std::move(change.password),
                                                            std::move(change.current_password)));
-  co_return Reply{contract::Empty{}, {.replayed = result.replayed}};
+  co_return Reply{contract::Empty{}, {.is_idempotent_replay = result.replayed}};
 }
 
 Task<Result<Reply<UserResponse>>> change_grant(ServiceContext& services, const RequestContext& ctx,
                                                contract::UserGrantRequest change, http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
-  CO_TRY(const auto result, co_await service::change_grant(services, ctx, change.user.name, change.grant, revoke));
+  CO_TRY(const auto result, co_await service::add_or_revoke_grant(services, ctx, change.user.name, change.grant, revoke));
   co_return user_reply(services, ctx, change.user.name, result);
 }
 

@@ -24,7 +24,7 @@ Result<http::Response> read_schema(service::ServiceContext& services, const serv
   const bool not_modified = http::matches_if_none_match(params.if_none_match, schema.etag);
   http::Response response(not_modified ? 304 : 200);
   response.add_header("ETag", http::format_etag(schema.etag));
-  if (!not_modified) mark_untrusted_content(response, kSchemaType).set_body(std::move(schema.content));
+  if (!not_modified) add_untrusted_content_headers(response, kSchemaType).set_body(std::move(schema.content));
   return response;
 }
 
@@ -34,10 +34,10 @@ Task<Result<Reply<contract::PutSchemaResponse>>> put_schema(service::ServiceCont
   ctx.dry_run = params.dry_run;
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const contract::PutSchemaResponse saved, co_await service::put_schema(services, ctx,
-                                                                               {.pattern = std::move(params.pattern),
+                                                                               {.address_pattern = std::move(params.pattern),
                                                                                 .content = std::move(request.body),
                                                                                 .expected_revision = expected}));
-  co_return Reply{saved, make_reply_head(saved)};
+  co_return Reply{saved, make_reply_metadata(saved)};
 }
 
 Task<Result<Reply<contract::DeleteSchemaResponse>>> delete_schema(service::ServiceContext& services,
@@ -46,14 +46,14 @@ Task<Result<Reply<contract::DeleteSchemaResponse>>> delete_schema(service::Servi
                                                                   http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::CommitResult result, co_await service::delete_schema(services, ctx, target.pattern, expected));
-  co_return Reply{contract::DeleteSchemaResponse{target.pattern, result.revision}, make_reply_head(result)};
+  co_return Reply{contract::DeleteSchemaResponse{target.pattern, result.revision}, make_reply_metadata(result)};
 }
 
 Task<Result<http::Response>> propose_schema(service::ServiceContext& services, const service::RequestContext& ctx,
-                                            contract::ProposeSchemaRequest samples) {
+                                            contract::InferSchemaRequest samples) {
   CO_TRY(std::string schema, co_await service::generate_schema(services, ctx, std::move(samples.configs)));
   http::Response response(200);
-  mark_untrusted_content(response, kSchemaType).set_body(std::move(schema));
+  add_untrusted_content_headers(response, kSchemaType).set_body(std::move(schema));
   co_return response;
 }
 
@@ -64,7 +64,7 @@ void add_schema_routes(RouteRegistry& routes) {
   routes.add_route(contract::kReadSchema, read_schema);
   routes.add_route(contract::kPutSchema, put_schema);
   routes.add_route(contract::kDeleteSchema, delete_schema);
-  routes.add_route(contract::kProposeSchema, propose_schema);
+  routes.add_route(contract::kInferSchema, propose_schema);
 }
 
 }  // namespace cc::api::native

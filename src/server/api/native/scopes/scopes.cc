@@ -45,37 +45,37 @@ Task<Result<EnvironmentResponse>> read_environment(ServiceContext& services, con
 Task<Result<Reply<EnvironmentResponse>>> put_environment(ServiceContext& services, const RequestContext& ctx,
                                                          EnvironmentUpdate change) {
   CO_TRY(const auto put, co_await service::put_environment(services, ctx, std::move(change)));
-  co_return Reply{contract::to_environment_response(put.item, services.clock.wall_time()), make_reply_head(put)};
+  co_return Reply{contract::to_environment_response(put.item, services.clock.wall_time()), make_reply_metadata(put)};
 }
 
 Task<Result<Reply<DeleteResponse>>> delete_environment(ServiceContext& services, const RequestContext& ctx,
                                                        contract::EnvironmentRef target) {
   CO_TRY(const auto result, co_await service::delete_environment(services, ctx, target.name));
-  co_return Reply{DeleteResponse{target.name, result.revision}, make_reply_head(result)};
+  co_return Reply{DeleteResponse{target.name, result.revision}, make_reply_metadata(result)};
 }
 
 Task<Result<Reply<contract::CopyEnvironmentResponse>>> copy_environment(ServiceContext& services, RequestContext& ctx,
                                                                         contract::CopyEnvironmentRequest params) {
   ctx.dry_run = params.dry_run;
   CO_TRY(const auto result, co_await service::copy_environment(services, ctx, std::move(params)));
-  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `replayed` is no part of the body
-  co_return Reply<contract::CopyEnvironmentResponse>{result, {.replayed = result.replayed}};
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `is_idempotent_replay` is no part of the body
+  co_return Reply<contract::CopyEnvironmentResponse>{result, {.is_idempotent_replay = result.replayed}};
 }
 
 Task<Result<Reply<contract::DeleteApplicationResponse>>> delete_application(ServiceContext& services,
                                                                             const RequestContext& ctx,
                                                                             contract::DeleteApplicationRequest params) {
   CO_TRY(const auto result, co_await service::delete_application(services, ctx, params));
-  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `replayed` is no part of the body
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `is_idempotent_replay` is no part of the body
   co_return Reply<contract::DeleteApplicationResponse>{
-      result, {.replayed = result.replayed, .send_body_on_dry_run = params.with_configs}};
+      result, {.is_idempotent_replay = result.replayed, .send_body_on_dry_run = params.with_configs}};
 }
 
-Task<Result<Reply<contract::DeleteClusterResponse>>> delete_cluster(ServiceContext& services, const RequestContext& ctx,
-                                                                    contract::ClusterRef target) {
+Task<Result<Reply<contract::DeleteConfigClusterResponse>>> delete_cluster(ServiceContext& services, const RequestContext& ctx,
+                                                                    contract::ConfigClusterRef target) {
   CO_TRY(const auto result, co_await service::delete_cluster(services, ctx, target));
-  co_return Reply{contract::DeleteClusterResponse{target.environment, target.application, target.name, result.revision},
-                  make_reply_head(result)};
+  co_return Reply{contract::DeleteConfigClusterResponse{target.environment, target.application, target.name, result.revision},
+                  make_reply_metadata(result)};
 }
 
 }  // namespace
@@ -93,15 +93,15 @@ void add_scope_routes(RouteRegistry& routes) {
                    });
   routes.add_route(contract::kPutApplication, service::put_application);
   routes.add_route(contract::kDeleteApplication, delete_application);
-  routes.add_route(contract::kListClusters,
-                   [](ServiceContext& services, const RequestContext& ctx, contract::ListClustersRequest filter) {
+  routes.add_route(contract::kListConfigClusters,
+                   [](ServiceContext& services, const RequestContext& ctx, contract::ListConfigClustersRequest filter) {
                      return service::list_clusters(services, ctx, filter.environment, filter.application, filter.page);
                    });
-  routes.add_route(contract::kPutCluster,
-                   [](ServiceContext& services, const RequestContext& ctx, contract::PutClusterRequest change) {
+  routes.add_route(contract::kPutConfigCluster,
+                   [](ServiceContext& services, const RequestContext& ctx, contract::PutConfigClusterRequest change) {
                      return service::put_cluster(services, ctx, change.cluster, change.description);
                    });
-  routes.add_route(contract::kDeleteCluster, delete_cluster);
+  routes.add_route(contract::kDeleteConfigCluster, delete_cluster);
 }
 
 }  // namespace cc::api::native

@@ -17,22 +17,22 @@ Task<Result<Reply<contract::PutSubscriptionResponse>>> put_subscription(ServiceC
                                                                         const RequestContext& ctx,
                                                                         contract::PutSubscriptionRequest change) {
   CO_TRY(const auto put, co_await service::put_subscription(services, ctx, std::move(change)));
-  Reply reply{put.item, make_reply_head(put)};
-  reply.head.headers.emplace_back("Cache-Control", "no-store");
+  Reply reply{put.item, make_reply_metadata(put)};
+  reply.metadata.headers.emplace_back("Cache-Control", "no-store");
   co_return reply;
 }
 
 Task<Result<Reply<DeleteResponse>>> delete_subscription(ServiceContext& services, const RequestContext& ctx,
                                                         SubscriptionRef target) {
   CO_TRY(const auto result, co_await service::delete_subscription(services, ctx, target.name));
-  co_return Reply{DeleteResponse{target.name, result.revision}, {.replayed = result.replayed}};
+  co_return Reply{DeleteResponse{target.name, result.revision}, {.is_idempotent_replay = result.replayed}};
 }
 
 Task<Result<Reply<DeleteResponse>>> retry_deliveries(ServiceContext& services, const RequestContext& ctx,
                                                      contract::RetryDeliveriesRequest retried) {
   const std::string& name = retried.subscription.name;
   CO_TRY(const auto result, co_await service::retry_deliveries(services, ctx, name, std::move(retried.delivery_ids)));
-  co_return Reply{DeleteResponse{name, result.revision}, {.replayed = result.replayed}};
+  co_return Reply{DeleteResponse{name, result.revision}, {.is_idempotent_replay = result.replayed}};
 }
 
 }  // namespace

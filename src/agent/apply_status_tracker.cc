@@ -1,0 +1,98 @@
+#include "agent/apply_status_tracker.h"
+
+#include <algorithm>
+#include <functional>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace cc::agent {
+namespace {
+
+// Excludes the revision, so that a rolled-back config hashes as it did before.
+std::size_t hash_config(const FetchedConfig& config) {
+  return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.is_secret, config.content));
+}
+
+std::string redact_reason(const FetchedConfig& config, const ApplyStatus& status,
+                          const std::vector<const FetchedConfig*>& referenced) {
+  if (status.details.empty()) return status.reason;
+  const bool can_read_all = std::ranges::all_of(referenced, [&](const FetchedConfig* other) {
+    // Permissions are given for an environment and an application.
+    const ConfigAddressParts own_parts = split_config_address(config.address),
+                             other_parts = split_config_address(other->address);
+    return (config.is_secret || !other->is_secret) && other_parts.environment == own_parts.environment &&
+           other_parts.application == own_parts.application;
+  });
+  if (!can_read_all) return fmt::format("{}; the log of the instance has the details", status.reason);
+  return fmt::format("{}: {}", status.reason, status.details);
+}
+
+}  // namespace
+
+void ApplyStatusTracker::set_status(const std::string& destination_id, const std::vector<std::string>& selectors,
+                               const ConfigSet& configs, const ApplyStatus& status) {
+  OutputState& tracked = outputs_[destination_id];
+  const std::vector<const FetchedConfig*> used = select_configs(configs, selectors);
+  std::map<std::string, std::size_t> hashes;
+  for (const FetchedConfig* config : used)
+    hashes.emplace(config->address, hash_config(*config));
+  if (!status.keeps_old_content) tracked.applied_hashes.clear();
+  std::set<std::string> changed;
+  for (const auto& [address, hash] : hashes) {
+    const auto before = tracked.applied_hashes.find(address);
+    if (before == tracked.applied_hashes.end() || before->second != hash) changed.insert(address);
+  }
+  if (changed.empty() && status.is_caused_by_last_change) {
+    changed = tracked.last_applied_addresses;
+    for (const std::string& address : changed)
+      tracked.applied_hashes.erase(address);
+  }
+  if (status.state == ApplyState::applied) {
+    tracked.applied_hashes = hashes;
+    tracked.affected_addresses.clear();
+    if (!changed.empty()) tracked.last_applied_addresses = std::move(changed);
+  } else if (!changed.empty()) {  // If nothing differs, the rollback has not succeeded yet.
+    tracked.affected_addresses = std::move(changed);
+  }
+  std::vector<const FetchedConfig*> referenced = select_configs(configs, status.referenced_configs);
+  referenced.insert(referenced.end(), used.begin(), used.end());
+  tracked.reports.clear();
+  for (const FetchedConfig* config : used) {
+    ConfigApplyReport& report =
+        tracked.reports.emplace_back(ConfigApplyReport{.address = config->address, .revision = config->revision});
+    if (!tracked.affected_addresses.contains(config->address)) continue;
+    report.state = status.state;
+    report.reason = redact_reason(*config, status, referenced);
+  }
+}
+
+void ApplyStatusTracker::mark_applying(const std::string& destination_id, const std::vector<std::string>& selectors,
+                                  const ConfigSet& configs) {
+  const auto matches = [](const ConfigApplyReport& report, const FetchedConfig* config) {
+    return report.address == config->address && report.revision == config->revision;
+  };
+  if (std::ranges::equal(outputs_[destination_id].reports, select_configs(configs, selectors), matches)) return;
+  set_status(destination_id, selectors, configs, {.state = ApplyState::applying});
+}
+
+std::vector<ConfigApplyReport> ApplyStatusTracker::reports() const {
+  std::map<std::string_view, const ConfigApplyReport*> worst;
+  for (const auto& [name, output] : outputs_) {
+    for (const ConfigApplyReport& report : output.reports) {
+      const ConfigApplyReport*& known = worst[report.address];
+      // On a tie, prefer the longer reason: the other output is often just waiting for this one.
+      if (known == nullptr ||
+          std::pair(report.state, report.reason.size()) > std::pair(known->state, known->reason.size()))
+        known = &report;
+    }
+  }
+  std::vector<ConfigApplyReport> result;
+  result.reserve(worst.size());
+  for (const auto& [address, report] : worst)
+    result.push_back(*report);
+  return result;
+}
+
+}  // namespace cc::agent

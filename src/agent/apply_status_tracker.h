@@ -1,0 +1,61 @@
+// Combines the status of each output (a file, a Kubernetes object or a program) into one report per config.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/config_set.h"
+
+namespace cc::agent {
+
+// In ascending precedence: a config with several outputs reports the highest of their states.
+enum class ApplyState : unsigned char { applied, applying, refused };
+
+struct ConfigApplyReport {
+  std::string address;
+  Revision revision = 0;
+  ApplyState state = ApplyState::applied;
+  std::string reason{};
+  bool operator==(const ConfigApplyReport&) const = default;
+};
+
+struct ApplyStatus {
+  ApplyState state = ApplyState::applied;
+  std::string reason{};  // Must not quote config content.
+  // May quote the output's configs and those in `referenced_configs`. It is omitted from the report for a config whose
+  // readers might not be allowed to read all of them.
+  std::string details{};
+  std::vector<std::string> referenced_configs{};
+  bool keeps_old_content = true;  // If false, even the unchanged configs are not in use.
+  // If nothing has changed since, attribute the status to the last applied change.
+  bool is_caused_by_last_change = false;
+};
+
+// An output is identified by any unique string, and `selectors` lists the addresses or prefixes of its configs. Not
+// thread-safe.
+class ApplyStatusTracker {
+ public:
+  // Attributes `status` to the configs that changed since the output was last applied; the others stay applied. Until
+  // the first success, it is attributed to all of them.
+  void set_status(const std::string& destination_id, const std::vector<std::string>& selectors, const ConfigSet& configs,
+                  const ApplyStatus& status);
+  // Sets the state to `applying`, unless the output already has a status for these revisions.
+  void mark_applying(const std::string& destination_id, const std::vector<std::string>& selectors, const ConfigSet& configs);
+
+  // Returns one report per config, sorted by address.
+  std::vector<ConfigApplyReport> reports() const;
+
+ private:
+  struct OutputState {
+    std::map<std::string, std::size_t> applied_hashes;  // Hash of each config as last applied, by address.
+    std::set<std::string> affected_addresses;  // The configs that the last status was attributed to.
+    std::set<std::string> last_applied_addresses;  // The configs in the last applied change.
+    std::vector<ConfigApplyReport> reports;
+  };
+  std::map<std::string, OutputState> outputs_;
+};
+
+}  // namespace cc::agent
