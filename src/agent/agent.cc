@@ -7,12 +7,12 @@
 #include <optional>
 #include <utility>
 
+#include "agent/apply_status_tracker.h"
 #include "agent/config_watcher.h"
 #include "agent/file_reconciler.h"
 #include "agent/kubernetes/kubernetes_client.h"
 #include "agent/kubernetes/object_reconciler.h"
 #include "agent/logger.h"
-#include "agent/apply_status_tracker.h"
 #include "agent/status_reporter.h"
 #include "base/clock.h"
 

@@ -32,7 +32,7 @@ std::string redact_reason(const FetchedConfig& config, const ApplyStatus& status
 }  // namespace
 
 void ApplyStatusTracker::set_status(const std::string& destination_id, const std::vector<std::string>& selectors,
-                               const ConfigSet& configs, const ApplyStatus& status) {
+                                    const ConfigSet& configs, const ApplyStatus& status) {
   OutputState& tracked = outputs_[destination_id];
   const std::vector<const FetchedConfig*> used = select_configs(configs, selectors);
   std::map<std::string, std::size_t> hashes;
@@ -69,7 +69,7 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
 }
 
 void ApplyStatusTracker::mark_applying(const std::string& destination_id, const std::vector<std::string>& selectors,
-                                  const ConfigSet& configs) {
+                                       const ConfigSet& configs) {
   const auto matches = [](const ConfigApplyReport& report, const FetchedConfig* config) {
     return report.address == config->address && report.revision == config->revision;
   };

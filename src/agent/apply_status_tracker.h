@@ -40,10 +40,11 @@ class ApplyStatusTracker {
  public:
   // Attributes `status` to the configs that changed since the output was last applied; the others stay applied. Until
   // the first success, it is attributed to all of them.
-  void set_status(const std::string& destination_id, const std::vector<std::string>& selectors, const ConfigSet& configs,
-                  const ApplyStatus& status);
+  void set_status(const std::string& destination_id, const std::vector<std::string>& selectors,
+                  const ConfigSet& configs, const ApplyStatus& status);
   // Sets the state to `applying`, unless the output already has a status for these revisions.
-  void mark_applying(const std::string& destination_id, const std::vector<std::string>& selectors, const ConfigSet& configs);
+  void mark_applying(const std::string& destination_id, const std::vector<std::string>& selectors,
+                     const ConfigSet& configs);
 
   // Returns one report per config, sorted by address.
   std::vector<ConfigApplyReport> reports() const;
@@ -51,8 +52,8 @@ class ApplyStatusTracker {
  private:
   struct OutputState {
     std::map<std::string, std::size_t> applied_hashes;  // Hash of each config as last applied, by address.
-    std::set<std::string> affected_addresses;  // The configs that the last status was attributed to.
-    std::set<std::string> last_applied_addresses;  // The configs in the last applied change.
+    std::set<std::string> affected_addresses;           // The configs that the last status was attributed to.
+    std::set<std::string> last_applied_addresses;       // The configs in the last applied change.
     std::vector<ConfigApplyReport> reports;
   };
   std::map<std::string, OutputState> outputs_;

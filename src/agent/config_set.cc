@@ -120,15 +120,18 @@ std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::
   return found;
 }
 
-Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs) {
+Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors,
+                                const ConfigSet& known_configs) {
   TRY(api_client::ChangeBatch snapshot,
       api_client::fetch_watch_snapshot(make_sender(servers), watch_items(selectors), known_configs.position));
   return apply_changes(servers, selectors, std::move(snapshot), known_configs);
 }
 
-Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs) {
-  TRY(api_client::ChangeBatch batch, api_client::wait_for_changes(make_sender(servers), watch_items(selectors),
-                                                                  known_configs.position, api_client::kLongPollTimeout));
+Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors,
+                                  const ConfigSet& known_configs) {
+  TRY(api_client::ChangeBatch batch,
+      api_client::wait_for_changes(make_sender(servers), watch_items(selectors), known_configs.position,
+                                   api_client::kLongPollTimeout));
   return apply_changes(servers, selectors, std::move(batch), known_configs);
 }
 

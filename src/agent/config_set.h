@@ -38,10 +38,13 @@ Result<> validate_selector(std::string_view selector);
 // several selectors takes the position of the last.
 std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors);
 
-// Fetches the configs that match `selectors`, omitting missing ones. Blocks. `known_configs` is the result of an earlier fetch,
-// or empty. It serves as the base for deltas, and the result is no older than it (see api_client/watch.h).
-Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs);
+// Fetches the configs that match `selectors`, omitting missing ones. Blocks. `known_configs` is the result of an
+// earlier fetch, or empty. It serves as the base for deltas, and the result is no older than it (see
+// api_client/watch.h).
+Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors,
+                                const ConfigSet& known_configs);
 // Blocks for up to a minute until `known_configs` is out of date, and returns the current configs.
-Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known_configs);
+Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors,
+                                  const ConfigSet& known_configs);
 
 }  // namespace cc::agent

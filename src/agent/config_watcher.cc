@@ -83,7 +83,8 @@ ConfigWatcher::ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std:
       selectors_(std::move(selectors)),
       cache_(std::move(cache)),
       update_event_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
-      thread_([this, configs = std::move(initial.configs), from_disk = initial.is_from_disk_cache](const std::stop_token& stop) {
+      thread_([this, configs = std::move(initial.configs),
+               from_disk = initial.is_from_disk_cache](const std::stop_token& stop) {
         servers_.set_disconnect_callback([this] { reporter_.resend_all(); });
         run(stop, configs, from_disk);
         servers_.set_disconnect_callback({});
@@ -144,8 +145,7 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
       publish_update(configs);
     } else {
       // Behind a load balancer, the end of a long poll is the only sign that a node has stopped.
-      reporter_
-          .resend_all();
+      reporter_.resend_all();
     }
   }
 }

@@ -33,8 +33,9 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
   TRY(const MergedConfigs merged, merge_configs(configs, selectors, options.profiles));
   for (const std::string& warning : merged.warnings)
     options.on_warning(warning);
-  TRY(const FlatKeyValues keys,
-      settings.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, options.resolve_placeholders));
+  TRY(const FlatKeyValues keys, settings.key_options.keep_placeholders
+                                    ? merged.key_values
+                                    : resolve_merged_placeholders(merged, options.resolve_placeholders));
   if (settings.render_mode == RenderMode::from_template) {
     TRY(const std::string text, read_file(settings.template_file));
     std::map<std::string, std::string_view> contents;
@@ -49,8 +50,8 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
   if (settings.render_mode == RenderMode::yaml)
     return render_merged_document(merged.documents, ConfigFormat::yaml, merged.key_values, keys);
   if (settings.render_mode == RenderMode::properties) return format_properties(keys);
-  const RenderedEnvVariables variables =
-      to_env_file_variables(keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_format_keys});
+  const RenderedEnvVariables variables = to_env_file_variables(
+      keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_format_keys});
   for (const std::string& warning : variables.warnings)
     options.on_warning(warning);
   return render_env_file(variables);

@@ -36,9 +36,9 @@ class DiskCache {
   Path file_path() const;
 
   Path directory_;
-  std::string file_prefix_;  // Shared by all cache files for these selectors and this instance.
+  std::string file_prefix_;               // Shared by all cache files for these selectors and this instance.
   std::vector<std::string> server_urls_;  // Sorted.
-  std::string identity_hash_;  // Hash of the access key or workload identity; empty for other credentials.
+  std::string identity_hash_;             // Hash of the access key or workload identity; empty for other credentials.
 };
 
 void save_or_warn(const DiskCache& cache, const ConfigSet& configs);

@@ -74,7 +74,8 @@ std::string to_env_variable_name(std::string_view key, EnvNameStyle style) {
   return name;
 }
 
-Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_values, const PlaceholderOptions& options) {
+Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_values,
+                                                    const PlaceholderOptions& options) {
   std::map<std::string_view, const FlatKeyValue*> by_name;
   for (const FlatKeyValue& entry : key_values)
     by_name.emplace(entry.key, &entry);
@@ -87,7 +88,8 @@ Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_val
   return resolve_placeholders(key_values, [&](std::string_view name) -> const FlatKeyValue* {
     if (const auto key = by_name.find(name); key != by_name.end()) {
       if (options.env_override_naming)
-        if (const FlatKeyValue* from_env = find_variable(options.env_override_naming->to_env_name(name))) return from_env;
+        if (const FlatKeyValue* from_env = find_variable(options.env_override_naming->to_env_name(name)))
+          return from_env;
       // PORT: ${PORT:80} can only mean the variable.
       const std::string& value = key->second->value;
       if (!value.contains(fmt::format("${{{}:", name)) && !value.contains(fmt::format("${{{}}}", name)))

@@ -15,7 +15,7 @@ namespace cc::agent {
 // How "my.list[0].max-size" becomes the name of a variable.
 enum class EnvNameStyle {
   spring,   // MY_LIST_0_MAXSIZE; all other characters become '_'
-  dotnet,  // my__list__0__max-size; ':' is a separator too
+  dotnet,   // my__list__0__max-size; ':' is a separator too
   verbatim  // my.list[0].max-size
 };
 Result<EnvNameStyle> parse_env_name_style(std::string_view text);

@@ -87,7 +87,7 @@ void FileReconciler::save_pending_hooks() const {
 
 // A check or a command can print all files of its program. The command line is not reported: it can contain a token.
 void FileReconciler::record_refusal(std::map<std::string, ApplyStatus>& failures, const FileSettings& file,
-                                 std::string reason, const Error& cause) const {
+                                    std::string reason, const Error& cause) const {
   ApplyStatus status{.state = ApplyState::refused, .reason = std::move(reason), .details = cause.message};
   for (const FileSettings& other : settings_.files) {
     if (other.path != file.path && (file.on_change.empty() || other.on_change != file.on_change)) continue;
@@ -117,7 +117,7 @@ ApplyStatus FileReconciler::file_status(const FileSettings& file) const {
 
 // Returns nullopt if the file is up to date.
 std::optional<FileReconciler::PendingUpdate> FileReconciler::stage_update(const FileSettings& file,
-                                                                    const ConfigSet& configs) {
+                                                                          const ConfigSet& configs) {
   const auto resolve = [&](const FlatKeyValues& keys) {
     auto resolved = resolve_placeholders_with_env(keys, {});
     const auto plain = resolve_placeholders(keys);
@@ -139,13 +139,13 @@ std::optional<FileReconciler::PendingUpdate> FileReconciler::stage_update(const 
   if (is_file_up_to_date(file.path, *content, permissions)) return std::nullopt;
   auto staged = AtomicFile::stage(file.path, *content, permissions);
   if (staged && !file.check_hook.empty()) {
-    const auto check_result = run_hook(file.check_hook, settings_.command_timeout,
-                                         {{"CONFIG_CENTER_FILE", staged->temp_path().string()}});
+    const auto check_result =
+        run_hook(file.check_hook, settings_.command_timeout, {{"CONFIG_CENTER_FILE", staged->temp_path().string()}});
     if (!check_result) {
       record_refusal(failed_updates_, file, fmt::format("the check of {} failed", file.path.string()),
                      check_result.error());
-      return PendingUpdate{&file, fail(errors::AgentCheckRejected{.check = file.check_hook.describe(),
-                                                                  .cause = check_result.error()})};
+      return PendingUpdate{
+          &file, fail(errors::AgentCheckRejected{.check = file.check_hook.describe(), .cause = check_result.error()})};
     }
   }
   return PendingUpdate{&file, std::move(staged)};

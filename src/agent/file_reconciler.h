@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "agent/apply_status_tracker.h"
 #include "agent/config_set.h"
 #include "agent/failure_log.h"
-#include "agent/apply_status_tracker.h"
 #include "agent/settings.h"
 #include "base/clock.h"
 
@@ -18,8 +18,8 @@ namespace cc::agent {
 // Writes the files and runs their check and `on_change` actions. Methods block while these run. Not thread-safe.
 class FileReconciler {
  public:
-  // `pending_hooks_dir` holds a marker for each file whose command has not succeeded yet, so that the command is rerun after a
-  // restart, even with different settings. An empty path disables markers. `settings` must outlive this object.
+  // `pending_hooks_dir` holds a marker for each file whose command has not succeeded yet, so that the command is rerun
+  // after a restart, even with different settings. An empty path disables markers. `settings` must outlive this object.
   FileReconciler(const AgentSettings& settings, Path pending_hooks_dir);
 
   // Atomically replaces each changed file once it passes its check, and marks its command as pending. Files that share
@@ -62,8 +62,8 @@ class FileReconciler {
   const Path pending_hooks_dir_;
   const unsigned default_mode_;
   std::set<std::string> pending_hook_paths_;  // paths of files whose command has not succeeded yet
-  std::set<Path> failed_replacements_;           // files whose last replacement failed
-  std::set<Path> files_with_env_values_;         // files that contain values of environment variables of this process
+  std::set<Path> failed_replacements_;        // files whose last replacement failed
+  std::set<Path> files_with_env_values_;      // files that contain values of environment variables of this process
   std::map<std::string, ApplyStatus> failed_updates_, failed_hooks_;  // by path
   std::map<std::string, SteadyTime> undelivered_since_;  // First failed delivery of a signal or request, by path.
   std::map<const FileSettings*, SignalTarget> signal_targets_;

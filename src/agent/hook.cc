@@ -181,8 +181,7 @@ bool has_signal_target(const Hook& hook) {
 
 Result<> run_hook(const Hook& hook, std::chrono::milliseconds timeout, const EnvironmentVariables& variables) {
   if (!hook.url.empty()) return send_action_request(hook, timeout);
-  if (hook.signal != 0)
-    return hook.process_name.empty() ? signal_by_pid_file(hook, hook.signal) : signal_by_name(hook);
+  if (hook.signal != 0) return hook.process_name.empty() ? signal_by_pid_file(hook, hook.signal) : signal_by_name(hook);
   const CapturedOutput output;
   TRY(const pid_t child, start_command(hook.command, variables, output.fd()));
   const SteadyTime deadline = steady_now() + timeout;

@@ -37,8 +37,7 @@ std::string signal_name(int signal);  // "SIGHUP"
 
 // Runs the action and blocks until it finishes. Errors include the command's output. Fails with timeout if the command
 // was killed after `timeout`, and with errors::AgentProcessNotFound if no process has the name.
-Result<> run_hook(const Hook& hook, std::chrono::milliseconds timeout,
-                    const EnvironmentVariables& variables = {});
+Result<> run_hook(const Hook& hook, std::chrono::milliseconds timeout, const EnvironmentVariables& variables = {});
 // Returns whether the process that this action signals is running.
 bool has_signal_target(const Hook& hook);
 

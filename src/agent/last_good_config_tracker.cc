@@ -19,7 +19,7 @@ constexpr std::array kExternalSignals{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1,
 }  // namespace
 
 LastGoodConfigTracker::LastGoodConfigTracker(std::vector<std::string> selectors, DiskCache cache,
-                                 std::optional<Candidate> last_good)
+                                             std::optional<Candidate> last_good)
     : selectors_(std::move(selectors)),
       cache_(std::move(cache)),
       running_(std::move(last_good)),

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "agent/apply_status_tracker.h"
 #include "agent/config_set.h"
 #include "agent/disk_cache.h"
-#include "agent/apply_status_tracker.h"
 #include "base/clock.h"
 
 namespace cc::agent {
@@ -28,8 +28,8 @@ class LastGoodConfigTracker {
   // Some programs start slowly and then fail, so a failure within this period is still blamed on the content.
   static constexpr std::chrono::seconds kProbationPeriod{30};
 
-  // `last_good` is what `cache` currently holds. The first good content is saved there after kMinHealthyUptime, and later
-  // content after kProbationPeriod.
+  // `last_good` is what `cache` currently holds. The first good content is saved there after kMinHealthyUptime, and
+  // later content after kProbationPeriod.
   LastGoodConfigTracker(std::vector<std::string> selectors, DiskCache cache, std::optional<Candidate> last_good);
 
   // Submits the latest configs with their variables, or with the error from rendering them. Refused variables are not
@@ -66,8 +66,8 @@ class LastGoodConfigTracker {
   std::optional<Refusal> refusal_;
   std::optional<Candidate> running_, pending_;
   std::optional<Candidate> fallback_;  // The last good content before `running_`, or else the first that ran.
-  std::optional<Candidate> stable_;  // The content saved in `cache_`. `fallback_` may yet fail.
-  Stage stage_;  // The stage of `running_`.
+  std::optional<Candidate> stable_;    // The content saved in `cache_`. `fallback_` may yet fail.
+  Stage stage_;                        // The stage of `running_`.
   int start_count_ = 0;
   SteadyTime started_at_{};
   ApplyStatusTracker status_tracker_;

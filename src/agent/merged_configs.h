@@ -16,10 +16,10 @@ namespace cc::agent {
 
 // Refers to the ConfigSet that it was merged from, which must outlive it.
 struct MergedConfigs {
-  FlatKeyValues key_values;                 // placeholders are not replaced
+  FlatKeyValues key_values;           // placeholders are not replaced
   std::vector<MergeInput> documents;  // the first wins
   std::vector<std::string> warnings;  // Messages about skipped configs.
-  KeyNames env_format_keys{};                // the keys whose values come from the format env
+  KeyNames env_format_keys{};         // the keys whose values come from the format env
 };
 
 using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;
@@ -27,9 +27,9 @@ using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyVal
 Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, const PlaceholderResolver& resolve);
 
 // Merges the selected configs; later selectors win. Consecutive prefixes act like the applications of one server
-// request: select_property_sources() chooses their `application` configs, which take precedence over the other configs of a
-// prefix. NAME-PROFILE.yml is skipped if the profile is inactive and either NAME is `application`, or `profiles` is not
-// empty and another config has the same NAME.
+// request: select_property_sources() chooses their `application` configs, which take precedence over the other configs
+// of a prefix. NAME-PROFILE.yml is skipped if the profile is inactive and either NAME is `application`, or `profiles`
+// is not empty and another config has the same NAME.
 //
 // A config whose format has no keys is an error if selected by address, and is skipped if matched by a prefix.
 Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const std::string> selectors,

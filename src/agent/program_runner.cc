@@ -11,10 +11,10 @@
 #include <random>
 #include <utility>
 
-#include "agent/hook.h"
 #include "agent/config_watcher.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
+#include "agent/hook.h"
 #include "agent/last_good_config_tracker.h"
 #include "agent/logger.h"
 #include "agent/merged_configs.h"
@@ -83,7 +83,8 @@ class SignalQueue {
 
 class Supervisor {
  public:
-  Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, LastGoodConfigTracker& tracker, StatusReporter& reporter)
+  Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, LastGoodConfigTracker& tracker,
+             StatusReporter& reporter)
       : settings_(settings), signals_(signals), tracker_(tracker), reporter_(reporter) {}
 
   int run(ConfigWatcher& watcher) {
@@ -232,8 +233,8 @@ class Supervisor {
 };
 
 // Reports why the program cannot start.
-Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerPool& servers, const InitialConfigs& initial,
-                             Error error) {
+Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerPool& servers,
+                             const InitialConfigs& initial, Error error) {
   if (initial.is_from_disk_cache) return std::move(error).with_advice(errors::AgentFromLastCopy{});
   LastGoodConfigTracker tracker(settings.selectors, {}, std::nullopt);
   tracker.submit_candidate(initial.configs, fail(error));
@@ -255,8 +256,9 @@ Result<int> exec_program(const ChildProcessSettings& settings, ServerPool& serve
 }
 
 // `variables` were already rendered from `initial`, so that their warnings are not logged twice.
-std::optional<LastGoodConfigTracker::Candidate> load_last_good(const ChildProcessSettings& settings, const DiskCache& cache,
-                                                         const ConfigSet& initial, const Result<EnvMap>& variables) {
+std::optional<LastGoodConfigTracker::Candidate> load_last_good(const ChildProcessSettings& settings,
+                                                               const DiskCache& cache, const ConfigSet& initial,
+                                                               const Result<EnvMap>& variables) {
   auto configs = cache.load();
   if (!configs) return std::nullopt;
   auto cached_env = configs->by_address == initial.by_address ? variables : build_child_env(settings, *configs);

@@ -68,10 +68,10 @@ Result<http::ClientResponse> ServerPool::send(http::ClientRequest request) {
     return http_client->send(request);
   };
   TRY(http::ClientResponse response,
-      failover_.send(
-          request.long_poll_timeout.count() == 0 ? ServerFailover::RequestKind::read : ServerFailover::RequestKind::long_poll,
-          options_.urls.size(),
-          {.send = send_once, .close = [this] { disconnect(); }, .should_fail_over = is_server_failure}));
+      failover_.send(request.long_poll_timeout.count() == 0 ? ServerFailover::RequestKind::read
+                                                            : ServerFailover::RequestKind::long_poll,
+                     options_.urls.size(),
+                     {.send = send_once, .close = [this] { disconnect(); }, .should_fail_over = is_server_failure}));
   if (response.status >= 400)
     return fail(api_client::make_auth_error_retryable_if_stale(response, http::parse_response_error(response)));
   return response;

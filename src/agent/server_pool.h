@@ -20,8 +20,8 @@ struct ServerPoolOptions {
   std::vector<std::string> urls;
   std::function<Result<std::string>()> token_source;  // Called for each request, because tokens rotate.
   std::string ca_file, cert_file, key_file;           // as in http::ClientOptions
-  std::string user_agent;  // For example, "config-center-agent/1.2.3".
-  std::chrono::milliseconds timeout{5'000};  // Per request, on top of any long-poll timeout.
+  std::string user_agent;                             // For example, "config-center-agent/1.2.3".
+  std::chrono::milliseconds timeout{5'000};           // Per request, on top of any long-poll timeout.
   std::vector<std::pair<std::string, std::string>> instance_headers{};  // the name and the labels of this instance
 };
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/hook.h"
 #include "agent/atomic_file.h"
 #include "agent/environment_variables.h"
+#include "agent/hook.h"
 #include "agent/kubernetes/resource.h"
 #include "base/result.h"
 #include "base/system/file.h"
@@ -26,7 +26,7 @@ struct KeyRenderOptions {
 };
 
 struct ContentSettings {
-  std::vector<std::string> selectors;  // Config addresses or prefixes; later ones win.
+  std::vector<std::string> selectors;        // Config addresses or prefixes; later ones win.
   RenderMode render_mode = RenderMode::raw;  // `raw` copies a single config unchanged.
   Path template_file;
   KeyRenderOptions key_options{};
@@ -36,7 +36,7 @@ struct FileSettings : ContentSettings {
   Path path;
   FilePermissions permissions;
   Hook check_hook;  // must succeed before the file is replaced
-  Hook on_change;     // after the file was replaced
+  Hook on_change;   // after the file was replaced
 };
 
 struct KubeObjectFileSettings : ContentSettings {
@@ -48,8 +48,7 @@ struct KubeObjectSettings {
   ResourceRef resource;
   std::string secret_type;  // If empty, any type is accepted and new Secrets are Opaque.
   // Not applied to snapshots, which consumers would mistake for additional objects.
-  std::map<std::string, std::string>
-      labels;
+  std::map<std::string, std::string> labels;
   std::vector<std::string> variable_selectors;  // These configs are merged, and each variable becomes a key.
   std::string variable_prefix;
   KeyRenderOptions key_options{};  // Applies to `variable_selectors`.
@@ -63,8 +62,8 @@ struct AgentSettings {
   // Servers, TLS files and the token file default to the command line if empty.
   std::vector<std::string> servers;
   std::string ca_file, cert_file, key_file;
-  Path token_file;  // Contains the access key.
-  Path cache_dir;  // Directory of the DiskCache; empty for the default.
+  Path token_file;                                  // Contains the access key.
+  Path cache_dir;                                   // Directory of the DiskCache; empty for the default.
   std::chrono::milliseconds start_timeout{10'000};  // How long to wait for a server at startup.
   std::chrono::milliseconds command_timeout{60'000};
   std::vector<std::string> profiles;  // Spring profiles, which select documents and configs under a prefix.

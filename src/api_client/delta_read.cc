@@ -19,7 +19,8 @@ Result<http::ClientResponse> read_with_delta(const RequestSender& send, http::Cl
   if (base.content.empty()) return send(std::move(request));
   http::ClientRequest with_base = request;
   with_base.headers.emplace_back("Accept-Encoding", http::kDictionaryZstdEncoding);
-  with_base.headers.emplace_back(http::kAvailableDictionaryHeader, http::format_available_dictionary_header(base.content));
+  with_base.headers.emplace_back(http::kAvailableDictionaryHeader,
+                                 http::format_available_dictionary_header(base.content));
   with_base.headers.emplace_back(http::kDictionaryIdHeader, fmt::format("\"{}\"", base.release_number));
   TRY(http::ClientResponse response, send(std::move(with_base)));
   // A proxy may have removed Content-Encoding, so the checksum decides what the body is.

@@ -25,7 +25,7 @@ std::optional<Revision> response_revision(const http::ClientResponse& response) 
 }
 
 ServerFailover::ResponseResult ServerFailover::send(RequestKind kind, std::size_t server_count,
-                                        const ConnectionCallbacks& connection) {
+                                                    const ConnectionCallbacks& connection) {
   const std::size_t max_attempts =
       server_count == 1 && kind != RequestKind::write ? kSingleEndpointAttempts : server_count;
   std::optional<http::ClientResponse> stale;

@@ -26,15 +26,15 @@ class ServerFailover {
   using ResponseResult = Result<http::ClientResponse>;
   // Determines how send() handles a successful (status below 400) but stale response.
   enum class RequestKind {
-    read,  // Try the other servers.
+    read,       // Try the other servers.
     long_poll,  // Return it, and use another server for the next request.
-    write,  // Return it.
+    write,      // Return it.
   };
   struct ConnectionCallbacks {
     // Sends the request to the server at current_server_index(). If `has_fallback` is true, a stale response is already
     // available, so the callback should not wait long.
     std::function<ResponseResult(bool has_fallback)> send;
-    std::function<void()> close;  // Drops the connection before a switch of servers.
+    std::function<void()> close;                                  // Drops the connection before a switch of servers.
     std::function<bool(const ResponseResult&)> should_fail_over;  // Returns whether another server may do better.
   };
   // Called with true when all reachable servers are stale, and with false when one is fresh again. Once the client has
@@ -42,7 +42,8 @@ class ServerFailover {
   // large change propagates.
   using StaleServersCallback = std::function<void(bool all_servers_stale)>;
 
-  ServerFailover(std::size_t first_server_index, StaleServersCallback on_stale, std::function<SteadyTime()> now = steady_now)
+  ServerFailover(std::size_t first_server_index, StaleServersCallback on_stale,
+                 std::function<SteadyTime()> now = steady_now)
       : current_server_index_(first_server_index), on_stale_(std::move(on_stale)), now_(std::move(now)) {}
 
   // Tries each server once and returns the first fresh response. Failing that, returns the stale response with the
@@ -66,7 +67,7 @@ class ServerFailover {
   SteadyTime retry_at_{};
   SteadyTime next_search_at_{};  // After all servers were stale, stale responses are accepted until this time.
   std::optional<SteadyTime> stale_since_;  // Time of the first stale response since the last fresh one.
-  std::size_t failed_attempts_ = 0;  // Failures and stale responses since the last fresh one.
+  std::size_t failed_attempts_ = 0;        // Failures and stale responses since the last fresh one.
   bool has_seen_fresh_ = false, has_reported_stale_ = false;
 };
 

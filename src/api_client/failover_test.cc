@@ -36,7 +36,8 @@ class FailoverTest : public testing::Test {
         kind, single_endpoint ? 1 : nodes.size(),
         {.send = node_response,
          .close = [&] { ++closed; },
-         .should_fail_over = [](const ServerFailover::ResponseResult& result) { return !result || result->status == 503; }});
+         .should_fail_over =
+             [](const ServerFailover::ResponseResult& result) { return !result || result->status == 503; }});
     return response ? response->body : response.error().message;
   }
 

@@ -18,7 +18,7 @@ constexpr std::size_t kMaxBodyExcerptBytes = 80;
 
 struct WatchResponse {
   ChangeBatch batch;
-  WatchPosition node;  // The position of the responding node.
+  WatchPosition node;            // The position of the responding node.
   Revision purged_revision = 0;  // The node has purged deletions up to this revision.
 
   bool includes(const WatchPosition& known) const {
@@ -97,7 +97,7 @@ Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<
 }  // namespace
 
 Result<ChangeBatch> fetch_watch_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
-                                  const WatchPosition& known_position) {
+                                         const WatchPosition& known_position) {
   TRY(WatchResponse first, watch_once(send, items, {}, {}, {}));
   if (!first.includes(known_position)) return read_strong_snapshot(send, items, first);
   return read_remaining_pages(send, items, std::move(first));
@@ -106,11 +106,13 @@ Result<ChangeBatch> fetch_watch_snapshot(const RequestSender& send, std::vector<
 Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items,
                                      const WatchPosition& known_position, std::chrono::milliseconds max_wait,
                                      Revision min_revision) {
-  TRY(WatchResponse response, watch_once(send, items, known_position, max_wait, min_revision_consistency(min_revision)));
+  TRY(WatchResponse response,
+      watch_once(send, items, known_position, max_wait, min_revision_consistency(min_revision)));
   if (known_position.revision != 0 && known_position.revision < response.purged_revision)
     return fetch_watch_snapshot(send, std::move(items), known_position);
   // A stale node of the same timeline that is behind has no changes for the client. That is not an error.
-  if (response.includes(known_position) || (response.batch.is_from_stale_node && response.node.timeline == known_position.timeline))
+  if (response.includes(known_position) ||
+      (response.batch.is_from_stale_node && response.node.timeline == known_position.timeline))
     return std::move(response.batch);
   return read_strong_snapshot(send, items, response);
 }

@@ -23,23 +23,23 @@ struct WatchPosition {
 };
 
 struct ChangeBatch {
-  WatchPosition position;  // The position after these changes.
+  WatchPosition position;                                     // The position after these changes.
   std::vector<ParsedResponse<contract::WatchEvent>> changes;  // Oldest first.
-  bool is_snapshot = false;  // If true, configs absent from `changes` do not exist.
-  bool is_from_stale_node = false;  // Other nodes may have newer changes.
+  bool is_snapshot = false;                                   // If true, configs absent from `changes` do not exist.
+  bool is_from_stale_node = false;                            // Other nodes may have newer changes.
 };
 
 // The next two functions block, and ignore the revisions in `items`. `send` must turn a status of 400 or above into an
 // error. They also fail with unavailable if the server is stale and has not reached the client's position, and with
 // corruption if it is not a config-center server.
 
-// Returns the latest release or deletion of each config. Falls back to a strong read if the node is behind `known_position` or
-// on another timeline.
+// Returns the latest release or deletion of each config. Falls back to a strong read if the node is behind
+// `known_position` or on another timeline.
 Result<ChangeBatch> fetch_watch_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
-                                  const WatchPosition& known_position);
+                                         const WatchPosition& known_position);
 
-// Returns the changes since `known_position`, waiting up to `max_wait` for one, from a node that has reached `min_revision`.
-// Returns a full snapshot if `known_position` is not in the cluster's history.
+// Returns the changes since `known_position`, waiting up to `max_wait` for one, from a node that has reached
+// `min_revision`. Returns a full snapshot if `known_position` is not in the cluster's history.
 Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items,
                                      const WatchPosition& known_position, std::chrono::milliseconds max_wait,
                                      Revision min_revision = 0);

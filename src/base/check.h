@@ -13,10 +13,11 @@
 #include <fmt/format.h>
 
 // The extra arguments are evaluated only if the condition is false. They must be formattable by fmt.
-#define CHECK(condition, ...)                           \
-  (__builtin_expect(static_cast<bool>(condition), true) \
-       ? void()                                         \
-       : ::cc::handle_check_failure(std::source_location::current(), #condition, #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__))
+#define CHECK(condition, ...)                                                    \
+  (__builtin_expect(static_cast<bool>(condition), true)                          \
+       ? void()                                                                  \
+       : ::cc::handle_check_failure(std::source_location::current(), #condition, \
+                                    #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__))
 
 namespace cc {
 
@@ -26,7 +27,7 @@ namespace cc {
 
 template <typename... Values>
 [[noreturn, gnu::cold, gnu::noinline]] void handle_check_failure(std::source_location location, const char* condition,
-                                                         const char* value_names, const Values&... values) {
+                                                                 const char* value_names, const Values&... values) {
   log_and_abort(location, condition, value_names, {fmt::format("{}", values)...});
 }
 

@@ -7,7 +7,7 @@
 
 namespace cc {
 
-using SteadyTime = std::chrono::steady_clock::time_point;  // Monotonic time, for deadlines.
+using SteadyTime = std::chrono::steady_clock::time_point;            // Monotonic time, for deadlines.
 using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;  // Wall time, for history, audit and display.
 
 // Reads the real monotonic clock, which tests cannot control.

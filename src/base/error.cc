@@ -41,7 +41,8 @@ const CatalogEntry* find_catalog_entry(std::string_view reason) {
 std::optional<std::string> render_message(std::string_view reason, const boost::json::object& values,
                                           MessageLanguage language);
 
-std::optional<std::string> render_value(const boost::json::value& value, MessageLanguage language, bool quoted = false) {
+std::optional<std::string> render_value(const boost::json::value& value, MessageLanguage language,
+                                        bool quoted = false) {
   const bool english = language == MessageLanguage::english;
   if (const auto* const list = value.if_array()) {
     std::string out;
@@ -300,7 +301,8 @@ LocalizedMessage make_localized_message(std::string_view message_id, std::initia
 }
 
 Error make_error(std::string_view reason_id, std::initializer_list<const MessageArg*> args) {
-  return error_from_fields(find_catalog_entry(reason_id)->code, reason_id, make_localized_message(reason_id, args).values);
+  return error_from_fields(find_catalog_entry(reason_id)->code, reason_id,
+                           make_localized_message(reason_id, args).values);
 }
 
 }  // namespace cc

@@ -75,7 +75,8 @@ struct Error {
   // only through with_context() and with_advice(), which keep `values` in sync.
   std::string message;
   std::string details_json = {};  // Machine-readable details: a serialized JSON object, or empty.
-  bool is_idempotent_replay = false;  // True if this is the outcome of an earlier request with the same idempotency key.
+  // True if this is the outcome of an earlier request with the same idempotency key.
+  bool is_idempotent_replay = false;
   // The name of the catalog entry, in static storage. Empty if the error has only a message, for example because it
   // came from a library or a newer server.
   std::string_view reason = {};

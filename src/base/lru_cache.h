@@ -31,8 +31,8 @@ class LruCache {
     return &it->second->value;
   }
 
-  // Inserts or replaces an entry, charging `size_bytes` to `partition_key`. The value is dropped if it exceeds the capacity, or
-  // if it exceeds half the capacity and would evict other owners' entries.
+  // Inserts or replaces an entry, charging `size_bytes` to `partition_key`. The value is dropped if it exceeds the
+  // capacity, or if it exceeds half the capacity and would evict other owners' entries.
   void put(std::string_view key, Value value, std::size_t size_bytes, std::string_view partition_key = {}) {
     if (const auto existing = entries_by_key_.find(key); existing != entries_by_key_.end()) remove(existing->second);
     if (size_bytes > max_bytes_) return;
@@ -92,7 +92,7 @@ class LruCache {
 
   std::size_t max_bytes_, used_bytes_ = 0;
   Partitions partitions_;
-  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;  // Views into partitions_.
+  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;                // Views into partitions_.
   std::unordered_map<std::string_view, typename Entries::iterator> entries_by_key_;  // Keys are views of Entry::key.
 };
 

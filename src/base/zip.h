@@ -23,7 +23,7 @@ class ZipWriter {
   ZipWriter();
   ~ZipWriter();
   Result<> add(const std::string& name, std::string_view content);
-  std::string take_output();  // Returns the bytes produced since the previous call.
+  std::string take_output();     // Returns the bytes produced since the previous call.
   Result<std::string> finish();  // Ends the archive and returns the remaining bytes. Call it once.
 
  private:

@@ -29,8 +29,8 @@ struct CommandGroup {
 struct ProgramSpec {
   std::string description, quick_start;  // for the top of --help
   std::span<const CommandGroup> groups;
-  std::string options_footer{},
-      help_footer{};              // for `help options`, and for the end of --help; each line ends with "\n"
+  // For `help options`, and for the end of --help; each line ends with "\n".
+  std::string options_footer{}, help_footer{};
   std::string default_command{};  // runs if the first argument is an option; may be empty
   // See name_validation.h. If these are null, names are not checked.
   Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;

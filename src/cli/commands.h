@@ -90,8 +90,8 @@ void add_topology_command(CLI::App& parent, Session& session);
 void add_check_environment_command(CLI::App& parent, Session& session);
 void add_deploy_plan_command(CLI::App& parent, Session& session);
 void add_deploy_apply_command(CLI::App& parent, Session& session);
-void add_deploy_service_commands(CLI::App& parent, Session& session);     // status, start, stop, restart, reload, logs
-void add_deploy_host_commands(CLI::App& parent, Session& session);        // exec, diagnose, destroy
+void add_deploy_service_commands(CLI::App& parent, Session& session);  // status, start, stop, restart, reload, logs
+void add_deploy_host_commands(CLI::App& parent, Session& session);     // exec, diagnose, destroy
 void add_deploy_history_commands(CLI::App& parent, Session& session);  // list, show, rollback, backup, restore, unlock
 void add_scale_command(CLI::App& parent, Session& session);
 void add_failover_command(CLI::App& parent, Session& session);

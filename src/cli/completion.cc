@@ -25,7 +25,7 @@ struct NamedItem {
 };
 contract::RecordDescriptor describe(contract::TypeTag<NamedItem> tag) {
   return make_descriptor(tag, {}, contract::member<&NamedItem::name>("name").omit_empty(),
-                     contract::member<&NamedItem::address>("address").omit_empty());
+                         contract::member<&NamedItem::address>("address").omit_empty());
 }
 template <class Request>
 using NameListOperation = contract::Operation<Request, Page<NamedItem>>;

@@ -23,10 +23,11 @@ struct CompletionCandidate {
 struct CompletionResult {
   enum class CandidateSource { none, files, config_addresses, environments, applications, users };
   std::vector<CompletionCandidate> candidates;  // known without a request
-  CandidateSource candidate_source = CandidateSource::none;             // what the shell or the server must complete: files, or names on the server
+  // What the shell or the server must complete: files, or names on the server.
+  CandidateSource candidate_source = CandidateSource::none;
   // For --format=ya, these are "--format=", which all candidates start with, and "ya".
   std::string option_prefix, partial_word;
-  std::string server;                       // server options that were typed before
+  std::string server;  // server options that were typed before
   TlsFiles tls;
 };
 

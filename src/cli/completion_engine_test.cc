@@ -90,7 +90,8 @@ TEST_F(Complete, RequestsConfigKeysWhereTheyAreExpected) {
   EXPECT_EQ(completion_source({"draft", "save", "--dry-run", ""}), CompletionResult::CandidateSource::config_addresses);
   EXPECT_EQ(completion_source({"get", "dev/shop/default/a", ""}), CompletionResult::CandidateSource::none)
       << "get takes one key";
-  EXPECT_EQ(completion_source({"watch", "dev/shop/", "dev/mail/", ""}), CompletionResult::CandidateSource::config_addresses)
+  EXPECT_EQ(completion_source({"watch", "dev/shop/", "dev/mail/", ""}),
+            CompletionResult::CandidateSource::config_addresses)
       << "watch takes many";
 }
 

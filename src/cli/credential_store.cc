@@ -27,21 +27,22 @@ namespace json = boost::json;
 contract::RecordDescriptor describe(contract::TypeTag<TlsFiles> tag) {
   using contract::member;
   return make_descriptor(tag, {}, member<&TlsFiles::ca_file>("ca_file").omit_empty(),
-                     member<&TlsFiles::cert_file>("cert_file").omit_empty(),
-                     member<&TlsFiles::key_file>("key_file").omit_empty());
+                         member<&TlsFiles::cert_file>("cert_file").omit_empty(),
+                         member<&TlsFiles::key_file>("key_file").omit_empty());
 }
 
 contract::RecordDescriptor describe(contract::TypeTag<Credential> tag) {
   using contract::member;
-  return make_descriptor(
-      tag, {}, member<&Credential::username>("username").default_if_absent(), member<&Credential::token>("token").default_if_absent(),
-      member<&Credential::expires_at>("expires_at").default_if_absent(), contract::flattened_member<&Credential::tls>());
+  return make_descriptor(tag, {}, member<&Credential::username>("username").default_if_absent(),
+                         member<&Credential::token>("token").default_if_absent(),
+                         member<&Credential::expires_at>("expires_at").default_if_absent(),
+                         contract::flattened_member<&Credential::tls>());
 }
 
 contract::RecordDescriptor describe(contract::TypeTag<SavedCredentials> tag) {
   using contract::member;
   return make_descriptor(tag, {}, member<&SavedCredentials::current_server>("current").default_if_absent(),
-                     member<&SavedCredentials::by_server>("servers").default_if_absent());
+                         member<&SavedCredentials::by_server>("servers").default_if_absent());
 }
 
 Path home_directory() {

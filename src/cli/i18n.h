@@ -27,8 +27,8 @@
 namespace cc::cli {
 
 struct TranslationKey {
-  const char* text;  // the English text; for plurals, the singular form
-  const char* context = nullptr;  // gettext's msgctxt; may be null
+  const char* text;                             // the English text; for plurals, the singular form
+  const char* context = nullptr;                // gettext's msgctxt; may be null
   std::optional<std::uint64_t> plural_count{};  // selects the plural form
 };
 

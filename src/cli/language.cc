@@ -92,7 +92,7 @@ void set_language(const std::string& language) {
   const auto find = [locale](const TranslationKey& key) {
     const auto& messages = std::use_facet<message_format<char>>(locale);
     return key.plural_count ? messages.get(0, key.context, key.text, plural_number(*key.plural_count))
-                     : messages.get(0, key.context, key.text);
+                            : messages.get(0, key.context, key.text);
   };
   set_message_catalog({.lookup = find});
 }

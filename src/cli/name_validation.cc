@@ -90,8 +90,8 @@ enum class ValidationDepth {
 
 std::optional<UnknownName> find_unknown_cluster(Session& session, const AddressFilter& filter) {
   if (filter.cluster == "default") return std::nullopt;
-  KnownNames known =
-      extract_names(session.list_all(contract::kListConfigClusters, {filter.environment, filter.application}), kGetItemName);
+  KnownNames known = extract_names(
+      session.list_all(contract::kListConfigClusters, {filter.environment, filter.application}), kGetItemName);
   if (!is_unknown_name(known, filter.cluster)) return std::nullopt;
   known->emplace_back("default");
   UnknownName unknown{filter.cluster,
@@ -283,7 +283,7 @@ Result<> validate_actor_name(Session& session, const std::string& name, std::vec
 }
 
 Result<> validate_merged_config_scope(Session& session, const std::string& scope,
-                               const std::vector<std::string>& source_addresses) {
+                                      const std::vector<std::string>& source_addresses) {
   const std::string prefix = scope.ends_with('/') ? scope : scope + '/';
   if (std::ranges::any_of(source_addresses, [&](const std::string& source) { return source.starts_with(prefix); }))
     return {};

@@ -28,7 +28,7 @@ Result<> validate_scope(Session& session, const std::string& scope);
 // Validates the scope of a result that was merged from `source_addresses`. An unknown scope is an error if there are no
 // sources. Otherwise it only adds a notice, since the result came from the default cluster or the shared application.
 Result<> validate_merged_config_scope(Session& session, const std::string& scope,
-                               const std::vector<std::string>& source_addresses);
+                                      const std::vector<std::string>& source_addresses);
 
 // Appends a "did you mean" suggestion if `error` is about a mistyped name in the parsed `command`.
 Error add_name_suggestion(Session& session, const CLI::App& command, Error error);

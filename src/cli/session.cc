@@ -55,7 +55,8 @@ bool is_issuer_keys_pending(const Result<http::ClientResponse>& response) {
 
 ServerFailover::RequestKind failover_kind(const http::ClientRequest& request) {
   if (request.target.starts_with(contract::kWatch.path))
-    return request.long_poll_timeout.count() == 0 ? ServerFailover::RequestKind::read : ServerFailover::RequestKind::long_poll;
+    return request.long_poll_timeout.count() == 0 ? ServerFailover::RequestKind::read
+                                                  : ServerFailover::RequestKind::long_poll;
   return request.method == "GET" || request.method == "HEAD" ? ServerFailover::RequestKind::read
                                                              : ServerFailover::RequestKind::write;
 }
@@ -162,12 +163,12 @@ Result<TlsFiles> Session::tls_files() {
   const auto first_non_empty = [](const std::string& option, const char* env_value, const std::string& fallback) {
     return !option.empty() ? option : env_value != nullptr ? std::string(env_value) : fallback;
   };
-  return TlsFiles{
-      .ca_file = first_non_empty(tls_file_options.ca_file, getenv_non_empty("CONFIG_CENTER_CA_FILE"), saved_files.ca_file),
-      .cert_file =
-          first_non_empty(tls_file_options.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"), saved_files.cert_file),
-      .key_file =
-          first_non_empty(tls_file_options.key_file, getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
+  return TlsFiles{.ca_file = first_non_empty(tls_file_options.ca_file, getenv_non_empty("CONFIG_CENTER_CA_FILE"),
+                                             saved_files.ca_file),
+                  .cert_file = first_non_empty(tls_file_options.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"),
+                                               saved_files.cert_file),
+                  .key_file = first_non_empty(tls_file_options.key_file,
+                                              getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
 }
 
 Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
@@ -214,9 +215,9 @@ Result<http::ConnectionAuthenticator> Session::make_cluster_token_selector(const
         contract::kProveClusterIdentity, {std::string(identity::strip_signature(token)), challenge}));
     if (!response) return "";
     const auto proof_response = api_client::parse_response(contract::kProveClusterIdentity, *response);
-    const bool proved =
-        proof_response &&
-        constant_time_equals(proof_response->proof, identity::expected_challenge_response(token, challenge + "\n" + channel));
+    const bool proved = proof_response &&
+                        constant_time_equals(proof_response->proof,
+                                             identity::expected_challenge_response(token, challenge + "\n" + channel));
     return proved ? token : "";
   };
 }

@@ -39,7 +39,7 @@ bool is_usage_error(const Error& error);
 // The requested part of a list.
 struct ListOptions {
   std::size_t limit = 0;  // 0 means no limit
-  std::string cursor;  // resumes after an earlier page
+  std::string cursor;     // resumes after an earlier page
 };
 
 using contract::ReadConsistency;
@@ -48,16 +48,16 @@ using contract::ReadConsistency;
 class Session {
  public:
   // Values of options, set by add_global_options().
-  std::string server_option;  // --server: comma-separated URLs, or empty
-  TlsFiles tls_file_options;          // --ca-file, --cert-file, --cert-key-file
+  std::string server_option;    // --server: comma-separated URLs, or empty
+  TlsFiles tls_file_options;    // --ca-file, --cert-file, --cert-key-file
   std::string idempotency_key;  // --idempotency-key; if empty, each change gets a random key
   OutputFormat output_format = OutputFormat::table;
   bool assume_yes = false;  // --yes: destructive commands do not prompt
-  bool dry_run = false;  // --dry-run: print what would change
+  bool dry_run = false;     // --dry-run: print what would change
   bool no_wait = false;     // --no-wait: do not wait for a rollout
 
   std::string emergency_reason;  // --emergency: the reason for ignoring approvals and freeze times
-  std::string pipeline_header;  // sent with changes as X-Config-Pipeline, unless empty
+  std::string pipeline_header;   // sent with changes as X-Config-Pipeline, unless empty
 
   std::string notice_text;  // printed to standard error after the command
   void add_notice(std::string_view line) { notice_text.append(notice_text.empty() ? "" : "\n").append(line); }
@@ -164,8 +164,8 @@ class Session {
   // it would do `action`.
   template <class Request, class Response>
   Result<> call_and_print(const contract::Operation<Request, Response>& operation,
-                        const std::type_identity_t<Request>& request, std::string_view action,
-                        const std::string& success_message) {
+                          const std::type_identity_t<Request>& request, std::string_view action,
+                          const std::string& success_message) {
     if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), action);
     TRY(const auto response, call(operation, request));
     return print(response.json, [&] { return success_message; });

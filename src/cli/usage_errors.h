@@ -18,7 +18,7 @@ std::string command_path(const CLI::App& command);
 const CLI::App& leaf_command(const CLI::App& root);
 
 struct UnknownArgs {
-  const CLI::App* command;  // the last recognized command before `args`
+  const CLI::App* command;        // the last recognized command before `args`
   std::vector<std::string> args;  // from the first unknown argument to the end; empty if all are known
   // Returns true if the first unknown argument is in a position where only a command is allowed.
   bool is_unknown_command() const;

@@ -97,7 +97,8 @@ LocalizedMessage describe_kind(Codec::Kind kind) {
   return errors::JsonValue{};
 }
 
-Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view field_name, DecodeMode mode) {
+Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view field_name,
+                      DecodeMode mode) {
   if (!matches_kind(input, codec.kind))
     return fail(errors::MemberOfWrongType{.name = field_name, .type = describe_kind(codec.kind)});
   return codec.decode(input, out, field_name, mode);

@@ -53,11 +53,13 @@ struct Codec {
   // Returns the schema, and adds the schemas that it refers to to `named_schemas`.
   json::object (*make_schema)(json::object& named_schemas);
   bool (*is_set)(const void* value) = nullptr;  // if null, false, 0 and empty values count as unset
-  json::value (*make_example)() = nullptr;  // for the OpenAPI document; may be null
+  json::value (*make_example)() = nullptr;      // for the OpenAPI document; may be null
 };
 
-// Decodes `input` into `*out`. Fails with invalid_argument, mentioning `field_name`, if it has the wrong type or is invalid.
-Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view field_name, DecodeMode mode);
+// Decodes `input` into `*out`. Fails with invalid_argument, mentioning `field_name`, if it has the wrong type or is
+// invalid.
+Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view field_name,
+                      DecodeMode mode);
 
 const Codec& get_codec(TypeTag<std::string>);
 const Codec& get_codec(TypeTag<bool>);

@@ -53,9 +53,9 @@ RecordDescriptor describe(TypeTag<ConfigAddressRequest> tag) {
 
 RecordDescriptor describe(TypeTag<Precondition> tag) {
   return make_descriptor(tag, {}, if_match_header<&Precondition::if_match>(),
-                     header_param<&Precondition::if_none_match>("If-None-Match",
-                                                                "*: only if it does not exist, otherwise 412", R"("*")")
-                         .with_schema(R"({"enum": ["*"]})"));
+                         header_param<&Precondition::if_none_match>(
+                             "If-None-Match", "*: only if it does not exist, otherwise 412", R"("*")")
+                             .with_schema(R"({"enum": ["*"]})"));
 }
 
 Precondition make_precondition(std::optional<Revision> expected_revision) {
@@ -66,15 +66,15 @@ Precondition make_precondition(std::optional<Revision> expected_revision) {
 
 RecordDescriptor describe(TypeTag<ReadConsistency> tag) {
   return make_descriptor(tag, {}, query_param<&ReadConsistency::consistency>("consistency", {}),
-                     query_param<&ReadConsistency::min_revision>("min_revision", {}));
+                         query_param<&ReadConsistency::min_revision>("min_revision", {}));
 }
 
 RecordDescriptor describe(TypeTag<PageRequest> tag) {
   return with_validator<PageRequest, validate_page>(
       make_descriptor(tag, {},
-                  query_param<&PageRequest::limit>("limit", "Maximum number of items on a page", "100")
-                      .with_schema(R"({"minimum": 1, "maximum": 1000, "default": 100})"),
-                  query_param<&PageRequest::cursor>("cursor", "The value of next on the previous page")));
+                      query_param<&PageRequest::limit>("limit", "Maximum number of items on a page", "100")
+                          .with_schema(R"({"minimum": 1, "maximum": 1000, "default": 100})"),
+                      query_param<&PageRequest::cursor>("cursor", "The value of next on the previous page")));
 }
 
 RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
@@ -88,7 +88,7 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
 
 RecordDescriptor describe(TypeTag<DeleteResponse> tag) {
   return make_descriptor(tag, {.name = "RemoveResult", .example = R"({"name": "staging", "revision": 50})"},
-                     member<&DeleteResponse::name>("name"), member<&DeleteResponse::revision>("revision"));
+                         member<&DeleteResponse::name>("name"), member<&DeleteResponse::revision>("revision"));
 }
 
 }  // namespace cc::contract

@@ -26,7 +26,8 @@ RecordDescriptor describe(TypeTag<ConfigAddressRequest>);
 // Common parameters. `pointer` is the struct member that holds the value.
 template <auto pointer>
 auto environment_path_param() {
-  return path_param<pointer>("env", "The environment", R"("prod")").with_schema(R"({"minLength": 1, "maxLength": 128})");
+  return path_param<pointer>("env", "The environment", R"("prod")")
+      .with_schema(R"({"minLength": 1, "maxLength": 128})");
 }
 template <auto pointer>
 auto application_path_param() {
@@ -89,8 +90,8 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item);
 template <HasDescriptor T>
 RecordDescriptor describe(TypeTag<Page<T>> tag) {
   return make_descriptor(tag, make_page_metadata(get_descriptor<T>()), member<&Page<T>::items>("items"),
-                     member<&Page<T>::next_cursor>("next", "The cursor for the next page").omit_empty(),
-                     ignored_member<&Page<T>::unscanned_count>(), ignored_member<&Page<T>::secrets_skipped>());
+                         member<&Page<T>::next_cursor>("next", "The cursor for the next page").omit_empty(),
+                         ignored_member<&Page<T>::unscanned_count>(), ignored_member<&Page<T>::secrets_skipped>());
 }
 
 struct DeleteResponse {

@@ -24,23 +24,23 @@ struct RawResponse {};
 
 // Standard parameters that an operation accepts besides its request fields. Each implies certain statuses and headers.
 enum OperationFeatures : unsigned {
-  kAcceptsConsistency = 1U << 0,     // ?consistency= and ?min_revision=
-  kAcceptsDryRun = 1U << 1,          // ?dry_run=true only checks the change: 204, or its error
-  kAcceptsIdempotencyKey = 1U << 2,  // the header Idempotency-Key
-  kAcceptsEmergencyHeader = 1U << 3,       // the header X-Config-Emergency
-  kAcceptsPipelineHeader = 1U << 4,        // the header X-Config-Pipeline
+  kAcceptsConsistency = 1U << 0,      // ?consistency= and ?min_revision=
+  kAcceptsDryRun = 1U << 1,           // ?dry_run=true only checks the change: 204, or its error
+  kAcceptsIdempotencyKey = 1U << 2,   // the header Idempotency-Key
+  kAcceptsEmergencyHeader = 1U << 3,  // the header X-Config-Emergency
+  kAcceptsPipelineHeader = 1U << 4,   // the header X-Config-Pipeline
   kMutation = kAcceptsDryRun | kAcceptsIdempotencyKey,
 };
 
 enum class AuthPolicy : unsigned char {
   required,
   allow_anonymous_read,  // no login is needed if security.anonymous_read is enabled
-  none,  // the handler always sees an anonymous caller
+  none,                  // the handler always sees an anonymous caller
 };
 
 // What a node that may be behind does with a request other than GET and HEAD (server/service/freshness.h).
 enum class StaleNodePolicy : unsigned char {
-  wait,  // waits until it has caught up, or responds with 503
+  wait,         // waits until it has caught up, or responds with 503
   serve_stale,  // responds as to a read, with X-Config-Stale; the operation cannot propose a command
 };
 
@@ -53,9 +53,9 @@ const Codec& default_codec() {
 struct ResponseSpec {
   unsigned status = 0;  // 0 marks an unused entry
   std::string_view description;
-  std::string_view header_names{};  // extra headers from openapi_common.json, separated by spaces
-  std::string_view example{};  // JSON; defaults to the response record's example
-  std::string_view openapi_content{};  // OpenAPI "content" of a RawResponse, as JSON
+  std::string_view header_names{};             // extra headers from openapi_common.json, separated by spaces
+  std::string_view example{};                  // JSON; defaults to the response record's example
+  std::string_view openapi_content{};          // OpenAPI "content" of a RawResponse, as JSON
   const Codec& (*response_codec)() = nullptr;  // default_codec<T> of the body, instead of `openapi_content`
 };
 

@@ -32,7 +32,7 @@ struct FieldDescriptor {
   std::string_view former_name{};  // see FieldBuilder::formerly()
   bool writes_former_name = false;
   std::string_view schema_keywords;  // extra JSON Schema keywords, as JSON
-  std::string_view example;  // JSON; only for parameters
+  std::string_view example;          // JSON; only for parameters
   const Codec* codec = nullptr;
   const RecordDescriptor* flattened_record = nullptr;
   void* (*get_member)(void* owner) = nullptr;  // returns the member's address within `owner`
@@ -131,7 +131,7 @@ constexpr bool kIsOptional<std::optional<T>> = true;
 
 template <auto member>
 FieldBuilder<MemberClass<member>> make_field(FieldDescriptor::Location location, std::string_view name,
-                                           std::string_view description, std::string_view example) {
+                                             std::string_view description, std::string_view example) {
   const bool required = location == FieldDescriptor::Location::path ||
                         (location == FieldDescriptor::Location::body && !kIsOptional<MemberValueType<member>>);
   return {{.location = location,

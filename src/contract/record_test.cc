@@ -26,8 +26,8 @@ struct Machine {
 };
 RecordDescriptor describe(TypeTag<Machine> tag) {
   return make_descriptor(tag, {}, member<&Machine::name>("name", "Its name"), member<&Machine::weight>("weight"),
-                     member<&Machine::parts>("parts").omit_empty(), member<&Machine::owner>("owner").nullable(),
-                     ignored_member<&Machine::password>());
+                         member<&Machine::parts>("parts").omit_empty(), member<&Machine::owner>("owner").nullable(),
+                         ignored_member<&Machine::password>());
 }
 
 namespace {

@@ -115,9 +115,10 @@ class NamespaceReader {
   void record_rollback(const json::value& abandoned) {
     const Timestamp time = time_field(abandoned, "dataChangeLastModifiedTime");
     if (time < config_.release.time) return;
-    config_.release = {.author = string_field(abandoned, "dataChangeLastModifiedBy"),
-                       .time = time,
-                       .comment = join_with_semicolons({"rollback of " + string_field(abandoned, "name"), description_})};
+    config_.release = {
+        .author = string_field(abandoned, "dataChangeLastModifiedBy"),
+        .time = time,
+        .comment = join_with_semicolons({"rollback of " + string_field(abandoned, "name"), description_})};
   }
 
   // A branch is a cluster, whose release has all keys. It reaches no client without a release and a rule.
@@ -296,7 +297,8 @@ Result<ClientAuthInfo> ApolloClient::fetch_client_auth(const std::string& applic
   return enforcing.secrets_by_key_id.empty() ? observing : enforcing;
 }
 
-Result<> ApolloClient::fetch_configs(std::span<SourceConfig> configs, const NeedsHistoryPredicate& needs_history) const {
+Result<> ApolloClient::fetch_configs(std::span<SourceConfig> configs,
+                                     const NeedsHistoryPredicate& needs_history) const {
   return read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
     return NamespaceReader(worker, configs[index]).read(needs_history);
   });

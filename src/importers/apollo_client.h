@@ -59,7 +59,8 @@ SourceConfig to_source_config(const std::string& application, const ApolloNamesp
 std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>& applications,
                                             const std::string& shared_application);
 // Sets content, release and draft. `release` is null if there is none.
-void fill_from_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
+void fill_from_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items,
+                              const boost::json::value& release);
 // Returns null on 404, and on the empty body that Apollo sends for a missing object.
 Result<boost::json::value> fetch_apollo_json(SourceClient& client, const std::string& path);
 

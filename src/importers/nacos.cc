@@ -41,7 +41,8 @@ Result<> filter_groups_by_application(const std::string& application, const Name
 void assign_addresses(const NameMappings& mappings, const ImportTarget& target, ImportedConfigs& result) {
   std::map<std::string, Error> problems;  // by their message
   for (SourceConfig& config : result.configs) {
-    auto [address, problem] = resolve_nacos_import_address(mappings, target, nacos_group(config), nacos_data_id(config));
+    auto [address, problem] =
+        resolve_nacos_import_address(mappings, target, nacos_group(config), nacos_data_id(config));
     if (problem) problems.emplace(problem->message, *problem);
     config.application = std::move(address.application);
     config.cluster = std::move(address.cluster);

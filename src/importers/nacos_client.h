@@ -40,7 +40,7 @@ struct NacosPermission {
 };
 
 struct NacosAccounts {
-  std::map<std::string, std::string> password_hashes;            // by user
+  std::map<std::string, std::string> password_hashes;  // by user
   std::map<std::string, std::set<std::string>> members_by_role;
   std::vector<NacosPermission> permissions;
 };

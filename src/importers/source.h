@@ -27,17 +27,17 @@ enum class ConsulLayout {
 };
 
 struct SourceOptions {
-  std::string url;  // A running server. If empty, an export is read.
+  std::string url;      // A running server. If empty, an export is read.
   ImportTarget target;  // Where to import. Empty members keep the source's names.
   // The Apollo environment or Nacos namespace to read. Defaults to the one named like the target.
   std::string environment;
   std::vector<std::string> applications;  // Limits the import. Required for Spring, whose server cannot list them.
-  std::vector<std::string> profiles;  // Spring: additional profiles to read
-  std::string git_label;                                // Spring: a branch or tag
-  std::string strip_prefix;                         // Consul: only keys with this prefix, which is removed
+  std::vector<std::string> profiles;      // Spring: additional profiles to read
+  std::string git_label;                  // Spring: a branch or tag
+  std::string strip_prefix;               // Consul: only keys with this prefix, which is removed
   ConsulLayout layout = ConsulLayout::auto_detect;  // Consul
-  std::string user, password, token;  // All empty for anonymous access.
-  std::string ca_file;  // PEM. Defaults to the system's CA certificates.
+  std::string user, password, token;                // All empty for anonymous access.
+  std::string ca_file;                              // PEM. Defaults to the system's CA certificates.
   bool include_history = false;                     // Apollo and Nacos: also read the earlier releases
 };
 
@@ -73,7 +73,7 @@ struct ImportedConfigs {
 
   // The remaining members are used for verification.
   std::vector<SourceConfig> skipped_configs = {};
-  std::string nacos_namespace = {};                // as clients send it
+  std::string nacos_namespace = {};  // as clients send it
 };
 
 constexpr const char* kDefaultConfigCluster = "default";

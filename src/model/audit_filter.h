@@ -11,11 +11,11 @@
 namespace cc {
 
 struct AuditFilter {
-  std::string actor, action, target, outcome;  // Empty matches anything. A target also matches everything under it.
+  std::string actor, action, target, outcome;     // Empty matches anything. A target also matches everything under it.
   std::optional<Timestamp> start_time, end_time;  // Matches start_time <= time < end_time.
   bool emergencies_only = false;
   bool config_changes_only = false;  // Includes changes to gray releases.
-  bool team_changes_only = false;  // Matches the "team.*" actions.
+  bool team_changes_only = false;    // Matches the "team.*" actions.
 
   // Returns the prefix shared by all targets under `target`. "dev/shop" becomes "dev/shop/", which excludes dev/shop2.
   // A partial config name such as "dev/shop/default/app" is used as it is.

@@ -21,8 +21,8 @@ struct ProposedConfig {
   bool remove = false;
   ConfigFormat format = ConfigFormat::text;
   std::optional<bool> secret{};  // nothing to keep the current state
-  std::string
-      content{};  // as stored, possibly encrypted (model/encrypted_content.h); empty after the request is closed
+  // As stored, possibly encrypted (model/encrypted_content.h); empty after the request is closed.
+  std::string content{};
   std::uint64_t size = 0;          // bytes of the stored content, also if it was not read; 0 in lists
   std::string author{};            // author of the content
   ReleaseNumber base_release = 0;  // the published release when the change was proposed; 0 if there was none

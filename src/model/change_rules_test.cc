@@ -11,7 +11,8 @@ TEST(ChangeRulesOfATeam, NeverLoosenThoseOfTheEnvironment) {
   const RequiredRolloutSteps slow{.instance_count = 1, .shares = {1000, 10'000}, .interval = std::chrono::minutes(10)};
   const RequiredRolloutSteps fast{.shares = {10'000}, .interval = std::chrono::minutes(1)};
   const Environment prod{.name = "prod", .approvals = 2, .freezes = {FreezeWindow{.reason = "sale"}}, .steps = slow};
-  const EffectiveChangeRules rules = merge_team_rules(prod, "pay", {.environment = "prod", .approvals = 1, .steps = fast});
+  const EffectiveChangeRules rules =
+      merge_team_rules(prod, "pay", {.environment = "prod", .approvals = 1, .steps = fast});
   EXPECT_EQ(rules.approvals, 2u);
   EXPECT_EQ(rules.freezes.size(), 1u);
   EXPECT_TRUE(rules.steps == slow);

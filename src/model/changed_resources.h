@@ -10,7 +10,7 @@
 namespace cc {
 
 struct ChangedResource {
-  std::string kind;  // The first component of the audit action, such as "config" or "user".
+  std::string kind;                          // The first component of the audit action, such as "config" or "user".
   std::string environment{}, application{};  // Set only for kinds that concern a single config.
   bool operator==(const ChangedResource&) const = default;
 };

@@ -10,7 +10,7 @@ namespace cc {
 // projections receive these events in revision order.
 struct ConfigChangeEvent {
   Revision revision = 0;  // The commit's revision. Exceeds the release's if only gray releases changed.
-  ReleasePtr release;  // A deletion is a tombstone, which has `deleted` set.
+  ReleasePtr release;     // A deletion is a tombstone, which has `deleted` set.
 };
 
 }  // namespace cc

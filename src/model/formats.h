@@ -14,12 +14,12 @@ namespace cc {
 // The entries are in display order.
 inline constexpr auto kFormatNames =
     std::to_array<std::pair<ConfigFormat, std::string_view>>({{ConfigFormat::properties, "properties"},
-                                                        {ConfigFormat::yaml, "yaml"},
-                                                        {ConfigFormat::json, "json"},
-                                                        {ConfigFormat::toml, "toml"},
-                                                        {ConfigFormat::env, "env"},
-                                                        {ConfigFormat::xml, "xml"},
-                                                        {ConfigFormat::text, "text"}});
+                                                              {ConfigFormat::yaml, "yaml"},
+                                                              {ConfigFormat::json, "json"},
+                                                              {ConfigFormat::toml, "toml"},
+                                                              {ConfigFormat::env, "env"},
+                                                              {ConfigFormat::xml, "xml"},
+                                                              {ConfigFormat::text, "text"}});
 
 std::vector<std::string> supported_format_names();
 

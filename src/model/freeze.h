@@ -17,7 +17,8 @@ namespace cc {
 struct WeeklyRange {
   std::chrono::minutes start{0}, end{0};
   std::string time_zone;
-  std::vector<TimeZoneTransition> zone_transitions{};  // From load_time_zone_transitions(). The last entry applies indefinitely.
+  // From load_time_zone_transitions(). The last entry applies indefinitely.
+  std::vector<TimeZoneTransition> zone_transitions{};
   bool operator==(const WeeklyRange&) const = default;
 };
 

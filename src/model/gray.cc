@@ -22,8 +22,8 @@ namespace json = boost::json;
 
 constexpr std::uint64_t kGoldenRatio = 0x9E3779B97F4A7C15;  // 2^64 / golden ratio
 constexpr std::size_t kMaxDigits = 18;                      // maximum digits of the number at the end of a name
-constexpr std::size_t kMaxInstanceLabels = 32, kMaxLabelBytes = 128,
-                      kMaxMemberBytes = 199;   // longer names are stored cut off
+// Longer names are stored cut off.
+constexpr std::size_t kMaxInstanceLabels = 32, kMaxLabelBytes = 128, kMaxMemberBytes = 199;
 constexpr std::size_t kMaxRuleEntries = 1000;  // labels, addresses and members
 constexpr std::size_t kMaxRules = 64;  // maximum rules in a history: of 20 releases, and one more for each change
 

@@ -231,9 +231,9 @@ struct GraySteps {
   // The whole address of the guard and its token, encrypted: server/service/gray/gray_guard.h. In the log and the
   // state, `prometheus_url` and `webhook_url` contain only its server.
   std::string encrypted_guard{};
-  bool abandon_on_failure =
-      false;             // what to do if the guard reports a problem: end the gray release; otherwise pause it
-  bool promote = false;  // publish the content after the last step
+  // What to do if the guard reports a problem: end the gray release; otherwise pause it.
+  bool abandon_on_failure = false;
+  bool promote = false;                           // publish the content after the last step
   std::vector<std::uint32_t> completed_shares{};  // the shares before the present one
   std::vector<std::string> tried_members{};       // the members from which the content was taken back
   bool operator==(const GraySteps&) const = default;

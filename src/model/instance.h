@@ -18,7 +18,7 @@ enum class InstanceState : unsigned char {
   applied,  // It reported that it applied the content.
   refused,  // It reported that it refused the content.
   running,  // It has kept watching since it received the content.
-  lost,  // It has not watched for longer than its usual gap between polls, or it keeps restarting.
+  lost,     // It has not watched for longer than its usual gap between polls, or it keeps restarting.
   unknown,  // It only reads, or a node that may know more did not respond.
 };
 
@@ -35,8 +35,8 @@ struct InstanceStateCounts {
 
 // What an instance itself has reported about its latest content.
 enum class ReportedApplyState : unsigned char {
-  none,  // It does not send such reports.
-  pending,  // It reported on earlier content, but not yet on the latest.
+  none,      // It does not send such reports.
+  pending,   // It reported on earlier content, but not yet on the latest.
   applying,  // It is still applying the content, which can take minutes.
   applied,
   refused,
@@ -46,8 +46,8 @@ enum class ReportedApplyState : unsigned char {
 // queried the others, so the same event can differ by a few milliseconds between responses.
 struct ClientInstance {
   std::string config_address;
-  std::string name{};  // Self-reported and untrusted. May be empty.
-  std::string ip{};  // The self-reported address if there is one, otherwise the connection's.
+  std::string name{};        // Self-reported and untrusted. May be empty.
+  std::string ip{};          // The self-reported address if there is one, otherwise the connection's.
   std::string user_agent{};  // May be empty.
   std::string protocol{};    // "config-center", "consul", …
   InstanceIdentity identity{};

@@ -19,7 +19,7 @@ struct KeyChangeSummary {
 struct KeyDiffSummary {
   // Sorted by descending config count, then with modified values first, then by key.
   std::vector<KeyChangeSummary> keys{};
-  std::uint32_t omitted_key_count = 0;  // The number of changes that did not fit into `keys`.
+  std::uint32_t omitted_key_count = 0;     // The number of changes that did not fit into `keys`.
   std::uint32_t omitted_config_count = 0;  // The number of configs that the summary does not cover.
 };
 

@@ -146,8 +146,9 @@ NameMappings::NameMappings(const std::vector<NameMappingEntry>& mappings) {
 
 NameMappings NameMappings::with_mapping(const NameMappingEntry& new_mapping) const {
   std::vector<NameMappingEntry> mappings = list();
-  std::erase_if(mappings,
-                [&](const NameMappingEntry& mapping) { return mapping.kind == new_mapping.kind && mapping.name == new_mapping.name; });
+  std::erase_if(mappings, [&](const NameMappingEntry& mapping) {
+    return mapping.kind == new_mapping.kind && mapping.name == new_mapping.name;
+  });
   if (!new_mapping.target.empty()) mappings.push_back(new_mapping);
   return NameMappings(mappings);
 }

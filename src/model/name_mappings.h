@@ -17,10 +17,10 @@
 namespace cc {
 
 enum class NameMappingKind : std::uint8_t {
-  nacos_namespace,  // Maps to an environment.
-  nacos_group,  // Maps a group, or a NacosGroupPattern, to an application.
-  nacos_data_id,  // Maps to a config name.
-  spring_label,  // Maps to a cluster.
+  nacos_namespace,    // Maps to an environment.
+  nacos_group,        // Maps a group, or a NacosGroupPattern, to an application.
+  nacos_data_id,      // Maps to a config name.
+  spring_label,       // Maps to a cluster.
   consul_datacenter,  // Always maps to kLocalConsulDatacenter.
 };
 std::string_view to_string(NameMappingKind kind) noexcept;  // For example, "nacos-namespace".
@@ -40,7 +40,7 @@ constexpr bool is_default_git_branch(std::string_view branch) {
 
 struct NameMappingEntry {
   NameMappingKind kind = NameMappingKind::nacos_namespace;
-  std::string name;  // The external name, as clients send it.
+  std::string name;    // The external name, as clients send it.
   std::string target;  // The local name.
   auto operator<=>(const NameMappingEntry&) const = default;
 };

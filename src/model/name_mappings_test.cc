@@ -29,10 +29,11 @@ TEST(NameMappings, HaveTheDataCenterDc1UntilOneIsMapped) {
 TEST(NameMappings, NeedANameThatClientsCanSendAndAValidTarget) {
   EXPECT_TRUE(validate(NameMappingEntry{NameMappingKind::spring_label, "release/1.2", "default"}));
   EXPECT_TRUE(validate(NameMappingEntry{NameMappingKind::nacos_data_id, "db.url", "db/url"}));
-  for (const NameMappingEntry& invalid :
-       {NameMappingEntry{NameMappingKind::nacos_group, "a b", "shop"}, NameMappingEntry{NameMappingKind::nacos_group, "G", "a/b"},
-        NameMappingEntry{NameMappingKind::spring_label, "", "default"}, NameMappingEntry{NameMappingKind::spring_label, "a\n", "default"},
-        NameMappingEntry{NameMappingKind::consul_datacenter, "eu", "dc1"}})
+  for (const NameMappingEntry& invalid : {NameMappingEntry{NameMappingKind::nacos_group, "a b", "shop"},
+                                          NameMappingEntry{NameMappingKind::nacos_group, "G", "a/b"},
+                                          NameMappingEntry{NameMappingKind::spring_label, "", "default"},
+                                          NameMappingEntry{NameMappingKind::spring_label, "a\n", "default"},
+                                          NameMappingEntry{NameMappingKind::consul_datacenter, "eu", "dc1"}})
     EXPECT_FALSE(validate(invalid)) << invalid.name;
 }
 

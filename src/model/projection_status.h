@@ -24,10 +24,10 @@ struct ProjectionStatus {
   };
 
   bool is_writer = false;  // True if this node, as the leader, writes the projection.
-  Revision revision = 0;  // All changes up to this revision have been copied.
+  Revision revision = 0;   // All changes up to this revision have been copied.
   std::uint64_t lag_revisions = 0;
   std::chrono::milliseconds lag{0};  // The age of the oldest change not yet copied.
-  std::string error;  // Why the projection has stopped, or empty while it runs.
+  std::string error;                 // Why the projection has stopped, or empty while it runs.
   std::vector<Endpoint> endpoints;
   // These count from the start of this process.
   std::uint64_t batch_count = 0, error_count = 0, connect_count = 0, rewind_count = 0;

@@ -46,8 +46,9 @@ ReleaseProvenance sanitize_provenance(ReleaseProvenance provenance) {
 
 std::string serialize_provenance(const ReleaseProvenance& provenance) {
   boost::json::object members;
-  for (const auto& [name, value] : {std::pair("repository", &provenance.repository), std::pair("commit", &provenance.commit),
-                                    std::pair("run", &provenance.run_url), std::pair("user", &provenance.user)}) {
+  for (const auto& [name, value] :
+       {std::pair("repository", &provenance.repository), std::pair("commit", &provenance.commit),
+        std::pair("run", &provenance.run_url), std::pair("user", &provenance.user)}) {
     if (!value->empty()) members[name] = *value;
   }
   if (provenance.verified) members["verified"] = true;

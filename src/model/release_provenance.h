@@ -9,10 +9,10 @@ namespace cc {
 // Unknown fields are empty.
 struct ReleaseProvenance {
   std::string repository{};  // For example, "https://github.com/acme/configs". Non-HTTP remotes have no scheme.
-  std::string commit{};  // Lowercase hex.
-  std::string run_url{};  // The URL of the CI job.
-  std::string user{};  // The user who started the job.
-  bool verified = false;  // True if the fields come from the job's signed token, not just from the client.
+  std::string commit{};      // Lowercase hex.
+  std::string run_url{};     // The URL of the CI job.
+  std::string user{};        // The user who started the job.
+  bool verified = false;     // True if the fields come from the job's signed token, not just from the client.
   bool operator==(const ReleaseProvenance&) const = default;
 };
 

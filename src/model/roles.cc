@@ -142,14 +142,15 @@ std::vector<Permission> permissions_to_create_access_key(Role role, bool can_rea
 }
 
 bool is_access_key_creation_denied(const AccessKey& key,
-                                        const std::function<bool(Permission, const AccessScope&)>& is_denied) {
+                                   const std::function<bool(Permission, const AccessScope&)>& is_denied) {
   const std::vector<Permission> needed = permissions_to_create_access_key(key.role, key.can_read_secrets);
   return std::ranges::any_of(access_key_scopes(key.environment, key.applications), [&](const AccessScope& scope) {
     return std::ranges::any_of(needed, [&](Permission permission) { return is_denied(permission, scope); });
   });
 }
 
-std::vector<AccessScope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications) {
+std::vector<AccessScope> access_key_scopes(const std::string& environment,
+                                           const std::vector<std::string>& applications) {
   if (applications.empty()) return {AccessScope{.environment = environment, .application = {}, .team = {}}};
   std::vector<AccessScope> scopes;
   scopes.reserve(applications.size());

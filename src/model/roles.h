@@ -21,20 +21,20 @@ std::string_view to_string(Role role) noexcept;  // Returns "operator" for Role:
 Result<Role> parse_role(std::string_view text);
 
 enum class Permission {
-  read,  // Read published content, history and lists.
+  read,    // Read published content, history and lists.
   reveal,  // Read secret content. Effective only together with `read`.
   read_draft,
   edit_draft,
-  publish,  // Publish, roll back and import.
-  remove,  // Delete a config.
+  publish,              // Publish, roll back and import.
+  remove,               // Delete a config.
   manage_applications,  // Manage applications and their clusters.
   manage_environments,
   manage_users,  // Manage users and grants.
-  manage_keys,  // Manage access keys.
+  manage_keys,   // Manage access keys.
   read_audit,
-  operate,  // Manage nodes, backups and maintenance.
+  operate,    // Manage nodes, backups and maintenance.
   emergency,  // Bypass approvals and freeze windows.
-  inspect,  // View users, teams, access keys, rules, access reports, and change requests without their contents.
+  inspect,    // View users, teams, access keys, rules, access reports, and change requests without their contents.
 };
 std::string_view to_string(Permission permission) noexcept;
 inline constexpr std::array kAllPermissions{
@@ -88,10 +88,9 @@ struct User {
   Revision token_epoch = 0;  // Changing it, as a password change does, ends all of the user's sessions.
   Revision revision = 0;
   // The ID of the linked single sign-on or LDAP account, or empty.
-  std::string
-      external_account{};
+  std::string external_account{};
   std::vector<std::string> groups{};  // The external account's groups as of the last login or check, sorted.
-  Timestamp password_reset_at{};  // When the password was reset locally on a node, or zero if it was set otherwise.
+  Timestamp password_reset_at{};      // When the password was reset locally on a node, or zero if it was set otherwise.
   // True if LDAP, rather than an administrator, disabled the user. This is undone when the account is active again.
   bool disabled_by_directory = false;
 };
@@ -99,13 +98,13 @@ struct User {
 // A credential for programs. Most have the viewer role, and can read and watch their own applications and the shared
 // application. Pipelines use other roles, which give the same access as a user with that role in the same scope.
 struct AccessKey {
-  std::string id;  // The public part, "ck_…".
+  std::string id;           // The public part, "ck_…".
   std::string secret_hash;  // The hex SHA-256 of `token`, or an encoded rule (model/workload_rule.h).
-  std::string token;  // The full credential, stored encrypted. Empty if this node cannot decrypt it.
+  std::string token;        // The full credential, stored encrypted. Empty if this node cannot decrypt it.
   std::string description;
   std::vector<std::string> applications;  // Sorted. Empty means all, which requires `environment` to be set.
-  std::string environment;  // Empty means all environments.
-  std::vector<std::string> allowed_ips;  // CIDR ranges or single addresses. Empty allows any.
+  std::string environment;                // Empty means all environments.
+  std::vector<std::string> allowed_ips;   // CIDR ranges or single addresses. Empty allows any.
   std::optional<Timestamp> expires_at;
   bool revoked = false;
   std::string created_by;
@@ -114,8 +113,8 @@ struct AccessKey {
   Role role = Role::viewer;
   bool paused = false;  // Suspended, because it requires_creator_permissions() and the creator has lost a permission.
   bool can_read_secrets = true;  // Covers secret configs and encrypted values. Only for the viewer role.
-  bool delegated = false;  // Created through the `keys` role, not by an administrator of its scope.
-  std::string name{};  // An optional, immutable label, which need not be unique.
+  bool delegated = false;        // Created through the `keys` role, not by an administrator of its scope.
+  std::string name{};            // An optional, immutable label, which need not be unique.
 
   // Returns true if the access key works only while its creator would still be allowed to create it.
   bool requires_creator_permissions() const { return delegated || role != Role::viewer; }
@@ -138,9 +137,10 @@ std::vector<Permission> permissions_to_create_access_key(Role role, bool can_rea
 
 // Returns true if `is_denied` holds for any of permissions_to_create_access_key() in any of the access key's scopes.
 bool is_access_key_creation_denied(const AccessKey& key,
-                                        const std::function<bool(Permission, const AccessScope&)>& is_denied);
+                                   const std::function<bool(Permission, const AccessScope&)>& is_denied);
 
 // Returns one scope per application, or a single environment-wide scope if `applications` is empty.
-std::vector<AccessScope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications);
+std::vector<AccessScope> access_key_scopes(const std::string& environment,
+                                           const std::vector<std::string>& applications);
 
 }  // namespace cc

@@ -47,8 +47,8 @@ struct RolloutStatus {
   Phase phase = Phase::rolling_out;
   std::vector<ConfigRelease> configs{};
   std::uint64_t revision = 0;  // The revision at which it ended or, while in progress, started.
-  std::string reason{};  // Why it is waiting, paused or abandoned.
-  std::string ended_by{};  // A user, an access key, or "system".
+  std::string reason{};        // Why it is waiting, paused or abandoned.
+  std::string ended_by{};      // A user, an access key, or "system".
 };
 std::string_view to_string(RolloutStatus::Phase phase);
 

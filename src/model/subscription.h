@@ -35,21 +35,20 @@ Result<NotificationLanguage> parse_language(std::string_view text);
 struct Subscription {
   std::string name{};
   std::string environment{}, application{};  // Empty matches all.
-  std::vector<std::string> events{};  // Names of event groups. See server/notifications/events.h.
+  std::vector<std::string> events{};         // Names of event groups. See server/notifications/events.h.
   ReceiverType receiver_type = ReceiverType::webhook;
   NotificationLanguage language = NotificationLanguage::english;
-  bool include_values = true;  // Whether messages show the values of changed keys, or only their names.
+  bool include_values = true;                // Whether messages show the values of changed keys, or only their names.
   std::string receiver_address{}, secret{};  // Both are encrypted. The secret may be empty.
   std::string created_by{};
   Timestamp created_at{};
-  Revision revision = 0;  // The revision of the last update.
+  Revision revision = 0;         // The revision of the last update.
   Revision create_revision = 0;  // Distinguishes this subscription from an earlier one with the same name.
 
   // Every audit record up to this ID has been delivered, has failed, or did not match.
   std::uint64_t last_processed_audit_id = 0;
   // Once the subscription's scope has been deleted, the ID of the last record to deliver. Otherwise 0.
-  std::uint64_t stop_after_audit_id =
-      0;
+  std::uint64_t stop_after_audit_id = 0;
 
   // Tracks failed attempts to deliver the current message.
   struct FailureState {
@@ -75,9 +74,9 @@ struct NotificationDelivery {
   State state = State::delivered;
   Timestamp time{};
   std::uint64_t attempt_count = 1;
-  unsigned status_code = 0;  // The HTTP or SMTP status, or 0 if there was no response.
+  unsigned status_code = 0;               // The HTTP or SMTP status, or 0 if there was no response.
   std::chrono::milliseconds duration{0};  // How long the last attempt took.
-  std::string response{};  // The start of the response, or the reason why there was none.
+  std::string response{};                 // The start of the response, or the reason why there was none.
 };
 std::string_view to_string(NotificationDelivery::State state) noexcept;
 Result<NotificationDelivery::State> parse_delivery_state(std::string_view text);

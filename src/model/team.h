@@ -38,9 +38,9 @@ struct Team {
   std::string name;
   std::string description{};
   std::vector<TeamMember> members{};  // Existing users, sorted by name.
-  std::vector<TeamMember> groups{};  // Sorted by name.
-  std::vector<Grant> grants{};  // Every member gets these. Their scope can extend beyond the team.
-  std::vector<TeamRules> rules{};  // Sorted by environment. Entries that require nothing are omitted.
+  std::vector<TeamMember> groups{};   // Sorted by name.
+  std::vector<Grant> grants{};        // Every member gets these. Their scope can extend beyond the team.
+  std::vector<TeamRules> rules{};     // Sorted by environment. Entries that require nothing are omitted.
   Revision revision = 0;
   Timestamp created_at{};
   bool operator==(const Team&) const = default;
@@ -52,15 +52,15 @@ Grant team_admin_grant(const std::string& team_name);
 // Returns the grants that membership in `team` confers.
 std::vector<Grant> team_member_grants(const Team& team, bool is_admin);
 
-// Returns the team whose rules govern a shared config, as a view into `team_by_config`, or an empty view. An unowned config
-// inherits the rules of a config that it can override in clients: "redis-prod.yaml" and "redis.properties" both inherit
-// from "redis.yaml".
+// Returns the team whose rules govern a shared config, as a view into `team_by_config`, or an empty view. An unowned
+// config inherits the rules of a config that it can override in clients: "redis-prod.yaml" and "redis.properties" both
+// inherit from "redis.yaml".
 std::string_view find_governing_team(const TeamByConfigName& team_by_config, const std::string& config_name);
 
 // A grant, and why a user has it.
 struct GrantWithSource {
   Grant grant;
-  std::string team{};  // The team that confers the grant, or empty for a direct grant.
+  std::string team{};   // The team that confers the grant, or empty for a direct grant.
   std::string group{};  // The group through which the user is in the team, or empty for a direct member.
   auto operator<=>(const GrantWithSource&) const = default;
 };

@@ -15,7 +15,7 @@ Result<std::vector<TimeZoneTransition>> load_time_zone_transitions(const std::st
   const absl::Time begin = absl::FromUnixMillis(since.time_since_epoch().count());
   const auto offset_at = [&](absl::Time time) {
     return TimeZoneTransition{.starts_at = Timestamp(std::chrono::milliseconds(absl::ToUnixMillis(time))),
-                     .utc_offset = std::chrono::seconds(time_zone.At(time).offset)};
+                              .utc_offset = std::chrono::seconds(time_zone.At(time).offset)};
   };
   std::vector<TimeZoneTransition> offsets{offset_at(begin)};
   absl::Time transition_time = begin;

@@ -19,7 +19,7 @@
 
 namespace cc {
 
-using Revision = std::uint64_t;  // The cluster-wide sequence number of a commit. 0 precedes the first.
+using Revision = std::uint64_t;       // The cluster-wide sequence number of a commit. 0 precedes the first.
 using ReleaseNumber = std::uint64_t;  // The sequence number of a release within its config, starting at 1.
 
 enum class ConfigFormat { properties, yaml, json, toml, xml, text, env };
@@ -53,15 +53,13 @@ struct ConfigAddress {
 };
 
 struct SizeLimits {
-  std::uint64_t max_content_bytes = 1u << 20;  // Limits one config.
+  std::uint64_t max_content_bytes = 1u << 20;    // Limits one config.
   std::uint64_t max_transfer_bytes = 64u << 20;  // Limits the total of one import or export.
-  std::size_t max_name_bytes = 128;  // Limits environment, application, cluster and user names.
+  std::size_t max_name_bytes = 128;              // Limits environment, application, cluster and user names.
   std::size_t max_config_name_bytes = 512;
   std::size_t max_comment_bytes = 4096;  // Limits comments and descriptions.
 
-  constexpr std::size_t max_address_bytes() const {
-    return 3 * (max_name_bytes + 1) + max_config_name_bytes;
-  }
+  constexpr std::size_t max_address_bytes() const { return 3 * (max_name_bytes + 1) + max_config_name_bytes; }
 };
 
 // Validates the name of an environment, application, cluster, user or team. It must be printable UTF-8 without '/' or
@@ -88,22 +86,22 @@ Result<> validate_nacos_metadata(std::string_view declared_type, std::string_vie
 struct ReleaseInfo {
   std::string address_text;  // The result of ConfigAddress::to_string().
   ReleaseNumber number = 0;  // A tombstone keeps the number of the last published release.
-  Revision revision = 0;  // The commit that published or deleted it.
-  bool deleted = false;  // True for a tombstone, whose content and checksums are empty.
+  Revision revision = 0;     // The commit that published or deleted it.
+  bool deleted = false;      // True for a tombstone, whose content and checksums are empty.
   ConfigFormat format = ConfigFormat::text;
-  bool is_secret = false;  // Secret content must not be copied in plaintext. The next release inherits the flag.
+  bool is_secret = false;        // Secret content must not be copied in plaintext. The next release inherits the flag.
   std::uint64_t size_bytes = 0;  // The size of the content.
-  std::string md5, sha256;  // Checksums of the content, in lowercase hex.
+  std::string md5, sha256;       // Checksums of the content, in lowercase hex.
   std::string author, comment;
   Timestamp published_at{};
   std::optional<ReleaseNumber> rolled_back_from;
-  std::string draft_author{};  // Set only if `author` published another user's draft.
+  std::string draft_author{};   // Set only if `author` published another user's draft.
   std::string warnings_json{};  // Warnings accepted on publish: a JSON array of {"code","line","column"}, or empty.
   std::uint64_t change_request_id = 0;  // The change request that published it, or 0.
-  std::string emergency_reason{};  // Why approvals and freezes were bypassed. Empty unless they were.
-  std::string provenance_json{};  // The pipeline that published it (model/release_provenance.h), or empty.
-  // The type reported to Nacos clients if it differs from `format`, or kApolloNamespaceConfigType, or empty. Later releases
-  // inherit it.
+  std::string emergency_reason{};       // Why approvals and freezes were bypassed. Empty unless they were.
+  std::string provenance_json{};        // The pipeline that published it (model/release_provenance.h), or empty.
+  // The type reported to Nacos clients if it differs from `format`, or kApolloNamespaceConfigType, or empty. Later
+  // releases inherit it.
   std::string declared_type{};
   std::string encrypted_data_key{};  // Set only if a Nacos client encrypted the content itself.
   bool operator==(const ReleaseInfo&) const = default;
@@ -116,7 +114,7 @@ struct Release : ReleaseInfo {
   ConfigContent content;
   std::string etag;  // The revision in double quotes. Variants of a release, such as `revealed_copy`, add a suffix.
   // The next two fields are set only in a config's current release. They are 0 in releases read from the history.
-  Revision create_revision = 0;  // The revision of the first release since the config was last deleted.
+  Revision create_revision = 0;    // The revision of the first release since the config was last deleted.
   std::uint64_t consul_flags = 0;  // An opaque number that Consul clients store with the config (Flags).
   // A copy with the inline encrypted values decrypted, for callers who may see them. Null if there are no such values.
   std::shared_ptr<const Release> revealed_copy = nullptr;
@@ -135,9 +133,9 @@ struct Draft {
   std::string address;
   ConfigFormat format = ConfigFormat::text;
   std::string content;
-  std::uint64_t size_bytes = 0;  // The size of the content. Also set in listings, which omit `content`.
+  std::uint64_t size_bytes = 0;    // The size of the content. Also set in listings, which omit `content`.
   ReleaseNumber base_release = 0;  // The release that the draft is based on, or 0.
-  Revision revision = 0;  // The commit that saved it.
+  Revision revision = 0;           // The commit that saved it.
   std::string md5, author;
   Timestamp saved_at{};
   bool secret = false;  // If true, publishing the draft makes the config secret.
@@ -148,17 +146,15 @@ struct Environment {
   Revision revision = 0;
   Timestamp created_at{};
   std::uint32_t sort_order = 0;  // The 1-based position in lists. Environments with 0 come last.
-  std::string color;  // One of kEnvironmentColors, or empty.
-  bool production = false;  // Changes here affect real users, so user interfaces highlight it.
+  std::string color;             // One of kEnvironmentColors, or empty.
+  bool production = false;       // Changes here affect real users, so user interfaces highlight it.
   // The codes of the warnings that block publishing (documents/lint/check.h), or "all".
-  std::vector<std::string>
-      refuse_warnings{};
+  std::vector<std::string> refuse_warnings{};
   std::uint32_t approvals = 0;  // The number of approvals required to change a published config.
   std::vector<FreezeWindow> freezes{};
   std::optional<RequiredRolloutSteps> steps{};  // If set, changes to published configs roll out in these steps.
   // Applications whose writes through other products' protocols skip `steps` and take effect immediately.
-  std::vector<std::string>
-      exempt_applications{};
+  std::vector<std::string> exempt_applications{};
   bool operator==(const Environment&) const = default;
 };
 struct RolloutStepsUpdate {
@@ -169,7 +165,7 @@ struct EnvironmentUpdate {
   std::string name;
   std::optional<std::string> description{};
   std::optional<std::uint64_t> sort_order{};  // 0 clears the position.
-  std::optional<std::string> color{};  // An empty string clears the color.
+  std::optional<std::string> color{};         // An empty string clears the color.
   std::optional<bool> production{};
   std::optional<std::vector<std::string>> refuse_warnings{};
   std::optional<std::uint64_t> approvals{};
@@ -179,8 +175,7 @@ struct EnvironmentUpdate {
   std::optional<std::vector<std::string>> exempt_applications{};  // Replaces the whole list.
 };
 // Maps a config name, in any cluster, to the team that owns the config.
-using TeamByConfigName =
-    std::map<std::string, std::string>;
+using TeamByConfigName = std::map<std::string, std::string>;
 struct Application {
   std::string name;
   std::string team;  // The owning team, or empty.
@@ -188,13 +183,11 @@ struct Application {
   Revision revision = 0;
   Timestamp created_at{};
   std::vector<std::string> parsers{};  // The libraries that parse its configs, such as "spring-boot@3.5", if known.
-  TeamByConfigName config_teams{};  // Empty except in the shared application.
+  TeamByConfigName config_teams{};     // Empty except in the shared application.
   // The sorted environments in which its configs can be read without a credential.
-  std::vector<std::string>
-      anonymous_read_environments{};
+  std::vector<std::string> anonymous_read_environments{};
   // When a config that the caller may read last changed. Computed for listings, and not stored.
-  std::optional<Timestamp>
-      last_changed_at{};
+  std::optional<Timestamp> last_changed_at{};
   bool operator==(const Application&) const = default;
 };
 // Patterns for environment-specific keys (documents/keys/key_patterns.h), for one application or for all.
@@ -217,14 +210,14 @@ struct AuditRecord {
   std::uint64_t id = 0;
   Timestamp time{};
   std::string actor, client_ip, request_id;
-  std::string action;  // The name of an AuditAction, such as "config.publish".
-  std::string target;  // The object acted on, such as a config address or a user name.
+  std::string action;   // The name of an AuditAction, such as "config.publish".
+  std::string target;   // The object acted on, such as a config address or a user name.
   std::string outcome;  // "done", or the name of the error code.
   std::string message;  // The error message if the request was rejected. See format_audit_message().
   std::string before_json, after_json;
-  Revision revision = 0;  // 0 if the action changed nothing.
+  Revision revision = 0;            // 0 if the action changed nothing.
   std::uint64_t attempt_count = 1;  // The number of identical attempts merged into this record.
-  std::string node{};  // The node that created the record.
+  std::string node{};               // The node that created the record.
   std::string comment{};  // A config change's comment. Not stored here, but looked up while the history has it.
 };
 

@@ -161,8 +161,8 @@ TEST(ConfigKeys, ReportTheInvalidPart) {
 }
 
 TEST(Formats, HaveNamesThatParse) {
-  for (const ConfigFormat format :
-       {ConfigFormat::properties, ConfigFormat::yaml, ConfigFormat::json, ConfigFormat::toml, ConfigFormat::env, ConfigFormat::xml, ConfigFormat::text}) {
+  for (const ConfigFormat format : {ConfigFormat::properties, ConfigFormat::yaml, ConfigFormat::json,
+                                    ConfigFormat::toml, ConfigFormat::env, ConfigFormat::xml, ConfigFormat::text}) {
     EXPECT_EQ(parse_format(to_string(format)), format);
   }
   const Result<ConfigFormat> none = parse_format("YAML");

@@ -14,8 +14,9 @@ std::optional<WorkloadIdentityRule> decode_workload_rule(std::string_view stored
   if (!is_encoded_workload_rule(stored_credential)) return std::nullopt;
   try {
     const boost::json::value stored = boost::json::parse(stored_credential);
-    return WorkloadIdentityRule{.issuer = std::string(stored.at("issuer").as_string()),
-                        .claims = boost::json::value_to<decltype(WorkloadIdentityRule::claims)>(stored.at("claims"))};
+    return WorkloadIdentityRule{
+        .issuer = std::string(stored.at("issuer").as_string()),
+        .claims = boost::json::value_to<decltype(WorkloadIdentityRule::claims)>(stored.at("claims"))};
   } catch (const std::exception&) {
     return std::nullopt;  // the key then accepts nothing
   }
@@ -23,7 +24,10 @@ std::optional<WorkloadIdentityRule> decode_workload_rule(std::string_view stored
 
 std::string format_audit_message(std::string_view error_message, std::string_view workload_identity) {
   if (workload_identity.empty()) return std::string(error_message);
-  return std::string("workload ").append(workload_identity).append(error_message.empty() ? "" : ": ").append(error_message);
+  return std::string("workload ")
+      .append(workload_identity)
+      .append(error_message.empty() ? "" : ": ")
+      .append(error_message);
 }
 
 }  // namespace cc

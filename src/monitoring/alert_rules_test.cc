@@ -112,7 +112,7 @@ rules:
     labels: {severity: critical}
     annotations: {summary: "no leader"}
 )")
-                             .value();
+                                 .value();
   EXPECT_EQ(all.evaluation_interval, 1s);
   EXPECT_EQ(all.repeat_interval, 4h);
   ASSERT_THAT(all.rules, SizeIs(1));

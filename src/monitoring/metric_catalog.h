@@ -19,11 +19,11 @@ enum class ExportCondition {
   has_environments,
   leader,
   multi_node_leader,
-  archive,  // PostgreSQL is configured.
-  edge,  // Redis is configured.
-  tls,  // Certificates are configured.
-  backup,  // A backup schedule is configured.
-  maintenance,  // Maintenance is not disabled.
+  archive,        // PostgreSQL is configured.
+  edge,           // Redis is configured.
+  tls,            // Certificates are configured.
+  backup,         // A backup schedule is configured.
+  maintenance,    // Maintenance is not disabled.
   host_exporter,  // A host's node_exporter exports it after `deploy maintenance run`.
   load_balancer,  // A load balancer's node_exporter exports it.
 };
@@ -32,7 +32,7 @@ std::string_view to_string(ExportCondition export_condition) noexcept;  // Retur
 struct MetricInfo {
   std::string_view name;  // Follows the Prometheus conventions for base units and the _total suffix.
   MetricType type;
-  std::string_view unit;  // "bool" means that the value is 0 or 1.
+  std::string_view unit;         // "bool" means that the value is 0 or 1.
   std::string_view label_names;  // Comma-separated. May be empty.
   ExportCondition export_condition;
   std::string_view help;

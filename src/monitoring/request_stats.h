@@ -21,8 +21,7 @@ class RequestStats {
   void record(std::string_view route, std::string_view method, unsigned status,
               std::optional<std::chrono::nanoseconds> duration);
 
-  using RouteMethodStatus =
-      std::tuple<std::string, std::string, unsigned>;
+  using RouteMethodStatus = std::tuple<std::string, std::string, unsigned>;
   // Adds this object's totals to the two maps. May be called from any thread.
   void merge_into(std::map<RouteMethodStatus, std::uint64_t>& counts,
                   std::map<std::string, Histogram::Snapshot>& latency_by_route) const;

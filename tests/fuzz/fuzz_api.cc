@@ -27,8 +27,8 @@
 #include "require.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
-#include "server/api/secret_response_filter.h"
 #include "server/api/native/routes.h"
+#include "server/api/secret_response_filter.h"
 #include "server/api/spring/routes.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
@@ -86,9 +86,10 @@ class Harness {
 
   void publish(const std::string& address, std::string content) {
     const auto call = admin();
-    const auto done = node_.run(service::publish_config(
-        node_.services(), call,
-        {.address = ConfigAddress::parse(address).value(), .content = std::move(content), .format = ConfigFormat::yaml}));
+    const auto done = node_.run(service::publish_config(node_.services(), call,
+                                                        {.address = ConfigAddress::parse(address).value(),
+                                                         .content = std::move(content),
+                                                         .format = ConfigFormat::yaml}));
     require(done.has_value(), done ? "" : "a config is published: " + done.error().message);
   }
 

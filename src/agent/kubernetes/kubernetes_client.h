@@ -61,6 +61,6 @@ std::string get_nested_string(const boost::json::value& object, std::initializer
 std::int64_t get_nested_int(const boost::json::value& object, std::initializer_list<std::string_view> path);
 bool get_nested_bool(const boost::json::value& object, std::initializer_list<std::string_view> path);
 std::span<const boost::json::value> get_nested_array(const boost::json::value& object,
-                                                 std::initializer_list<std::string_view> path);
+                                                     std::initializer_list<std::string_view> path);
 
 }  // namespace cc::agent

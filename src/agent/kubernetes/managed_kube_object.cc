@@ -112,7 +112,8 @@ std::string hash_settings(const KubeObjectSettings& object, const AgentSettings&
   for (const auto& [name, value] : object.labels)
     text += fmt::format("\n{}={}", name, value);
   for (const KubeObjectFileSettings& file : object.files) {
-    text += fmt::format("\n{} {} {}", file.data_key, std::to_underlying(file.render_mode), fmt::join(file.selectors, " "));
+    text +=
+        fmt::format("\n{} {} {}", file.data_key, std::to_underlying(file.render_mode), fmt::join(file.selectors, " "));
     add_key_settings(file.key_options);
     if (file.render_mode == RenderMode::from_template) text += read_file(file.template_file).value_or("");
   }
@@ -200,7 +201,8 @@ Result<> ManagedKubeObject::check_not_stale() const {
 }
 
 // The contents to go back to, if the object has `data` and its pods fail.
-std::vector<ManagedKubeObject::PreviousContent> ManagedKubeObject::rollback_candidates(const KubeObjectData& data) const {
+std::vector<ManagedKubeObject::PreviousContent> ManagedKubeObject::rollback_candidates(
+    const KubeObjectData& data) const {
   if (settings_->workloads_to_restart.empty()) return {};
   std::vector<PreviousContent> candidates = previous_contents_;
   candidates.push_back({.checksum = last_good_checksum(), .data = last_good_});
@@ -271,7 +273,8 @@ Result<> ManagedKubeObject::create_snapshot(KubernetesClient& client, const Kube
       return fail(found.error());
     json::object annotations;
     annotations[kOwnerAnnotation] = client.service_account();
-    const std::string type = live_object_.is_null() ? settings_->secret_type : get_nested_string(live_object_, {"type"});
+    const std::string type =
+        live_object_.is_null() ? settings_->secret_type : get_nested_string(live_object_, {"type"});
     json::object object = make_object(type, {}, std::move(annotations), encode_data(resource(), data));
     object["immutable"] = true;
     const auto created = client.create(snapshot, std::move(object));

@@ -46,8 +46,8 @@ class ManagedKubeObject {
   // or a newer revision. Requires has_desired_content(), and must succeed before the methods below are called.
   Result<> refresh_live_object(KubernetesClient& client);
   // Creates a snapshot if needed, and writes the object. Set `use_snapshots` if a workload can be pointed at snapshots.
-  // Set `update_in_place` if some consumer cannot, so that the object itself gets the new content immediately. That also
-  // happens if the agent is not permitted to create snapshots.
+  // Set `update_in_place` if some consumer cannot, so that the object itself gets the new content immediately. That
+  // also happens if the agent is not permitted to create snapshots.
   Result<> write(KubernetesClient& client, bool use_snapshots, bool update_in_place);
   // Returns the error that kept the last write() from creating a snapshot.
   const std::optional<Error>& snapshot_error() const { return snapshot_error_; }
@@ -57,9 +57,7 @@ class ManagedKubeObject {
   // Writes the desired content to the object and makes it the last good content.
   Result<> commit_rollout(KubernetesClient& client);
   // The last good content is in probation from commit_rollout() until end_probation().
-  bool is_in_probation() const {
-    return !previous_contents_.empty();
-  }
+  bool is_in_probation() const { return !previous_contents_.empty(); }
   void end_probation() { previous_contents_.clear(); }
   // Makes the previous content the last good one, or returns false if none is known. On success the caller must call
   // set_failed_rollout().
@@ -99,10 +97,9 @@ class ManagedKubeObject {
   std::optional<Error> render_error_, snapshot_error_;
   std::optional<KubeObjectData> last_good_;
   // The last trusted content, followed by the most recently replaced good content if that differs.
-  std::vector<PreviousContent>
-      previous_contents_;
+  std::vector<PreviousContent> previous_contents_;
   boost::json::value live_object_;  // Null if the object does not exist.
-  std::string stored_writer_id_;  // Empty until this agent has written the object or found it up to date.
+  std::string stored_writer_id_;    // Empty until this agent has written the object or found it up to date.
   // Salts a Secret's checksum, so that someone who can read only pods cannot test password guesses against it. Stored
   // in the Secret, and cached here in case the Secret is deleted.
   std::string salt_;

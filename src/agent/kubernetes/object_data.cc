@@ -25,11 +25,12 @@ Result<> add_variables(KubeObjectData& data, const KubeObjectSettings& object, c
                        const RenderOptions& options) {
   TRYV(check_configs_exist(object.variable_selectors, configs));
   TRY(const MergedConfigs merged, merge_configs(configs, object.variable_selectors, options.profiles));
-  TRY(const FlatKeyValues keys,
-      object.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, options.resolve_placeholders));
-  const RenderedEnvVariables variables = to_env_variables(
-      keys,
-      {.prefix = object.variable_prefix, .style = object.key_options.variable_style, .verbatim_keys = merged.env_format_keys});
+  TRY(const FlatKeyValues keys, object.key_options.keep_placeholders
+                                    ? merged.key_values
+                                    : resolve_merged_placeholders(merged, options.resolve_placeholders));
+  const RenderedEnvVariables variables = to_env_variables(keys, {.prefix = object.variable_prefix,
+                                                                 .style = object.key_options.variable_style,
+                                                                 .verbatim_keys = merged.env_format_keys});
   for (const auto* warnings : {&merged.warnings, &variables.warnings})
     for (const std::string& warning : *warnings)
       options.on_warning(warning);
@@ -56,7 +57,7 @@ Result<> add_file(KubeObjectData& data, const KubeObjectFileSettings& file, cons
 }  // namespace
 
 Result<KubeObjectData> render_object_data(const KubeObjectSettings& object_settings, const ConfigSet& configs,
-                                      const std::vector<std::string>& profiles) {
+                                          const std::vector<std::string>& profiles) {
   const bool is_config_map = object_settings.resource.kind == ResourceKind::config_map;
   // Only these are passed on, so that no import can reach a secret config of another object.
   ConfigSet selected;
@@ -67,7 +68,8 @@ Result<KubeObjectData> render_object_data(const KubeObjectSettings& object_setti
   const RenderOptions options{
       .profiles = profiles,
       .resolve_placeholders = [](const FlatKeyValues& keys) { return resolve_placeholders(keys); },
-      .on_warning = [&](const std::string& warning) { log.warn(warning, {{"object", object_settings.resource.to_string()}}); }};
+      .on_warning =
+          [&](const std::string& warning) { log.warn(warning, {{"object", object_settings.resource.to_string()}}); }};
   KubeObjectData data;
   if (!object_settings.variable_selectors.empty()) TRYV(add_variables(data, object_settings, selected, options));
   for (const KubeObjectFileSettings& file : object_settings.files)

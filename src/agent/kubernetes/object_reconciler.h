@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "agent/apply_status_tracker.h"
 #include "agent/config_set.h"
 #include "agent/failure_log.h"
 #include "agent/kubernetes/kubernetes_client.h"
 #include "agent/kubernetes/managed_kube_object.h"
 #include "agent/kubernetes/resource.h"
 #include "agent/kubernetes/workload_status.h"
-#include "agent/apply_status_tracker.h"
 #include "agent/settings.h"
 #include "base/clock.h"
 
@@ -50,11 +50,11 @@ class ObjectReconciler {
   };
   struct WorkloadEntry {
     std::vector<std::size_t> object_indexes;  // The entries of `objects_` that restart this workload.
-    boost::json::value live_object;  // Null if the workload does not exist.
+    boost::json::value live_object;           // Null if the workload does not exist.
     Result<> sync_result;
     WorkloadStatus status;
-    bool is_watched = false;  // True until its current contents are fully rolled out.
-    std::optional<SteadyTime> complete_since;  // Meaningful while `is_watched`.
+    bool is_watched = false;                    // True until its current contents are fully rolled out.
+    std::optional<SteadyTime> complete_since;   // Meaningful while `is_watched`.
     std::optional<SteadyTime> probation_until;  // Set when the watch ends.
     bool was_seen = false;
     std::string failure_reason;  // Stays set if there is no content to roll back to.

@@ -100,7 +100,8 @@ bool mounts_with_sub_path(const json::value& workload, const ResourceRef& object
   return false;
 }
 
-std::optional<json::object> make_pod_template_patch(const json::value& workload, std::span<const KubeObjectVersion> versions) {
+std::optional<json::object> make_pod_template_patch(const json::value& workload,
+                                                    std::span<const KubeObjectVersion> versions) {
   const json::value before = pod_spec(workload);
   json::value spec = before;
   // `workload_annotations` records the checksum at which the template last referred to the object by its own name.

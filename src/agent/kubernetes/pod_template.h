@@ -37,6 +37,6 @@ struct KubeObjectVersion {
 // content previously referenced by the object's own name gets that name back, so that a rollback does not replace
 // healthy pods.
 std::optional<boost::json::object> make_pod_template_patch(const boost::json::value& workload,
-                                                       std::span<const KubeObjectVersion> versions);
+                                                           std::span<const KubeObjectVersion> versions);
 
 }  // namespace cc::agent

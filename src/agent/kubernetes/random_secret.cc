@@ -40,9 +40,10 @@ Result<std::vector<std::string>> try_add_keys(KubernetesClient& client, const Re
 
 }  // namespace
 
-Result<std::vector<std::string>> generate_missing_secret_values(KubernetesClient& client, const std::string& secret_name,
-                                                    const std::vector<std::string>& keys,
-                                                    const std::map<std::string, std::string>& labels) {
+Result<std::vector<std::string>> generate_missing_secret_values(KubernetesClient& client,
+                                                                const std::string& secret_name,
+                                                                const std::vector<std::string>& keys,
+                                                                const std::map<std::string, std::string>& labels) {
   for (int attempt = 1;; ++attempt) {
     auto added = try_add_keys(client, {.kind = ResourceKind::secret, .name = secret_name}, keys, labels);
     if (added || added.error().code != Code::already_exists || attempt == kMaxSecretAttempts) return added;

@@ -14,7 +14,7 @@ struct WorkloadStatus {
   enum class Phase {
     unobserved,  // its controller has not seen the latest template yet
     progressing,
-    paused,  // it needs human intervention to continue
+    paused,    // it needs human intervention to continue
     stalled,   // past its progress deadline, or aborted
     complete,  // all pods have the latest template, and are available
   };

@@ -26,7 +26,8 @@ class EventNotifier {
 
   // Blocks until the notification count exceeds `last_seen_count`, `timeout` elapses, or a stop is requested. Returns
   // the current count. Pass it to the next call so that no notification is missed.
-  std::uint64_t wait_for_notification(std::uint64_t last_seen_count, std::chrono::milliseconds timeout, const std::stop_token& stop) {
+  std::uint64_t wait_for_notification(std::uint64_t last_seen_count, std::chrono::milliseconds timeout,
+                                      const std::stop_token& stop) {
     MutexLock lock(mutex_);
     notified_.wait_for(lock, stop, timeout, [&]() REQUIRES(mutex_) { return notification_count_ > last_seen_count; });
     return notification_count_;

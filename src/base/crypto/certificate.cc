@@ -103,14 +103,14 @@ std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context) {
 }
 
 Result<> check_renewed_certificate_dates(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed_context,
-                                 Timestamp now) {
+                                         Timestamp now) {
   const X509* certificate = get_certificate(renewed_context);
   if (certificate == nullptr || !current_expires_at || *current_expires_at <= now) return {};
   return check_valid_at(certificate, now);
 }
 
 Result<> check_renewed_certificate_names(const CertificateInfo& current, const CertificateInfo& renewed,
-                                const std::vector<std::string>& hosts) {
+                                         const std::vector<std::string>& hosts) {
   const auto matches_any_host = [&](const CertificateInfo& info) {
     return std::ranges::any_of(hosts, [&](const std::string& host) { return info.matches_host(host); });
   };

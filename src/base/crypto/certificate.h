@@ -16,8 +16,8 @@ namespace cc {
 
 struct CertificateInfo {
   std::optional<Timestamp> not_before, not_after;
-  std::vector<std::string> alt_names;  // DNS names and IP addresses: "*.example.com", "10.0.0.5".
-  std::string common_name{};  // The subject's CN.
+  std::vector<std::string> alt_names;               // DNS names and IP addresses: "*.example.com", "10.0.0.5".
+  std::string common_name{};                        // The subject's CN.
   std::vector<std::string> organizational_units{};  // The subject's OU entries.
 
   // Matches `host` against `alt_names` as a TLS client would: case is ignored, and "*." matches one label.
@@ -31,12 +31,13 @@ CertificateInfo certificate_info(const x509_st* certificate);
 std::optional<CertificateInfo> certificate_info(const ssl_ctx_st* context);
 std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context);
 
-// Guards a certificate reload. Fails if the certificate in `renewed_context` is expired or not yet valid, unless the current
-// certificate has expired too, or its expiry is unknown.
-Result<> check_renewed_certificate_dates(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed_context, Timestamp now);
+// Guards a certificate reload. Fails if the certificate in `renewed_context` is expired or not yet valid, unless the
+// current certificate has expired too, or its expiry is unknown.
+Result<> check_renewed_certificate_dates(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed_context,
+                                         Timestamp now);
 // Guards a certificate reload. Fails if `current` matches one of `hosts`, whereas `renewed` matches none of them and
 // shares no alternative name with `current`.
 Result<> check_renewed_certificate_names(const CertificateInfo& current, const CertificateInfo& renewed,
-                                const std::vector<std::string>& hosts);
+                                         const std::vector<std::string>& hosts);
 
 }  // namespace cc

@@ -141,9 +141,9 @@ Result<CertificateAndKey> make_certificate_authority(std::string_view common_nam
   return encode_pem(x509, private_key.get());
 }
 
-Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& subject_names,
-                                            Timestamp now, std::chrono::days validity,
-                                            std::string_view organizational_unit) {
+Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority,
+                                            const std::vector<std::string>& subject_names, Timestamp now,
+                                            std::chrono::days validity, std::string_view organizational_unit) {
   const X509Ptr issuer = decode_certificate(authority.certificate_pem);
   const PrivateKeyPtr signer = decode_private_key(authority.key_pem), private_key(EVP_EC_gen("P-256"));
   if (!issuer || !signer || !private_key || subject_names.empty()) return openssl_error("read the CA");

@@ -30,9 +30,9 @@ Result<CertificateAndKey> make_certificate_authority(std::string_view common_nam
 
 // Generates a key and a certificate for both server and client authentication. `subject_names` lists host names and IP
 // addresses, and must not be empty. A non-empty `organizational_unit` becomes the subject's OU.
-Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& subject_names,
-                                            Timestamp now, std::chrono::days validity,
-                                            std::string_view organizational_unit = "");
+Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority,
+                                            const std::vector<std::string>& subject_names, Timestamp now,
+                                            std::chrono::days validity, std::string_view organizational_unit = "");
 
 // Parses the first certificate in `pem`. Fails with invalid_argument if there is none.
 Result<CertificateInfo> parse_certificate(std::string_view pem);

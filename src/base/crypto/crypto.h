@@ -68,7 +68,7 @@ bool constant_time_equals(std::string_view a, std::string_view b) noexcept;
 
 // All three use a cryptographically secure generator.
 std::string random_bytes(std::size_t count);
-std::string random_id();  // Returns 26 characters that sort by time, like a ULID.
+std::string random_id();                          // Returns 26 characters that sort by time, like a ULID.
 std::string random_password(std::size_t length);  // Uses letters and digits that are easy to tell apart.
 
 }  // namespace cc

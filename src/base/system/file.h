@@ -76,8 +76,7 @@ Result<> sync_file(const Path& path);
 // one big sync at the end would stall other writers. It does not make the data durable; sync_file() does.
 Result<> flush_dirty_pages(const Path& path);
 // Renames a file within one file system, replacing `target_path`, and syncs the target's directory.
-Result<> move_file(const Path& source_path,
-                   const Path& target_path);
+Result<> move_file(const Path& source_path, const Path& target_path);
 
 // Writes to a path chosen by the user, following symbolic links. A regular file is replaced atomically, as by
 // write_file(), and keeps its mode and owner. Where that is impossible (devices, pipes, hard links, ACLs, or an owner
@@ -95,7 +94,7 @@ class OutputFile {
 
  private:
   OutputFile(Path path, Path temp_path, int fd) : path_(std::move(path)), temp_path_(std::move(temp_path)), fd_(fd) {}
-  Path path_;  // The destination, with symbolic links resolved.
+  Path path_;       // The destination, with symbolic links resolved.
   Path temp_path_;  // The file that will replace path_, or empty when writing in place.
   int fd_;
 };
@@ -107,7 +106,7 @@ Result<> remove_tree(const Path& path);
 // Creates all missing directories, and syncs each.
 Result<> make_directories(const Path& path, unsigned mode = 0755);
 Result<> sync_directory(const Path& path);
-Result<std::uint64_t> free_disk_bytes(const Path& path);  // Counts only space available to unprivileged users.
+Result<std::uint64_t> free_disk_bytes(const Path& path);        // Counts only space available to unprivileged users.
 std::uint64_t directory_size_bytes(const Path& path) noexcept;  // Recursive. Returns 0 if `path` is missing.
 
 // Owns a new directory under $TMPDIR, and deletes it recursively on destruction.

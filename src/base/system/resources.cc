@@ -86,8 +86,8 @@ std::uint64_t memory_limit_bytes() {
 // A pod without a CPU limit sees all processors of a large machine, and each I/O thread has its own view and sockets.
 unsigned default_thread_count(const ResourceLimits& limits) {
   constexpr std::uint64_t kMaxThreads = 64, kBytesPerThread = 64u << 20, kFilesPerThread = 64;
-  const std::uint64_t threads = std::min(
-      {limits.cpu_count, limits.memory_bytes / kBytesPerThread, limits.max_open_files / kFilesPerThread});
+  const std::uint64_t threads =
+      std::min({limits.cpu_count, limits.memory_bytes / kBytesPerThread, limits.max_open_files / kFilesPerThread});
   return static_cast<unsigned>(std::clamp<std::uint64_t>(threads, 1, kMaxThreads));
 }
 

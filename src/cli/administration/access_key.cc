@@ -103,7 +103,7 @@ Result<> list_access_keys(Session& session, const AccessKeyOptions& options) {
     const ApplicationNameFormatter names(session);
     TextTable table(
         translate_table_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
-                           "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
+                                 "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
     for (const contract::AccessKeyResponse& key : keys)
       table.add_row(access_key_row(key, names));
     return keys.empty() ? tr("no access keys\n") : render_table(table);

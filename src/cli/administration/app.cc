@@ -92,7 +92,7 @@ Result<> add_application(Session& session, const AppOptions& options) {
                 tr("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
   }
   return session.call_and_print(contract::kPutApplication, build_application_change(options),
-                              tr("add the application \"{}\"", name), tr("added the application \"{}\"\n", name));
+                                tr("add the application \"{}\"", name), tr("added the application \"{}\"\n", name));
 }
 
 Result<> set_application(Session& session, const AppOptions& options) {
@@ -104,7 +104,7 @@ Result<> set_application(Session& session, const AppOptions& options) {
     session.notice_text =
         tr("Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
   return session.call_and_print(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
-                              tr("changed the application \"{}\"\n", change.name));
+                                tr("changed the application \"{}\"\n", change.name));
 }
 
 std::string format_deletion_preview(const contract::DeleteApplicationResponse& preview) {

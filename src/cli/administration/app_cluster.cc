@@ -39,8 +39,8 @@ Result<> list_clusters(Session& session, const AppClusterOptions& options) {
 Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& action,
                          const std::string& success_message) {
   return session.call_and_print(contract::kPutConfigCluster,
-                              {{options.environment, options.application, options.name}, options.description}, action,
-                              success_message);
+                                {{options.environment, options.application, options.name}, options.description}, action,
+                                success_message);
 }
 
 Result<bool> app_cluster_exists(Session& session, const AppClusterOptions& options) {
@@ -76,8 +76,9 @@ Result<> set_cluster(Session& session, const AppClusterOptions& options) {
 Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
   const std::string action = tr("delete the cluster {}", app_cluster_path(options));
   TRYV(session.confirm(action));
-  return session.call_and_print(contract::kDeleteConfigCluster, {options.environment, options.application, options.name},
-                              action, tr("deleted the cluster {}\n", app_cluster_path(options)));
+  return session.call_and_print(contract::kDeleteConfigCluster,
+                                {options.environment, options.application, options.name}, action,
+                                tr("deleted the cluster {}\n", app_cluster_path(options)));
 }
 
 }  // namespace

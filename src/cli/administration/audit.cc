@@ -76,8 +76,8 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   }
   ExportLineCounter lines;
   Result<> written;
-  http::ClientRequest request =
-      api_client::make_request(contract::kListAuditRecords, {filter, {.limit = 0}});  // 0 is not sent
+  // 0 is not sent.
+  http::ClientRequest request = api_client::make_request(contract::kListAuditRecords, {filter, {.limit = 0}});
   request.headers.emplace_back("Accept", contract::kAuditExportMediaType);
   request.long_poll_timeout = std::chrono::minutes(10);
   const auto write = [&](std::string_view bytes) {

@@ -115,7 +115,7 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
   TRY(const EnvironmentUpdate change, build_environment_change(options));
   if (!options.copy_from.empty()) return copy_environment(session, options.copy_from, change);
   return session.call_and_print(contract::kPutEnvironment, change, tr("add the environment \"{}\"", name),
-                              tr("added the environment {}\n", name));
+                                tr("added the environment {}\n", name));
 }
 
 Result<> set_environment(Session& session, const EnvOptions& options) {
@@ -128,7 +128,7 @@ Result<> set_environment(Session& session, const EnvOptions& options) {
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
   TRYV(confirm_if_rules_weakened(session, before, change));
   return session.call_and_print(contract::kPutEnvironment, change, tr("change the environment \"{}\"", change.name),
-                              tr("changed the environment {}\n", change.name));
+                                tr("changed the environment {}\n", change.name));
 }
 
 Result<> remove_environment(Session& session, const std::string& name) {

@@ -57,7 +57,8 @@ Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
 Result<std::vector<std::string>> fetch_patterns(Session& session, const EnvKeysOptions& options) {
   TRY(const auto keys, session.call(contract::kReadEnvironmentKeyPatterns));
   if (options.application.empty()) return keys.patterns;
-  const auto it = std::ranges::find(keys.applications, options.application, &EnvironmentSpecificKeyPatterns::application);
+  const auto it =
+      std::ranges::find(keys.applications, options.application, &EnvironmentSpecificKeyPatterns::application);
   return it != keys.applications.end() ? it->patterns : std::vector<std::string>();
 }
 

@@ -6,7 +6,8 @@
 
 namespace cc::cli {
 
-void add_grant_options(CLI::App& command, std::string& role, AccessScope& scope, std::vector<std::string>* environments) {
+void add_grant_options(CLI::App& command, std::string& role, AccessScope& scope,
+                       std::vector<std::string>* environments) {
   command
       .add_option("role", role,
                   "admin, developer, publisher, operator, auditor or viewer; add-on roles: emergency, secrets or keys")

@@ -27,7 +27,7 @@ std::string format_grants(const std::vector<Grant>& grants, const ApplicationNam
   for (const auto& [granted, scope] : grants) {
     const std::string_view role = to_string(granted);
     parts.push_back(scope == AccessScope{} ? tr("{} everywhere", role)
-                                     : tr("{} in {}", role, format_grant_scope(scope, name_formatter)));
+                                           : tr("{} in {}", role, format_grant_scope(scope, name_formatter)));
   }
   const std::string separator = translate("; ");
   return fmt::format("{}", fmt::join(parts, separator));

@@ -74,7 +74,9 @@ Result<> change_mapping(Session& session, const contract::Operation<Request, Res
         output, [&] { return format_mapping_losses(preview) + tr("would {}; nothing was changed\n", action); });
   }
   fmt::print(stderr, "{}", format_mapping_losses(preview));
-  const auto has_no_replacement = [](const contract::NameMappingImpact& loss) { return loss.replacement_address.empty(); };
+  const auto has_no_replacement = [](const contract::NameMappingImpact& loss) {
+    return loss.replacement_address.empty();
+  };
   if (always_confirm || std::ranges::any_of(preview.impacts, has_no_replacement)) TRYV(session.confirm(action));
   return session.call_and_print(operation, request, action, success_message);
 }
@@ -89,8 +91,8 @@ Result<> set_mapping(Session& session, const MappingOptions& options) {
 
 Result<> delete_mapping(Session& session, const MappingOptions& options) {
   TRY(const NameMappingKind kind, validate_mapping_options(options));
-  return change_mapping(session, contract::kDeleteNameMapping, contract::DeleteNameMappingRequest{kind, options.name}, true,
-                        tr("delete the mapping {} {}", options.kind, options.name),
+  return change_mapping(session, contract::kDeleteNameMapping, contract::DeleteNameMappingRequest{kind, options.name},
+                        true, tr("delete the mapping {} {}", options.kind, options.name),
                         tr("deleted the mapping {} {}\n", options.kind, options.name));
 }
 

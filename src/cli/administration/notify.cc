@@ -137,7 +137,7 @@ Result<> remove_subscription(Session& session, const NotifyOptions& options) {
   const std::string action = tr("delete the subscription \"{}\"", options.name);
   TRYV(session.confirm(action));
   return session.call_and_print(contract::kDeleteSubscription, {options.name}, action,
-                              tr("deleted the subscription {}\n", options.name));
+                                tr("deleted the subscription {}\n", options.name));
 }
 
 // The exit status is 1 if the receiver did not accept the test.

@@ -72,13 +72,14 @@ Result<> set_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
   TRYV(session.call(contract::kReadTeam, {name}));
   return session.call_and_print(contract::kPutTeam, {.team = {name}, .description = options.description},
-                              tr("change the team \"{}\"", name), tr("changed the team {}\n", name));
+                                tr("change the team \"{}\"", name), tr("changed the team {}\n", name));
 }
 
 Result<> remove_team(Session& session, const TeamOptions& options) {
   const std::string action = tr("delete the team \"{}\"", options.name);
   TRYV(session.confirm(action));
-  return session.call_and_print(contract::kDeleteTeam, {options.name}, action, tr("deleted the team {}\n", options.name));
+  return session.call_and_print(contract::kDeleteTeam, {options.name}, action,
+                                tr("deleted the team {}\n", options.name));
 }
 
 // Sends the requests in order, until one fails. `format_team` describes the team afterwards. requires: there is a
@@ -164,8 +165,8 @@ Result<> set_team_rules(Session& session, const TeamOptions& options) {
                                              .added_freezes = rules.added_freezes,
                                              .steps = rules.steps};
   return session.call_and_print(contract::kPutTeamRules, change,
-                              tr("change the rules of the team {} in {}", options.name, options.environment),
-                              tr("changed the rules of the team {} in {}\n", options.name, options.environment));
+                                tr("change the rules of the team {} in {}", options.name, options.environment),
+                                tr("changed the rules of the team {} in {}\n", options.name, options.environment));
 }
 
 CLI::App* add_team_subcommand(CLI::App& parent, const std::string& name, const std::string& description,
@@ -264,7 +265,8 @@ void add_team_command(CLI::App& root, Session& session) {
   add_team_grant_options(*command, session, *options);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center team revoke sales publisher --environment staging --yes"}));
-  set_handler(*command, session, [&session, options] { return change_team_grants(session, *options, /*revoke=*/true); });
+  set_handler(*command, session,
+              [&session, options] { return change_team_grants(session, *options, /*revoke=*/true); });
 
   command = add_named_command("rules", "Set stricter rules for a team's applications than the environment has");
   command->add_option("environment", options->environment, "Environment name")->required()->type_name("ENV");

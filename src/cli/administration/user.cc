@@ -98,7 +98,7 @@ Result<> change_user(Session& session, const contract::PutUserRequest& change, c
 
 Result<> unlock_user(Session& session, const UserOptions& options) {
   return session.call_and_print(contract::kUnlockUser, {options.name}, tr("unlock the user \"{}\"", options.name),
-                              tr("unlocked the user {}\n", options.name));
+                                tr("unlocked the user {}\n", options.name));
 }
 
 Result<> set_password(Session& session, UserOptions options) {

@@ -85,8 +85,8 @@ agent::DiskCache make_config_cache(const AgentOptions& options, const agent::Ser
   const char* const variable = std::getenv("CONFIG_CENTER_COPIES");
   const std::string directory = options.cache_dir.empty() && variable != nullptr ? variable : options.cache_dir;
   if (options.no_cache || (options.cache_dir.empty() && directory == "none")) return {};
-  return {directory.empty() ? default_cache_dir() : Path(directory), pool_options.urls, pool_options.token_source().value_or(""),
-          selectors};
+  return {directory.empty() ? default_cache_dir() : Path(directory), pool_options.urls,
+          pool_options.token_source().value_or(""), selectors};
 }
 
 Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout) {

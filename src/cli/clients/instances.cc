@@ -93,8 +93,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
   // An instance has a row for each of its configs.
   std::set<std::string> all_instances, behind;
-  std::map<std::string, std::uint64_t>
-      foreign_reader_counts;  // by application: the instances that read a config of another one
+  // By application: the instances that read a config of another one.
+  std::map<std::string, std::uint64_t> foreign_reader_counts;
   InstanceStateCounts states;
   std::set<NodeId> missing;
   bool is_warming_up = false;
@@ -142,13 +142,15 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     session.add_notice(tr("incomplete: a node started within the last minute, so instances may be missing"));
   return session.print_list(
       rows,
-      translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "APPLICATION",
-                         "CLIENT", "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN", "LAST REFUSAL"}),
+      translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE",
+                               "APPLICATION", "CLIENT", "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN",
+                               "LAST REFUSAL"}),
       [](const contract::Instance& instance) {
         return make_row(instance.address, to_cell_if_nonzero(instance.release_number),
-                        translate_term("instance", std::string(to_string(instance.state))), instance.has_outdated_release,
-                        instance.gray_name, instance.ip, instance.name, instance.application, instance.user_agent,
-                        instance.protocol, instance.node.text(), instance.site,
+                        translate_term("instance", std::string(to_string(instance.state))),
+                        instance.has_outdated_release, instance.gray_name, instance.ip, instance.name,
+                        instance.application, instance.user_agent, instance.protocol, instance.node.text(),
+                        instance.site,
                         instance.access_key_name.empty() ? instance.access_key_id
                                                          : instance.access_key_name + ":" + instance.access_key_id,
                         instance.last_seen_at, format_last_refusal(instance.refusal));

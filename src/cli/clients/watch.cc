@@ -96,7 +96,8 @@ class ConfigWatcher {
       servers.instance_headers = http::instance_headers_from_env();
       reporter_.emplace(std::move(servers));
     }
-    TRY(api_client::ChangeBatch batch, with_retry([&] { return api_client::fetch_watch_snapshot(sender(), items_, {}); }));
+    TRY(api_client::ChangeBatch batch,
+        with_retry([&] { return api_client::fetch_watch_snapshot(sender(), items_, {}); }));
     for (const contract::WatchEvent& change : batch.changes) {
       const bool should_report =
           options_.after_revision ? change.revision > *options_.after_revision : options_.initial && !change.deleted;
@@ -336,7 +337,8 @@ class ConfigWatcher {
       TRYV(write_file(input, content, 0600));
       variables["CONFIG_CENTER_FILE"] = input.string();
     }
-    agent::ConfigApplyReport report{.address = change.address, .revision = revision, .state = agent::ApplyState::applying};
+    agent::ConfigApplyReport report{
+        .address = change.address, .revision = revision, .state = agent::ApplyState::applying};
     set_report(report, deleted);
     TRY(const int status, run_hook(options_.command, variables, input, signals));
     report.state = status == 0 ? agent::ApplyState::applied : agent::ApplyState::refused;

@@ -45,7 +45,7 @@ void add_comparison_rows(TextTable& table, const contract::ConfigDiff& config) {
   const std::string summary = config.kind == ConfigDiffKind::text_changed ? tr("(same keys, different text)")
                               : config.kind == ConfigDiffKind::hidden     ? tr("(secret, not compared)")
                               : config.kind == ConfigDiffKind::other      ? tr("(different text)")
-                                                                    : "";
+                                                                          : "";
   table.add_row({config.name, summary, release_cell(config.left_release), release_cell(config.right_release)});
 }
 
@@ -102,7 +102,8 @@ Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(
     Session& session, contract::CompareRequest request, const contract::ReadConsistency& consistency) {
   const auto read_page = [&]() -> Result<api_client::ParsedResponse<contract::CompareResponse>> {
     TRY(const http::ClientResponse response,
-        session.call(api_client::with_consistency(api_client::make_request(contract::kCompareConfigs, request), consistency)));
+        session.call(
+            api_client::with_consistency(api_client::make_request(contract::kCompareConfigs, request), consistency)));
     return api_client::parse_response(contract::kCompareConfigs, response);
   };
   if (request.left.scope.contains('/')) return read_page();
@@ -131,7 +132,7 @@ std::string format_diff_key(const contract::KeyDiff& key_diff) {
 }
 
 std::pair<std::string, std::string> format_diff_values(const std::optional<std::string>& left,
-                                                           const std::optional<std::string>& right) {
+                                                       const std::optional<std::string>& right) {
   std::optional<std::string> short_left = left, short_right = right;
   abbreviate_values(short_left, short_right, std::string::npos);
   return {short_left.value_or("-"), short_right.value_or("-")};

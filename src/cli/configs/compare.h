@@ -23,7 +23,7 @@ std::string format_diff_key(const contract::KeyDiff& key_diff);
 
 // Formats the two values of a row. In long values, equal parts are replaced by "…" and all differences are kept.
 std::pair<std::string, std::string> format_diff_values(const std::optional<std::string>& left,
-                                                           const std::optional<std::string>& right);
+                                                       const std::optional<std::string>& right);
 
 // Prints the differences, and returns whether there are any.
 Result<bool> print_scope_diff(Session& session, DiffOptions options);

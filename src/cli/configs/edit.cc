@@ -36,7 +36,7 @@ struct EditBase {
   std::optional<std::string> published_content;
   Revision published_revision = 0;  // of the config; 0: there was none
   Revision draft_revision = 0;      // of its draft, with --draft; 0: there was none
-  ReleaseNumber base_release = 0;  // the release on which a new draft is based
+  ReleaseNumber base_release = 0;   // the release on which a new draft is based
   bool masked = false;              // `content` is the placeholder for a secret
 };
 

@@ -53,8 +53,8 @@ std::string format_last_change(const ChangeAttribution& change) {
 
 struct ExplainOptions {
   std::string scope;
-  contract::ExplainKeyRequest
-      request;  // without a key: all keys of the application `scope`, or the lines of that config
+  // Without a key: all keys of the application `scope`, or the lines of that config.
+  contract::ExplainKeyRequest request;
   std::optional<std::uint64_t> release_number;
   ReadConsistency read_consistency;
 };

@@ -24,8 +24,8 @@ std::string ci_variable(std::initializer_list<const char*> names) {
 
 ReleaseProvenance release_source_from_ci() {
   ReleaseProvenance source{.repository = ci_variable({"CI_PROJECT_URL", "GIT_URL"}),
-                       .commit = ci_variable({"GITHUB_SHA", "CI_COMMIT_SHA", "GIT_COMMIT"}),
-                       .run_url = ci_variable({"CI_JOB_URL", "BUILD_URL"})};
+                           .commit = ci_variable({"GITHUB_SHA", "CI_COMMIT_SHA", "GIT_COMMIT"}),
+                           .run_url = ci_variable({"CI_JOB_URL", "BUILD_URL"})};
   if (const std::string name = ci_variable({"GITHUB_REPOSITORY"}); !name.empty()) {
     const std::string site = ci_variable({"GITHUB_SERVER_URL"}), run = ci_variable({"GITHUB_RUN_ID"});
     source.repository = (site.empty() ? "https://github.com" : site) + "/" + name;
@@ -68,7 +68,8 @@ ReleaseProvenance detect_release_source(const std::filesystem::path& path) {
 }
 
 std::string make_ci_pipeline_header(const std::filesystem::path& file, bool force) {
-  return is_running_in_ci() ? format_ci_pipeline_header({.provenance = detect_release_source(file), .force = force}) : "";
+  return is_running_in_ci() ? format_ci_pipeline_header({.provenance = detect_release_source(file), .force = force})
+                            : "";
 }
 
 std::string format_release_source(const std::string& encoded_source) {

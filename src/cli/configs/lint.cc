@@ -62,8 +62,8 @@ json::object build_sarif_report(const std::vector<FileLintResult>& files) {
 }
 
 // Adds violations of the schema, unless the parser already rejects the file.
-void check_schema(const schema::Schema& schema, ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
-                  std::vector<lint::Problem>& problems) {
+void check_schema(const schema::Schema& schema, ConfigFormat format, std::string_view content,
+                  const lint::ParserSpecs& parsers, std::vector<lint::Problem>& problems) {
   if (std::ranges::find(problems, lint::kSyntaxErrorCode, &lint::Problem::code) != problems.end()) return;
   schema::merge_problems(problems, schema.validate(format, content, true, parsers));
 }

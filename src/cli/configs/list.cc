@@ -28,7 +28,8 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
           options.page, options.read_consistency));
   return session.print_list(
       configs,
-      translate_table_headers({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
+      translate_table_headers(
+          {"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
       [](const contract::ConfigInfo& config) {
         return make_row(config.address, to_string(config.format), config.secret, config.release_number, config.revision,
                         format_byte_size(config.size), config.author, config.time, config.comment);

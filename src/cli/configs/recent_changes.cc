@@ -184,8 +184,8 @@ std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_s
   std::vector<std::string> lines;
   lines.reserve(diff_summary.keys.size());
   for (const contract::KeyDiff& key : diff_summary.keys)
-    lines.push_back(format_key_change(
-        {.key = format_diff_key(key), .before = key.left, .after = key.right, .config_count = 1}));
+    lines.push_back(
+        format_key_change({.key = format_diff_key(key), .before = key.left, .after = key.right, .config_count = 1}));
   if (const std::uint64_t more = diff_summary.omitted_key_count; more != 0)
     lines.push_back(tr_plural(more, "and {} other key", "and {} other keys", more));
   if (diff_summary.kind == ConfigDiffKind::right_only) lines.push_back(tr("created"));
@@ -193,7 +193,8 @@ std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_s
   if (diff_summary.kind == ConfigDiffKind::hidden) lines.push_back(tr("(secret, not compared)"));
   if (diff_summary.kind == ConfigDiffKind::text_changed) lines.push_back(tr("(same keys, different text)"));
   if (lines.empty() && diff_summary.left_release != diff_summary.right_release)
-    lines.push_back(tr("release {} → {}", diff_summary.left_release.value_or(0), diff_summary.right_release.value_or(0)));
+    lines.push_back(
+        tr("release {} → {}", diff_summary.left_release.value_or(0), diff_summary.right_release.value_or(0)));
   std::string text = lines.empty() ? "  " + diff_summary.name + '\n' : "";
   for (const std::string& line : lines)
     text += "  " + diff_summary.name + "  " + line + '\n';

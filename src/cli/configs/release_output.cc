@@ -132,10 +132,11 @@ Result<> check_draft_revision(std::string_view address, std::string_view actual_
                               std::optional<std::uint64_t> expected_revision) {
   if (!expected_revision || actual_revision == std::to_string(*expected_revision)) return {};
   if (actual_revision.empty()) {
-    return fail(Code::conflict, tr("there is no draft of {}, but --if-match requires revision {}", address, *expected_revision));
+    return fail(Code::conflict,
+                tr("there is no draft of {}, but --if-match requires revision {}", address, *expected_revision));
   }
-  return fail(Code::conflict,
-              tr("the draft of {} has revision {}, but --if-match requires {}", address, actual_revision, *expected_revision));
+  return fail(Code::conflict, tr("the draft of {} has revision {}, but --if-match requires {}", address,
+                                 actual_revision, *expected_revision));
 }
 
 std::string secret_diff_placeholder(std::string_view address) {
@@ -175,19 +176,22 @@ std::string make_preview_diff(const std::string& address, const std::optional<Pu
   if (current && diff_could_expose_secret(*current, content)) is_secret = true;
   if (masked || (is_secret && !is_stdout_tty())) return secret_diff_placeholder(address);
   if (!current) return format_unified_diff("", content, tr("(nothing published)"), address);
-  const std::string label = current->gray_release_name.empty() ? tr("{} (release {})", address, current->release_number)
-                                                       : tr("{} (gray release {})", address, current->gray_release_name);
+  const std::string label = current->gray_release_name.empty()
+                                ? tr("{} (release {})", address, current->release_number)
+                                : tr("{} (gray release {})", address, current->gray_release_name);
   return format_unified_diff(current->content, content, label, address);
 }
 
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
-                               const std::optional<PublishedConfig>& current, std::string_view content, bool is_secret) {
+                               const std::optional<PublishedConfig>& current, std::string_view content,
+                               bool is_secret) {
   return print_dry_run_diff(session, action, make_preview_diff(address.to_string(), current, content, is_secret));
 }
 
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content) {
-  if (is_secret_masked(content)) return print_dry_run_diff(session, action, secret_diff_placeholder(address.to_string()));
+  if (is_secret_masked(content))
+    return print_dry_run_diff(session, action, secret_diff_placeholder(address.to_string()));
   TRY(const auto current, fetch_published_config(session, address));
   return print_release_preview(session, action, address, current, content.body,
                                !content.header("X-Config-Secret").empty());

@@ -29,7 +29,7 @@ struct PublishedConfig {
   Revision revision = 0;
   ConfigFormat format = ConfigFormat::text;
   bool is_secret = false;
-  bool is_masked = false;      // the caller may not see it, and `content` is only a placeholder
+  bool is_masked = false;              // the caller may not see it, and `content` is only a placeholder
   std::string gray_release_name = {};  // the name of the gray release that has this content, if any
 };
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
@@ -44,8 +44,10 @@ bool is_secret_masked(const http::ClientResponse& response);
 // Returns the error for a command that needs a secret config's content but received the mask.
 Error reveal_required_error(std::string_view address);
 
-// Fails if the draft's revision is not `expected_revision`. `actual_revision` is its current revision, or empty if there is no draft.
-Result<> check_draft_revision(std::string_view address, std::string_view actual_revision, std::optional<std::uint64_t> expected_revision);
+// Fails if the draft's revision is not `expected_revision`. `actual_revision` is its current revision, or empty if
+// there is no draft.
+Result<> check_draft_revision(std::string_view address, std::string_view actual_revision,
+                              std::optional<std::uint64_t> expected_revision);
 
 // The line that replaces the diff of a secret config.
 std::string secret_diff_placeholder(std::string_view address);
@@ -57,8 +59,8 @@ std::string colorize_diff(std::string_view diff_text, bool use_color);
 // value is missing, because `get` decrypts them and only the server encrypts them again.
 bool diff_could_expose_secret(const PublishedConfig& current, std::string_view content);
 
-// Returns the diff from the published content to `content`. If the content is secret or diff_could_expose_secret(), the diff
-// is only shown on a terminal, because other output may be stored, for example by a pipeline.
+// Returns the diff from the published content to `content`. If the content is secret or diff_could_expose_secret(), the
+// diff is only shown on a terminal, because other output may be stored, for example by a pipeline.
 std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current,
                               std::string_view content, bool is_secret);
 

@@ -80,7 +80,8 @@ Result<> abandon_gray_releases(Session& session, const RollbackOptions& options,
   for (const std::string& name : std::vector(release.gray_releases)) {
     if (!confirm_abandon(session, options, release.address, name)) continue;
     // It may have ended together with that of another config.
-    TRYV(session.call_ignoring_not_found(contract::kAbandonGrayRelease, {.gray = {address, name}, .comment = options.message}));
+    TRYV(session.call_ignoring_not_found(contract::kAbandonGrayRelease,
+                                         {.gray = {address, name}, .comment = options.message}));
     session.add_notice(tr("abandoned the gray release {} of {}", name, release.address));
     std::erase(release.gray_releases, name);
     json.as_object()["gray_releases"] = contract::to_json(release.gray_releases);
@@ -219,10 +220,10 @@ Result<> print_rollback_dry_run(Session& session, const api_client::ParsedRespon
 Result<> open_rollback_request(Session& session, const RollbackOptions& options, const contract::RollbackTarget& target,
                                const api_client::ParsedResponse<contract::RollbackPreview>& preview) {
   const contract::ProposeRollbackRequest body{.target = target,
-                                        .preview_revision = preview.revision,
-                                        .title = options.change_request.title,
-                                        .description = options.message,
-                                        .reviewers = options.change_request.reviewers};
+                                              .preview_revision = preview.revision,
+                                              .title = options.change_request.title,
+                                              .description = options.message,
+                                              .reviewers = options.change_request.reviewers};
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kProposeRollback, body)));
     const std::string action = tr_plural(preview.config_count, "open a change request for {} config",
@@ -253,7 +254,8 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   TRY(contract::RollbackTarget target, build_rollback_target(options));
   TRY(auto preview, session.call(contract::kPreviewRollback, target));
   if (target.keep_passwords) {
-    fmt::print(stderr, "{}", format_warning_lines(preview.reverted_password_warnings));  // those without a current value
+    // Those without a current value.
+    fmt::print(stderr, "{}", format_warning_lines(preview.reverted_password_warnings));
   } else {
     TRY(target.keep_passwords, prompt_keep_passwords(session, preview));
     if (target.keep_passwords) {

@@ -60,8 +60,8 @@ std::string missing_key_hint(ConfigFormat format, std::string_view content, cons
 }
 
 // `with_hint`: whether an error for a missing key says what to do.
-Result<std::string> apply_assignments(ConfigFormat format, std::string content, const std::vector<Assignment>& assignments,
-                                      bool add_missing, bool with_hint) {
+Result<std::string> apply_assignments(ConfigFormat format, std::string content,
+                                      const std::vector<Assignment>& assignments, bool add_missing, bool with_hint) {
   for (const Assignment& assignment : assignments) {
     auto changed = assignment.value ? set_config_value(format, content, assignment.key, *assignment.value, add_missing)
                                     : remove_key(format, content, assignment.key);
@@ -85,7 +85,8 @@ std::optional<PublishedConfig> find_inherited_config(Session& session, const Con
 }
 
 // The number of the last document that has the key, or a list with this name.
-std::optional<std::size_t> find_document_with_key(ConfigFormat format, std::string_view content, const std::string& key) {
+std::optional<std::size_t> find_document_with_key(ConfigFormat format, std::string_view content,
+                                                  const std::string& key) {
   const FlatDocuments documents = flatten_config(format, content).value_or(FlatDocuments());
   for (std::size_t number = documents.size(); number-- > 0;) {
     const auto matches = [&](const FlatKeyValue& entry) {

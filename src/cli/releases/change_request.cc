@@ -169,8 +169,8 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   if (requests.empty() && !options.author.empty()) TRYV(check_request_author(session, options.author));
   return session.print(requests.json, [&] {
     if (requests.empty()) return tr("no change requests\n");
-    TextTable table(
-        translate_table_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
+    TextTable table(translate_table_headers(
+        {"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
     for (const ChangeRequest& request : requests) {
       table.add_row(make_row(request.number, request.environment, request.title, request.configs.size(),
                              request_status(request), format_approval_count(request), request.author,

@@ -146,8 +146,8 @@ Result<> submit_change_request(Session& session, const ChangeRequestPlan& plan, 
   if (!plan.has_changes) return session.print({{"configs", boost::json::array()}}, [&] { return up_to_date_message; });
   if (plan.is_empty()) return withdraw_request(session, plan);
   TRY(const http::ClientResponse response, session.call(build_submit_request(plan)));
-  TRY(const auto request,
-      api_client::parse_response(contract::kOpenChangeRequest, response));  // that of an update is the same
+  // That of an update is the same.
+  TRY(const auto request, api_client::parse_response(contract::kOpenChangeRequest, response));
   return print_change_request(session, request);
 }
 

@@ -66,7 +66,8 @@ std::string describe_rollout_progress(Session& session, const RolloutStatus& rol
 std::string describe_instance_refusals(Session& session, const RolloutStatus& rollout) {
   std::string lines;
   std::size_t count = 0;
-  contract::ListInstancesRequest filter{.prefix = common_address_prefix(rollout), .page = {.limit = PageRequest::kMaxLimit}};
+  contract::ListInstancesRequest filter{.prefix = common_address_prefix(rollout),
+                                        .page = {.limit = PageRequest::kMaxLimit}};
   do {
     const auto page = session.call(contract::kListInstances, filter);
     if (!page) break;

@@ -40,7 +40,8 @@ RecordDescriptor describe_change_request(const FieldBuilder<ChangeRequest>& conf
       member<&T::status>("status").with_schema(R"({"enum": ["open", "sent_back", "published", "withdrawn"]})"),
       member<&T::author>("author", "The user who opened it"), member<&T::created_at>("created"),
       member<&T::updated_at>("updated"),
-      member<&T::revision>("revision", "The revision of its contents, for If-Match").with_schema(kPositiveIntegerSchema),
+      member<&T::revision>("revision", "The revision of its contents, for If-Match")
+          .with_schema(kPositiveIntegerSchema),
       member<&T::authors>(
           "authors",
           "The users who cannot approve it: they opened it, changed its contents, or created the access key that did"),
@@ -175,17 +176,18 @@ RecordDescriptor describe(TypeTag<ChangeRequest>) {
 RecordDescriptor describe(TypeTag<ChangeRequestResponse> tag) {
   static const std::string kExample = change_request_example(R"("configs": [
     {"address": "prod/order-service/default/application.yaml", "base_release": 3, "author": "li", "format": "yaml"}])");
-  return make_descriptor(tag,
-                     {.name = "ChangeRequest",
-                      .description = "Configs that are reviewed and published together, without contents",
-                      .example = kExample},
-                     base_fields<ChangeRequest>(tag),
-                     member<&ChangeRequestResponse::selects_no_instance>(
-                         "selects_no_instance",
-                         "Only in the response to the start of a gray release. true: this node knows instances of the "
-                         "configs, and it selects none of them")
-                         .omit_empty(),
-                     rollout_member<&ChangeRequestResponse::rollout>());
+  return make_descriptor(
+      tag,
+      {.name = "ChangeRequest",
+       .description = "Configs that are reviewed and published together, without contents",
+       .example = kExample},
+      base_fields<ChangeRequest>(tag),
+      member<&ChangeRequestResponse::selects_no_instance>(
+          "selects_no_instance",
+          "Only in the response to the start of a gray release. true: this node knows instances of the "
+          "configs, and it selects none of them")
+          .omit_empty(),
+      rollout_member<&ChangeRequestResponse::rollout>());
 }
 
 RecordDescriptor describe(TypeTag<ProposedConfigDetails> tag) {
@@ -217,7 +219,9 @@ RecordDescriptor describe(TypeTag<ReviewEvent> tag) {
       member<&T::revision>("revision", "The revision of the contents at that time"),
       member<&T::text>("text").omit_empty(),
       member<&T::address>("address", "The config to which a comment refers").omit_empty(),
-      member<&T::line>("line", "The line of its new content at that time").omit_empty().with_schema(kPositiveIntegerSchema),
+      member<&T::line>("line", "The line of its new content at that time")
+          .omit_empty()
+          .with_schema(kPositiveIntegerSchema),
       member<&T::id>("id", "Unique in the change request").omit_empty().with_schema(kPositiveIntegerSchema),
       member<&T::thread>("thread", "For a reply: the id of the first comment")
           .omit_empty()
@@ -281,15 +285,15 @@ RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
 
 RecordDescriptor describe(TypeTag<NewChangeRequest> tag) {
   using T = NewChangeRequest;
-  return make_descriptor(tag, {.name = "NewChangeRequest", .example = R"({"title": "Raise pool size", "configs": [
+  return make_descriptor(
+      tag, {.name = "NewChangeRequest", .example = R"({"title": "Raise pool size", "configs": [
                    {"address": "prod/order-service/default/application.yaml", "draft_revision": 44},
                    {"address": "prod/order-service/default/old.yaml", "delete": true}]})"},
-                     member<&T::title>("title").with_schema(kTitleLimits),
-                     member<&T::description>("description").default_if_absent(),
-                     member<&T::configs>("configs", "All configs of the same environment").with_schema(kItemLimits),
-                     member<&T::reviewers>("reviewers", "The users to ask for a review. They must be able to approve")
-                         .omit_empty()
-                         .with_schema(kReviewerLimits));
+      member<&T::title>("title").with_schema(kTitleLimits), member<&T::description>("description").default_if_absent(),
+      member<&T::configs>("configs", "All configs of the same environment").with_schema(kItemLimits),
+      member<&T::reviewers>("reviewers", "The users to ask for a review. They must be able to approve")
+          .omit_empty()
+          .with_schema(kReviewerLimits));
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestEdit> tag) {
@@ -299,7 +303,8 @@ RecordDescriptor describe(TypeTag<ChangeRequestEdit> tag) {
       member<&T::configs>(
           "configs", "All configs that the change request has afterwards. Use `keep` for those that stay as they are")
           .with_schema(kItemLimits),
-      member<&T::reviewers>("reviewers", "All users who are asked for a review afterwards").with_schema(kReviewerLimits)));
+      member<&T::reviewers>("reviewers", "All users who are asked for a review afterwards")
+          .with_schema(kReviewerLimits)));
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestNumber> tag) {
@@ -347,7 +352,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestFilter> tag) {
 
 RecordDescriptor describe(TypeTag<ChangeRequestQuery> tag) {
   return make_descriptor(tag, {}, flattened_member<&ChangeRequestQuery::filter>(),
-                     flattened_member<&ChangeRequestQuery::page>());
+                         flattened_member<&ChangeRequestQuery::page>());
 }
 
 RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
@@ -375,7 +380,7 @@ RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
 
 RecordDescriptor describe(TypeTag<NamedTargeting> tag) {
   return make_descriptor(tag, {}, member<&NamedTargeting::name>("name").with_schema(R"({"maxLength": 64})"),
-                     flattened_member<&NamedTargeting::targeting>());
+                         flattened_member<&NamedTargeting::targeting>());
 }
 
 RecordDescriptor describe(TypeTag<PublishChangeRequest> tag) {

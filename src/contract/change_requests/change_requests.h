@@ -48,10 +48,10 @@ RecordDescriptor describe(TypeTag<ChangeRequestResponse>);
 // Contents are masked if the caller may not see them. The optionals are absent once the change request is closed,
 // except for the `diff` of a published one.
 struct ProposedConfigDetails : ProposedConfigSummary {
-  ReleaseNumber published_release = 0;  // the current release; 0: not published
-  std::optional<bool> outdated{};            // it was published since the request was made, which must be updated
+  ReleaseNumber published_release = 0;             // the current release; 0: not published
+  std::optional<bool> outdated{};                  // it was published since the request was made, which must be updated
   std::optional<ConfigFormat> published_format{};  // absent also if it is not published
-  std::optional<bool> published_secret{};    // also of a deleted config, which stays secret when it is published again
+  std::optional<bool> published_secret{};  // also of a deleted config, which stays secret when it is published again
   std::optional<std::string> content{}, published_content{}, diff{};
 };
 RecordDescriptor describe(TypeTag<ProposedConfigDetails>);
@@ -74,7 +74,7 @@ struct ChangeRequestItem {
   bool remove = false;
   bool keep = false;  // as it is in the change request, also if it is outdated
   std::optional<std::string> content{};
-  std::optional<ConfigFormat> format{};                       // absent: the format of the config, otherwise by its name
+  std::optional<ConfigFormat> format{};                 // absent: the format of the config, otherwise by its name
   std::optional<bool> secret{};                         // absent: unchanged
   std::optional<Revision> draft_revision{};             // the revision of the draft with the content
   std::optional<Revision> expected_revision{};          // of the config; 0: it must not exist

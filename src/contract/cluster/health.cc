@@ -24,8 +24,8 @@ RecordDescriptor describe(TypeTag<ReadinessRequest> tag) {
 RecordDescriptor describe(TypeTag<HealthCheck> tag) {
   using T = HealthCheck;
   return make_descriptor(tag, {}, member<&T::name>("name"),
-                     member<&T::status>("status").with_schema(R"({"enum": ["ok", "failing"]})"),
-                     member<&T::message>("message", "The meaning of the check, and the reason if it fails"));
+                         member<&T::status>("status").with_schema(R"({"enum": ["ok", "failing"]})"),
+                         member<&T::message>("message", "The meaning of the check, and the reason if it fails"));
 }
 
 RecordDescriptor describe(TypeTag<HealthReport> tag) {

@@ -47,11 +47,11 @@ const Codec& get_codec(TypeTag<InstanceState>) {
 RecordDescriptor describe(TypeTag<InstanceStateCounts> tag) {
   using T = InstanceStateCounts;
   return make_descriptor(tag, {.name = "StateCounts", .description = "The number of instances in each state"},
-                     member<&T::applied>("applied", "As reported by the instances themselves"),
-                     member<&T::refused>("refused", "As reported by the instances themselves"),
-                     member<&T::running>("running", "They have kept waiting since they got the content"),
-                     member<&T::lost>("lost", "They have stopped waiting, or keep restarting"),
-                     member<&T::unknown>("unknown", "They only read, or a node has not answered"));
+                         member<&T::applied>("applied", "As reported by the instances themselves"),
+                         member<&T::refused>("refused", "As reported by the instances themselves"),
+                         member<&T::running>("running", "They have kept waiting since they got the content"),
+                         member<&T::lost>("lost", "They have stopped waiting, or keep restarting"),
+                         member<&T::unknown>("unknown", "They only read, or a node has not answered"));
 }
 
 RecordDescriptor describe(TypeTag<InstanceConfigRefusal> tag) {
@@ -107,9 +107,9 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
 RecordDescriptor describe(TypeTag<InstancePage> tag) {
   using T = InstancePage;
   return make_descriptor(tag, make_page_metadata(get_descriptor<Instance>()), member<&T::items>("items"),
-                     member<&T::next>("next", "The cursor for the next page").omit_empty(),
-                     member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-                     member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
+                         member<&T::next>("next", "The cursor for the next page").omit_empty(),
+                         member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
+                         member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<InstanceCountsRequest> tag) {
@@ -121,27 +121,29 @@ RecordDescriptor describe(TypeTag<InstanceCountsRequest> tag) {
 
 RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
   using T = ReleaseInstanceCount;
-  return make_descriptor(tag, {.name = "InstanceCount"}, member<&T::release_number>("release"),
-                     member<&T::gray_name>("gray", "The gray release; empty: the content published for all instances"),
-                     member<&T::instances>("instances", "The number of instances that last received this content"),
-                     member<&T::states>("states"));
+  return make_descriptor(
+      tag, {.name = "InstanceCount"}, member<&T::release_number>("release"),
+      member<&T::gray_name>("gray", "The gray release; empty: the content published for all instances"),
+      member<&T::instances>("instances", "The number of instances that last received this content"),
+      member<&T::states>("states"));
 }
 
 RecordDescriptor describe(TypeTag<ApplicationInstanceCount> tag) {
   using T = ApplicationInstanceCount;
-  return make_descriptor(tag, {.name = "ApplicationInstances"}, member<&T::application>("application", "Empty: not known"),
-                     member<&T::instances>("instances"), member<&T::states>("states"));
+  return make_descriptor(tag, {.name = "ApplicationInstances"},
+                         member<&T::application>("application", "Empty: not known"), member<&T::instances>("instances"),
+                         member<&T::states>("states"));
 }
 
 RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
   using T = InstanceCountsResponse;
-  return make_descriptor(tag,
-                     {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "gray": "", "instances": 18,
+  return make_descriptor(
+      tag, {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "gray": "", "instances": 18,
           "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
-                     member<&T::items>("items"),
-                     member<&T::applications>("applications", "The same instances by their application").omit_empty(),
-                     member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-                     member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
+      member<&T::items>("items"),
+      member<&T::applications>("applications", "The same instances by their application").omit_empty(),
+      member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
+      member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
@@ -165,10 +167,10 @@ RecordDescriptor describe(TypeTag<InstanceReport> tag) {
 
 RecordDescriptor describe(TypeTag<ListInstancesRequest> tag) {
   using T = ListInstancesRequest;
-  return with_validator<T, validate_instance_filter>(
-      make_descriptor(tag, {}, query_param<&T::address>("address", "Only instances that read this config"),
-                  query_param<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
-                  flattened_member<&T::page>()));
+  return with_validator<T, validate_instance_filter>(make_descriptor(
+      tag, {}, query_param<&T::address>("address", "Only instances that read this config"),
+      query_param<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
+      flattened_member<&T::page>()));
 }
 
 }  // namespace cc::contract

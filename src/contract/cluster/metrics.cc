@@ -38,9 +38,9 @@ RecordDescriptor describe(TypeTag<MetricsRequest> tag) {
   using T = MetricsRequest;
   return with_validator<T, validate_metrics_request>(
       make_descriptor(tag, {},
-                  query_param<&T::minutes>("minutes", "The period up to now", "60")
-                      .with_schema(R"({"minimum": 1, "maximum": 60, "default": 60})"),
-                  query_param<&T::node>("node", "Only this node; default: all", "1")));
+                      query_param<&T::minutes>("minutes", "The period up to now", "60")
+                          .with_schema(R"({"minimum": 1, "maximum": 60, "default": 60})"),
+                      query_param<&T::node>("node", "Only this node; default: all", "1")));
 }
 
 RecordDescriptor describe(TypeTag<MetricSamples> tag) {

@@ -104,10 +104,11 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
 
 RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
   using T = ClusterStatus;
-  return make_descriptor(tag,
-                     {.name = "ClusterStatus",
-                      .description = "The members after a change, as known by this node",
-                      .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
+  return make_descriptor(
+      tag,
+      {.name = "ClusterStatus",
+       .description = "The members after a change, as known by this node",
+       .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
           "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
           "membership": "voter", "is_leader": false, "reachable": true, "match": 57,
@@ -115,30 +116,30 @@ RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
           "is_leader": false, "reachable": false, "match": 41, "behind": 16}, {"node": 4,
           "address": "10.0.0.4:7848", "membership": "joining", "is_leader": false, "reachable": false,
           "match": 0, "behind": 57}]})"},
-                     member<&T::node_id>("node_id"),
-                     member<&T::role>("role").with_schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
-                     member<&T::leader_id>("leader_id", "0: there is no leader").with_codec(leader_id_codec()),
-                     member<&T::term>("term"),
-                     member<&T::stale>("stale",
-                                       "The node has no contact with a leader, is behind it, or is slow: "
-                                       "other nodes may have acknowledged newer changes"),
-                     member<&T::members>("members"),
-                     member<&T::error>("error", "Why changes are refused; absent: they are accepted").omit_empty());
+      member<&T::node_id>("node_id"),
+      member<&T::role>("role").with_schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
+      member<&T::leader_id>("leader_id", "0: there is no leader").with_codec(leader_id_codec()),
+      member<&T::term>("term"),
+      member<&T::stale>("stale",
+                        "The node has no contact with a leader, is behind it, or is slow: "
+                        "other nodes may have acknowledged newer changes"),
+      member<&T::members>("members"),
+      member<&T::error>("error", "Why changes are refused; absent: they are accepted").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ObjectCounts> tag) {
   using T = ObjectCounts;
   return make_descriptor(tag, {}, member<&T::environments>("environments"), member<&T::applications>("applications"),
-                     member<&T::configs>("configs"), member<&T::releases>("releases"), member<&T::drafts>("drafts"),
-                     member<&T::users>("users"), member<&T::access_keys>("keys"),
-                     member<&T::audit_records>("audit_records"));
+                         member<&T::configs>("configs"), member<&T::releases>("releases"), member<&T::drafts>("drafts"),
+                         member<&T::users>("users"), member<&T::access_keys>("keys"),
+                         member<&T::audit_records>("audit_records"));
 }
 
 RecordDescriptor describe(TypeTag<StateChecksum> tag) {
   using T = StateChecksum;
   return make_descriptor(tag, {}, member<&T::revision>("revision"),
-                     member<&T::applied_index>("applied", "The index of the latest applied entry"),
-                     member<&T::sha256>("sha256"));
+                         member<&T::applied_index>("applied", "The index of the latest applied entry"),
+                         member<&T::sha256>("sha256"));
 }
 
 RecordDescriptor describe(TypeTag<NodeStatus> tag) {
@@ -196,8 +197,8 @@ RecordDescriptor describe(TypeTag<AddMemberRequest> tag) {
 RecordDescriptor describe(TypeTag<RemoveMemberRequest> tag) {
   using T = RemoveMemberRequest;
   return make_descriptor(tag, {},
-                     path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4")
-                         .with_codec(node_path_codec()));
+                         path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4")
+                             .with_codec(node_path_codec()));
 }
 
 RecordDescriptor describe(TypeTag<ChangeMembershipRequest> tag) {
@@ -211,7 +212,7 @@ RecordDescriptor describe(TypeTag<ChangeMembershipRequest> tag) {
 RecordDescriptor describe(TypeTag<TransferLeadershipRequest> tag) {
   using T = TransferLeadershipRequest;
   return make_descriptor(tag, {.name = "LeadershipTransfer", .example = R"({"to": 2})"},
-                     member<&T::target>("to", "The new leader; default: the most up-to-date node"));
+                         member<&T::target>("to", "The new leader; default: the most up-to-date node"));
 }
 
 }  // namespace cc::contract

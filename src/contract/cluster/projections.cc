@@ -19,9 +19,9 @@ const Codec& lag_seconds_codec() {
 RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint> tag) {
   using T = ProjectionStatus::Endpoint;
   return make_descriptor(tag, {}, member<&T::address>("address"),
-                     member<&T::role>("role", "Empty if the server does not respond")
-                         .with_schema(R"({"enum": ["primary", "replica", ""]})"),
-                     member<&T::revision>("revision"), member<&T::error>("error").omit_empty());
+                         member<&T::role>("role", "Empty if the server does not respond")
+                             .with_schema(R"({"enum": ["primary", "replica", ""]})"),
+                         member<&T::revision>("revision"), member<&T::error>("error").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ProjectionStatus::ConnectionCounts> tag) {
@@ -58,7 +58,8 @@ RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
 
 RecordDescriptor describe(TypeTag<ArchivePosition> tag) {
   using T = ArchivePosition;
-  return make_descriptor(tag, {.name = "FeedPosition"}, member<&T::release_id>("release"), member<&T::audit_id>("audit"));
+  return make_descriptor(tag, {.name = "FeedPosition"}, member<&T::release_id>("release"),
+                         member<&T::audit_id>("audit"));
 }
 
 RecordDescriptor describe(TypeTag<VerifyArchiveRequest> tag) {
@@ -77,13 +78,14 @@ RecordDescriptor describe(TypeTag<ArchiveRowCounts> tag) {
 
 RecordDescriptor describe(TypeTag<VerifyArchiveResponse> tag) {
   using T = VerifyArchiveResponse;
-  return make_descriptor(tag,
-                     {.name = "ArchiveVerification",
-                      .example = R"({"until": {"release": 120, "audit": 917}, "archive": {"release": 120, "audit": 917},
+  return make_descriptor(
+      tag,
+      {.name = "ArchiveVerification",
+       .example = R"({"until": {"release": 120, "audit": 917}, "archive": {"release": 120, "audit": 917},
           "compared": {"releases": 120, "audit_records": 917}, "differences": [], "all": true})"},
-                     member<&T::verified_until>("until"), member<&T::archive_position>("archive"),
-                     member<&T::compared>("compared"), member<&T::mismatches>("differences"),
-                     member<&T::complete>("all", "true: everything was compared; otherwise continue with `until`"));
+      member<&T::verified_until>("until"), member<&T::archive_position>("archive"), member<&T::compared>("compared"),
+      member<&T::mismatches>("differences"),
+      member<&T::complete>("all", "true: everything was compared; otherwise continue with `until`"));
 }
 
 }  // namespace cc::contract

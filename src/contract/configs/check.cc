@@ -24,7 +24,7 @@ std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& 
 
 RecordDescriptor describe(TypeTag<PlaintextSecret> tag) {
   return make_descriptor(tag, {.name = "PlainSecret"}, member<&PlaintextSecret::key>("key"),
-                     member<&PlaintextSecret::line>("line").with_schema(kPositiveIntegerSchema));
+                         member<&PlaintextSecret::line>("line").with_schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<CheckConfigResponse> tag) {
@@ -33,12 +33,13 @@ RecordDescriptor describe(TypeTag<CheckConfigResponse> tag) {
                     "message": "application.yaml: line 3, column 5: duplicate key \"port\" (first on line 1)",
                     "reason": "duplicate key \"port\" (first on line 1)", "code": "syntax", "text": "port: 2",
                     "readings": [], "write": "", "fixable": false}]})json"},
-                     member<&CheckConfigResponse::format>("format"), member<&CheckConfigResponse::problems>("problems"),
-                     member<&CheckConfigResponse::plaintext_secrets>(
-                         "plain_secrets",
-                         "The first 100 values that look like passwords or keys, and are not "
-                         "encrypted; absent if there are none, and for a secret config")
-                         .omit_empty());
+                         member<&CheckConfigResponse::format>("format"),
+                         member<&CheckConfigResponse::problems>("problems"),
+                         member<&CheckConfigResponse::plaintext_secrets>(
+                             "plain_secrets",
+                             "The first 100 values that look like passwords or keys, and are not "
+                             "encrypted; absent if there are none, and for a secret config")
+                             .omit_empty());
 }
 
 }  // namespace cc::contract

@@ -31,10 +31,10 @@ const Codec& get_codec(TypeTag<PointInTime>) {
 
 RecordDescriptor describe(TypeTag<CompareRequest> tag) {
   using T = CompareSide;
-  static const RecordDescriptor kLeft =
-      make_descriptor(TypeTag<T>(), {},
-                  query_param<&T::scope>("left", "environment[/application[/cluster[/name]]]", R"("dev")").required(),
-                  query_param<&T::as_of>("left_at", "Read the left side as of this revision or time", R"("1")"));
+  static const RecordDescriptor kLeft = make_descriptor(
+      TypeTag<T>(), {},
+      query_param<&T::scope>("left", "environment[/application[/cluster[/name]]]", R"("dev")").required(),
+      query_param<&T::as_of>("left_at", "Read the left side as of this revision or time", R"("1")"));
   static const RecordDescriptor kRight = make_descriptor(
       TypeTag<T>(), {},
       query_param<&T::scope>("right", "The right side, of the same kind as the left", R"("dev")").required(),

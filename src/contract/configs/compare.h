@@ -46,7 +46,7 @@ struct KeyDiff {
   std::string key;
   std::optional<std::string> left, right;  // values; kSecretMask for secret configs; absent if there is no such key
   std::string item_name{};                 // see ChangedKey::item_name
-  bool moved = false;  // if set, `left` and `right` are the keys of a list item or document
+  bool moved = false;                      // if set, `left` and `right` are the keys of a list item or document
 };
 RecordDescriptor describe(TypeTag<KeyDiff>);
 

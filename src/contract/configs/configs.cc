@@ -69,9 +69,10 @@ Result<> validate_writes(const WriteConfigsRequest& writes) {
 
 RecordDescriptor describe(TypeTag<AddressFilter> tag) {
   using T = AddressFilter;
-  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
-                     query_param<&T::cluster>("cluster", "Only this cluster", R"("default")"),
-                     query_param<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
+  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(),
+                         application_filter_param<&T::application>(),
+                         query_param<&T::cluster>("cluster", "Only this cluster", R"("default")"),
+                         query_param<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
 }
 
 RecordDescriptor describe(TypeTag<Page<ConfigInfo>> tag) {
@@ -118,24 +119,24 @@ RecordDescriptor describe(TypeTag<TextMatch> tag) {
 
 RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
   using T = ConfigInfo;
-  return make_descriptor(tag,
-                     {.name = "Config",
-                      .description = "A published config, without its content",
-                      .example = R"({"address": "prod/order-service/default/application.yaml", "environment": "prod",
+  return make_descriptor(
+      tag,
+      {.name = "Config",
+       .description = "A published config, without its content",
+       .example = R"({"address": "prod/order-service/default/application.yaml", "environment": "prod",
                    "application": "order-service", "cluster": "default", "name": "application.yaml", "format": "yaml",
                    "secret": false, "release": 3, "revision": 42, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                    "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                    "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z",
                    "matches": [{"line": 2, "text": "  pool: 20", "key": "db.pool"}]})"},
-                     member<&T::address>("address"), member<&T::environment>("environment"),
-                     member<&T::application>("application"), member<&T::cluster>("cluster"), member<&T::name>("name"),
-                     member<&T::format>("format"), member<&T::secret>("secret"), member<&T::release_number>("release"),
-                     member<&T::revision>("revision"), member<&T::size>("size"), md5_field<&T::md5>(),
-                     sha256_field<&T::sha256>(), member<&T::author>("author"), member<&T::comment>("comment"),
-                     member<&T::time>("time"),
-                     member<&T::matches>("matches", "With in: the first lines that contain the text")
-                         .omit_empty()
-                         .with_schema(R"({"maxItems": 3})"));
+      member<&T::address>("address"), member<&T::environment>("environment"), member<&T::application>("application"),
+      member<&T::cluster>("cluster"), member<&T::name>("name"), member<&T::format>("format"),
+      member<&T::secret>("secret"), member<&T::release_number>("release"), member<&T::revision>("revision"),
+      member<&T::size>("size"), md5_field<&T::md5>(), sha256_field<&T::sha256>(), member<&T::author>("author"),
+      member<&T::comment>("comment"), member<&T::time>("time"),
+      member<&T::matches>("matches", "With in: the first lines that contain the text")
+          .omit_empty()
+          .with_schema(R"({"maxItems": 3})"));
 }
 
 RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
@@ -163,35 +164,35 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
           "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "
           "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
           R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
-      header_param<&T::compression_dictionary_id>("Dictionary-ID",
-                                      "The release of that content, in quotation marks. Default: the previous release",
-                                      R"("\"3\"")"));
+      header_param<&T::compression_dictionary_id>(
+          "Dictionary-ID", "The release of that content, in quotation marks. Default: the previous release",
+          R"("\"3\"")"));
 }
 
 RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
   using T = PublishConfigRequest;
-  return with_validator<T, validate_content_source>(
-      make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body_field<&T::content>(),
-                  comment_query_param<&T::comment>(), format_query_param<&T::format>(),
-                  query_param<&T::secret>(
-                      "secret",
-                      "true: the config is secret. Its content is encrypted in storage, masked for users without "
-                      "permission to see it, and not copied to Redis. Default: the current setting of the config",
-                      "true"),
-                  query_param<&T::content_source>("from", "draft: publish the draft, with an empty body", R"("draft")")
-                      .with_schema(R"({"enum": ["draft"]})"),
-                  query_param<&T::draft_revision>(
-                      "draft_revision",
-                      "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since", "44")
-                      .with_schema(kPositiveIntegerSchema),
-                  allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(),
-                  flattened_member<&T::precondition>()));
+  return with_validator<T, validate_content_source>(make_descriptor(
+      tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body_field<&T::content>(),
+      comment_query_param<&T::comment>(), format_query_param<&T::format>(),
+      query_param<&T::secret>(
+          "secret",
+          "true: the config is secret. Its content is encrypted in storage, masked for users without "
+          "permission to see it, and not copied to Redis. Default: the current setting of the config",
+          "true"),
+      query_param<&T::content_source>("from", "draft: publish the draft, with an empty body", R"("draft")")
+          .with_schema(R"({"enum": ["draft"]})"),
+      query_param<&T::draft_revision>(
+          "draft_revision", "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since",
+          "44")
+          .with_schema(kPositiveIntegerSchema),
+      allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(),
+      flattened_member<&T::precondition>()));
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigRequest> tag) {
   using T = DeleteConfigRequest;
   return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                     comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
+                         comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
 }
 
 const Codec& get_codec(TypeTag<ConfigWrite>) {
@@ -253,23 +254,24 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
 RecordDescriptor describe(TypeTag<EncryptValueRequest> tag) {
   using T = EncryptValueRequest;
   return make_descriptor(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
-                     raw_body_field<&T::value>());
+                         raw_body_field<&T::value>());
 }
 
 RecordDescriptor describe(TypeTag<EncryptValueResponse> tag) {
   return make_descriptor(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
-                     member<&EncryptValueResponse::ciphertext>("encrypted", "SEALED(…); different each time"));
+                         member<&EncryptValueResponse::ciphertext>("encrypted", "SEALED(…); different each time"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueRequest> tag) {
   using T = DecryptValueRequest;
   return make_descriptor(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
-                     environment_path_param<&T::environment>(), application_path_param<&T::application>(),
-                     member<&T::ciphertext>("encrypted", "The complete text SEALED(…)"));
+                         environment_path_param<&T::environment>(), application_path_param<&T::application>(),
+                         member<&T::ciphertext>("encrypted", "The complete text SEALED(…)"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueResponse> tag) {
-  return make_descriptor(tag, {.example = R"({"value": "correct horse"})"}, member<&DecryptValueResponse::value>("value"));
+  return make_descriptor(tag, {.example = R"({"value": "correct horse"})"},
+                         member<&DecryptValueResponse::value>("value"));
 }
 
 }  // namespace cc::contract

@@ -109,7 +109,8 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                          "that were replaced before they could be sent are skipped.",
                      .header_names = "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret "
                                      "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
-                     .openapi_content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
+                     .openapi_content =
+                         R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
                        "text/event-stream": {"schema": {"type": "string"},
                          "example": "id: 42\nevent: published\ndata: {\"address\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},

@@ -21,12 +21,12 @@ RecordDescriptor describe(TypeTag<Draft> tag) {
 
 RecordDescriptor describe(TypeTag<ListDraftsRequest> tag) {
   return make_descriptor(tag, {}, flattened_member<&ListDraftsRequest::filter>(),
-                     flattened_member<&ListDraftsRequest::page>());
+                         flattened_member<&ListDraftsRequest::page>());
 }
 
 RecordDescriptor describe(TypeTag<ReadDraftRequest> tag) {
   return make_descriptor(tag, {}, flattened_member<&ReadDraftRequest::address>(address_path_descriptor()),
-                     if_none_match_header<&ReadDraftRequest::if_none_match>());
+                         if_none_match_header<&ReadDraftRequest::if_none_match>());
 }
 
 RecordDescriptor describe(TypeTag<SaveDraftRequest> tag) {
@@ -55,16 +55,16 @@ RecordDescriptor describe(TypeTag<SaveDraftResponse> tag) {
 
 RecordDescriptor describe(TypeTag<DiscardDraftRequest> tag) {
   using T = DiscardDraftRequest;
-  return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()), force_query_param<&T::force>(),
-                     if_match_header<&T::if_match>());
+  return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+                         force_query_param<&T::force>(), if_match_header<&T::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<DiscardDraftResponse> tag) {
   return make_descriptor(tag,
-                     {.name = "DiscardedDraft",
-                      .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 45})"},
-                     member<&DiscardDraftResponse::address>("address"),
-                     member<&DiscardDraftResponse::revision>("revision"));
+                         {.name = "DiscardedDraft",
+                          .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 45})"},
+                         member<&DiscardDraftResponse::address>("address"),
+                         member<&DiscardDraftResponse::revision>("revision"));
 }
 
 }  // namespace cc::contract

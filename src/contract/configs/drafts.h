@@ -36,7 +36,7 @@ RecordDescriptor describe(TypeTag<ReadDraftRequest>);
 inline constexpr std::string_view kDraftResponseHeaders =
     "ETag X-Config-Revision X-Config-Base-Release X-Config-Format X-Config-Secret X-Config-Masked X-Config-Md5";
 inline constexpr ResponseSpec kDraftNotModifiedResponse{304, "The client has the current draft",
-                                                "ETag X-Config-Revision X-Config-Base-Release"};
+                                                        "ETag X-Config-Revision X-Config-Base-Release"};
 
 inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
     {.path = kDraftRoute,
@@ -47,7 +47,8 @@ inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
      .responses = {{{.status = 200,
                      .description = "The content as it was saved",
                      .header_names = kDraftResponseHeaders,
-                     .openapi_content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
+                     .openapi_content =
+                         R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"}})"},
                     kDraftNotModifiedResponse}},
      .extra_statuses = {404}}};

@@ -5,16 +5,16 @@ namespace cc::contract {
 RecordDescriptor describe(TypeTag<EnvironmentSpecificKeyPatterns> tag) {
   using T = EnvironmentSpecificKeyPatterns;
   return make_descriptor(tag, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
-                     ignored_member<&T::revision>());
+                         ignored_member<&T::revision>());
 }
 
 RecordDescriptor describe(TypeTag<EnvironmentKeyPatternsResponse> tag) {
   using T = EnvironmentKeyPatternsResponse;
   return make_descriptor(tag, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*.region"], "default": false,
                    "applications": [{"application": "order-service", "patterns": ["order.region", "!docs.url"]}]})"},
-                     member<&T::patterns>("patterns", "The patterns for all applications"),
-                     member<&T::is_default>("default", "Whether these are the default: none"),
-                     member<&T::applications>("applications"));
+                         member<&T::patterns>("patterns", "The patterns for all applications"),
+                         member<&T::is_default>("default", "Whether these are the default: none"),
+                         member<&T::applications>("applications"));
 }
 
 RecordDescriptor describe(TypeTag<PutEnvironmentKeyPatternsRequest> tag) {

@@ -12,8 +12,8 @@ namespace cc::contract {
 RecordDescriptor describe(TypeTag<EnvironmentSpecificKeyPatterns>);
 
 struct EnvironmentKeyPatternsResponse {
-  std::vector<std::string> patterns;                   // for all applications
-  bool is_default = true;                              // `patterns` are the defaults
+  std::vector<std::string> patterns;                           // for all applications
+  bool is_default = true;                                      // `patterns` are the defaults
   std::vector<EnvironmentSpecificKeyPatterns> applications{};  // applications with their own patterns, by name
 };
 RecordDescriptor describe(TypeTag<EnvironmentKeyPatternsResponse>);

@@ -126,7 +126,7 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
       member<&T::configs>("configs", "The configs that were merged, in order of priority"),
       member<&T::omitted_configs>("skipped", "As for /v1/merged").omit_empty(),
       member<&T::unreadable_sources>("unread",
-                             "What could not be read. Unless it is empty, the instance may get another value"),
+                                     "What could not be read. Unless it is empty, the instance may get another value"),
       member<&T::similar_keys>(
           "similar",
           "Other spellings of the key (poolSize, pool-size), which Spring Boot binds to the same "
@@ -150,9 +150,9 @@ RecordDescriptor describe(TypeTag<BlameRequest> tag) {
 RecordDescriptor describe(TypeTag<BlameHunk> tag) {
   using T = BlameHunk;
   return make_descriptor(tag, {.name = "BlamedLines"},
-                     member<&T::first_line>("line", "The first line").with_schema(kPositiveIntegerSchema),
-                     member<&T::line_count>("count", "The number of lines").with_schema(kPositiveIntegerSchema),
-                     member<&T::change_index>("change", "The index in changes"));
+                         member<&T::first_line>("line", "The first line").with_schema(kPositiveIntegerSchema),
+                         member<&T::line_count>("count", "The number of lines").with_schema(kPositiveIntegerSchema),
+                         member<&T::change_index>("change", "The index in changes"));
 }
 
 RecordDescriptor describe(TypeTag<BlameResponse> tag) {
@@ -161,8 +161,8 @@ RecordDescriptor describe(TypeTag<BlameResponse> tag) {
                   "changes": [{"release": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang"},
                     {"release": 1, "revision": 7, "time": "2026-01-01T03:04:05.678Z", "author": "li"}],
                   "lines": [{"line": 1, "count": 1, "change": 1}, {"line": 2, "count": 1, "change": 0}]})"},
-                     member<&T::release_number>("release"), member<&T::changes>("changes", "The latest first"),
-                     member<&T::hunks>("lines", "All lines, in order"));
+                         member<&T::release_number>("release"), member<&T::changes>("changes", "The latest first"),
+                         member<&T::hunks>("lines", "All lines, in order"));
 }
 
 }  // namespace cc::contract

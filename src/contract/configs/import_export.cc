@@ -5,40 +5,40 @@ namespace {
 
 RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& application) {
   return make_descriptor(TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application,
-                     raw_body_field<&ImportParams::zip>(), comment_query_param<&ImportParams::comment>(),
-                     force_query_param<&ImportParams::force>(),
-                     query_param<&ImportParams::migration>(
-                         "migration",
-                         "The zip has the configs of another product. Configs that have changed only here "
-                         "since their last migration are kept. Without force, the response is 412 if one has "
-                         "changed on both sides, or differs and was never migrated"),
-                     query_param<&ImportParams::source>(
-                         "source",
-                         "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
-                         "being imported, as in nacos:public. A config that came from another source is a "
-                         "conflict. Required for the members release and earlier of .config-center.json"),
-                     query_param<&ImportParams::skip_conflicts>(
-                         "skip_conflicts", "With migration: skip and name the conflicts, and import the rest"));
+                         raw_body_field<&ImportParams::zip>(), comment_query_param<&ImportParams::comment>(),
+                         force_query_param<&ImportParams::force>(),
+                         query_param<&ImportParams::migration>(
+                             "migration",
+                             "The zip has the configs of another product. Configs that have changed only here "
+                             "since their last migration are kept. Without force, the response is 412 if one has "
+                             "changed on both sides, or differs and was never migrated"),
+                         query_param<&ImportParams::source>(
+                             "source",
+                             "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
+                             "being imported, as in nacos:public. A config that came from another source is a "
+                             "conflict. Required for the members release and earlier of .config-center.json"),
+                         query_param<&ImportParams::skip_conflicts>(
+                             "skip_conflicts", "With migration: skip and name the conflicts, and import the rest"));
 }
 
 }  // namespace
 
 RecordDescriptor describe(TypeTag<ExportApplicationRequest> tag) {
   return make_descriptor(tag, {}, environment_path_param<&ExportApplicationRequest::environment>(),
-                     application_path_param<&ExportApplicationRequest::application>());
+                         application_path_param<&ExportApplicationRequest::application>());
 }
 
 RecordDescriptor describe(TypeTag<ImportEnvironmentRequest> tag) {
   static const RecordDescriptor kDescriptor = describe_import_params(ignored_member<&ImportParams::application>());
   return make_descriptor(tag, {}, flattened_member<&ImportEnvironmentRequest::params>(kDescriptor),
-                     dry_run_query_param<&ImportEnvironmentRequest::dry_run>());
+                         dry_run_query_param<&ImportEnvironmentRequest::dry_run>());
 }
 
 RecordDescriptor describe(TypeTag<ImportApplicationRequest> tag) {
   static const RecordDescriptor kDescriptor =
       describe_import_params(application_path_param<&ImportParams::application>());
   return make_descriptor(tag, {}, flattened_member<&ImportApplicationRequest::params>(kDescriptor),
-                     dry_run_query_param<&ImportApplicationRequest::dry_run>());
+                         dry_run_query_param<&ImportApplicationRequest::dry_run>());
 }
 
 RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
@@ -60,7 +60,8 @@ RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ImportConflict> tag) {
-  return make_descriptor(tag, {}, member<&ImportConflict::address>("address"), member<&ImportConflict::error>("reason"));
+  return make_descriptor(tag, {}, member<&ImportConflict::address>("address"),
+                         member<&ImportConflict::error>("reason"));
 }
 
 RecordDescriptor describe(TypeTag<ImportResponse> tag) {
@@ -83,8 +84,8 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
           "compared",
           "Whether the revisions in the zip were compared: it was exported from the same place in the "
           "same cluster of nodes"),
-      member<&T::retained_configs>("kept",
-                           "With migration: the configs that were skipped, because they have changed only here"),
+      member<&T::retained_configs>(
+          "kept", "With migration: the configs that were skipped, because they have changed only here"),
       member<&T::rejection>(
           "refused",
           "Only in a dry run: why the import would be refused, such as a missing permission, approvals "

@@ -22,7 +22,7 @@ struct ImportParams {
   std::string comment;
   bool force = false;      // also replaces configs that have changed since the export, and accepts blank files
   bool migration = false;  // the zip has the configs of another product, which may have been imported before
-  std::string source{};  // identifies the source of a migration; see model/migration.h
+  std::string source{};    // identifies the source of a migration; see model/migration.h
   bool skip_conflicts = false;
 };
 

@@ -30,20 +30,21 @@ const Codec& get_codec(TypeTag<NameMappingKind>) {
 
 RecordDescriptor describe(TypeTag<NameMappingEntry> tag) {
   return make_descriptor(tag, {.name = "MappingChange", .example = R"({"target": "order-service"})"},
-                     mapping_kind_path_param<&NameMappingEntry::kind>(), mapped_name_path_param<&NameMappingEntry::name>(),
-                     member<&NameMappingEntry::target>("target", kMappingTargetDescription));
+                         mapping_kind_path_param<&NameMappingEntry::kind>(),
+                         mapped_name_path_param<&NameMappingEntry::name>(),
+                         member<&NameMappingEntry::target>("target", kMappingTargetDescription));
 }
 
 RecordDescriptor describe(TypeTag<DeleteNameMappingRequest> tag) {
   return make_descriptor(tag, {}, mapping_kind_path_param<&DeleteNameMappingRequest::kind>(),
-                     mapped_name_path_param<&DeleteNameMappingRequest::name>());
+                         mapped_name_path_param<&DeleteNameMappingRequest::name>());
 }
 
 RecordDescriptor describe(TypeTag<NameMappingInfo> tag) {
   using T = NameMappingInfo;
   return make_descriptor(tag, {}, member<&T::kind>("kind").with_schema(kMappingKindSchema),
-                     member<&T::name>("name", kMappedNameDescription),
-                     member<&T::target>("target", kMappingTargetDescription));
+                         member<&T::name>("name", kMappedNameDescription),
+                         member<&T::target>("target", kMappingTargetDescription));
 }
 
 NameMappingInfo to_mapping_info(const NameMappingEntry& mapping) {

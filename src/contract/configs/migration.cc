@@ -27,7 +27,7 @@ RecordDescriptor describe(TypeTag<ListMigratedConfigsRequest> tag) {
 RecordDescriptor describe(TypeTag<ListImportMarksRequest> tag) {
   using T = ListImportMarksRequest;
   return make_descriptor(tag, {}, query_param<&T::prefix>("prefix", "Only names that begin with it"),
-                     flattened_member<&T::page>());
+                         flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<PutImportMarksRequest> tag) {

@@ -98,7 +98,7 @@ const Codec& get_codec(TypeTag<PromotionOutcome>) {
 RecordDescriptor describe(TypeTag<PromotionTargetChange> tag) {
   using T = PromotionTargetChange;
   return make_descriptor(tag, {}, member<&T::release_number>("release").with_schema(kPositiveIntegerSchema),
-                     member<&T::author>("author"), member<&T::time>("time"), member<&T::emergency>("emergency"));
+                         member<&T::author>("author"), member<&T::time>("time"), member<&T::emergency>("emergency"));
 }
 
 RecordDescriptor describe(TypeTag<PromotedKey> tag) {
@@ -113,7 +113,8 @@ RecordDescriptor describe(TypeTag<PromotedKey> tag) {
 
 RecordDescriptor describe(TypeTag<PromotionTargetDraft> tag) {
   using T = PromotionTargetDraft;
-  return make_descriptor(tag, {}, member<&T::author>("author"), member<&T::revision>("revision"), member<&T::time>("time"));
+  return make_descriptor(tag, {}, member<&T::author>("author"), member<&T::revision>("revision"),
+                         member<&T::time>("time"));
 }
 
 RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
@@ -146,7 +147,8 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
 RecordDescriptor describe(TypeTag<MissingPromotionValue> tag) {
   return make_descriptor(
       tag, {}, member<&MissingPromotionValue::config>("config"), member<&MissingPromotionValue::key>("key"),
-      member<&MissingPromotionValue::source_value>("in_source", "The value in the source; secrets are masked").omit_empty());
+      member<&MissingPromotionValue::source_value>("in_source", "The value in the source; secrets are masked")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<PromotionResponse> tag) {

@@ -26,8 +26,8 @@ struct PromotionRequest {
   std::string from, to;
   std::vector<std::string> configs{};  // empty: all
   std::vector<std::string> keys{};     // patterns (documents/keys/key_patterns.h); empty: all keys of each config
-  std::vector<std::string> overwrite_keys{},
-      keep_keys{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
+  // See PromotionRules; like `values`, optionally as CONFIG:KEY.
+  std::vector<std::string> overwrite_keys{}, keep_keys{};
   ValueOverrides values{};
   bool dry_run = false;  // the service uses RequestContext::dry_run instead
   bool force = false, with_diff = false;
@@ -59,7 +59,7 @@ RecordDescriptor describe(TypeTag<PromotionTargetChange>);
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
-  std::string item_name{};  // this and the next member are as in KeyDiff
+  std::string item_name{};                   // this and the next member are as in KeyDiff
   bool moved = false;
   std::optional<PromotionTargetChange> changed_in_target{};
 };
@@ -78,8 +78,8 @@ struct PromotedConfig {
   std::optional<ReleaseNumber> source_release{}, target_release{};  // the published releases
   bool secret = false;
   std::vector<PromotedKey> keys{};
-  std::vector<std::string> retained_keys{},
-      missing{};  // see TextPromotionResult; clients get `missing` in the PromotionResponse
+  // See TextPromotionResult; clients get `missing` in the PromotionResponse.
+  std::vector<std::string> retained_keys{}, missing{};
   std::vector<PromotedKey> retained_values{};
   std::optional<PromotionTargetChange> changed_in_target{};
   std::optional<PromotionTargetDraft> draft{};

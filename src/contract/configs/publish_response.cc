@@ -69,7 +69,7 @@ const Codec& get_codec(TypeTag<ValidationFailure>) {
 
 RecordDescriptor describe(TypeTag<lint::ParserInterpretation> tag) {
   return make_descriptor(tag, {}, member<&lint::ParserInterpretation::parser_names>("parsers"),
-                     member<&lint::ParserInterpretation::value>("reads", "What these parsers read, or: refused"));
+                         member<&lint::ParserInterpretation::value>("reads", "What these parsers read, or: refused"));
 }
 
 RecordDescriptor describe(TypeTag<LintWarning> tag) {
@@ -119,15 +119,17 @@ RecordDescriptor describe(TypeTag<ValidationProblem> tag) {
           .omit_empty(),
       member<&T::line>("line", "Absent if the problem concerns the whole content").with_schema(kPositiveIntegerSchema),
       member<&T::column>("column", "The column, in characters").with_schema(kPositiveIntegerSchema),
-      member<&T::line_text>("text", kLineTextDescription), member<&T::message>("message", "The message, as for publishing"),
-      member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
-      member<&T::fixable>("fixable", kFixableDescription), member<&T::localized_message>("localized_message"),
+      member<&T::line_text>("text", kLineTextDescription),
+      member<&T::message>("message", "The message, as for publishing"), member<&T::interpretations>("readings"),
+      member<&T::suggestion>("write", kSuggestionDescription), member<&T::fixable>("fixable", kFixableDescription),
+      member<&T::localized_message>("localized_message"),
       member<&T::reason>("reason", "The message without the config and the position"));
 }
 
 ValidationProblem make_problem(bool is_error, const Error& error, std::string reason_code,
-                     const std::optional<lint::Problem>& lint_problem) {
-  ValidationProblem problem{.severity = is_error ? "error" : "warning", .message = error.message, .reason = std::move(reason_code)};
+                               const std::optional<lint::Problem>& lint_problem) {
+  ValidationProblem problem{
+      .severity = is_error ? "error" : "warning", .message = error.message, .reason = std::move(reason_code)};
   if (!error.reason.empty()) problem.localized_message = WireLocalizedMessage{std::string(error.reason), error.values};
   if (!lint_problem) return problem;
   LintWarning warning = to_warning(*lint_problem);

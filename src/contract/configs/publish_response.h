@@ -76,7 +76,8 @@ struct LintWarning {
 RecordDescriptor describe(TypeTag<LintWarning>);
 std::vector<LintWarning> to_warnings(const std::vector<lint::Problem>& problems);
 
-// A problem found by a check. `code` and the optionals other than `localized_message` are only set if it comes from the linter.
+// A problem found by a check. `code` and the optionals other than `localized_message` are only set if it comes from the
+// linter.
 struct ValidationProblem {
   std::string severity, code{};
   std::optional<std::uint64_t> line{}, column{};
@@ -91,7 +92,7 @@ struct ValidationProblem {
 RecordDescriptor describe(TypeTag<ValidationProblem>);
 // `error` is the error that publishing would report.
 ValidationProblem make_problem(bool is_error, const Error& error, std::string reason_code,
-                     const std::optional<lint::Problem>& lint_problem);
+                               const std::optional<lint::Problem>& lint_problem);
 Error to_error(const ValidationProblem& problem);
 
 struct PublishResponse {

@@ -21,7 +21,8 @@ RecordDescriptor describe(TypeTag<ChangeAdoption> tag) {
   using T = ChangeAdoption;
   return make_descriptor(
       tag, {},
-      member<&T::updated_instances>("have", "Those with exactly this release or gray release, unless they have refused it"),
+      member<&T::updated_instances>("have",
+                                    "Those with exactly this release or gray release, unless they have refused it"),
       member<&T::total>("total"),
       member<&T::incomplete>("incomplete", "A node has not answered, or has started within a minute").omit_empty(),
       member<&T::states>("states", "The states of the instances that received it, including those that refused it"));
@@ -74,12 +75,12 @@ RecordDescriptor describe(TypeTag<RecentChange> tag) {
 
 RecordDescriptor describe(TypeTag<RecentChangesQuery> tag) {
   using T = RecentChangesQuery;
-  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
-                     query_param<&T::author>("author", "Only changes of this user or access key", R"("zhang")"),
-                     query_param<&T::since>("since", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
-                     query_param<&T::until>("until", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
-                     query_param<&T::emergency>("emergency", "true: only emergencies", "false"),
-                     flattened_member<&T::page>());
+  return make_descriptor(
+      tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
+      query_param<&T::author>("author", "Only changes of this user or access key", R"("zhang")"),
+      query_param<&T::since>("since", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
+      query_param<&T::until>("until", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
+      query_param<&T::emergency>("emergency", "true: only emergencies", "false"), flattened_member<&T::page>());
 }
 
 }  // namespace cc::contract

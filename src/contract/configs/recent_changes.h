@@ -23,7 +23,8 @@ RecordDescriptor describe(TypeTag<ConfigDiffSummary>);
 struct ChangeAdoption {
   std::uint64_t updated_instances = 0, total = 0;
   bool incomplete = false;
-  InstanceStateCounts states{};  // covers the instances that received it: `updated_instances`, and those that refused it
+  // Covers the instances that received it: `updated_instances`, and those that refused it.
+  InstanceStateCounts states{};
 };
 RecordDescriptor describe(TypeTag<ChangeAdoption>);
 

@@ -43,8 +43,9 @@ auto diff_output_query_param() {
 
 RecordDescriptor describe(TypeTag<ReleaseWarning> tag) {
   using T = ReleaseWarning;
-  return make_descriptor(tag, {}, member<&T::code>("code"), member<&T::line>("line").with_schema(kPositiveIntegerSchema),
-                     member<&T::column>("column").with_schema(kPositiveIntegerSchema));
+  return make_descriptor(tag, {}, member<&T::code>("code"),
+                         member<&T::line>("line").with_schema(kPositiveIntegerSchema),
+                         member<&T::column>("column").with_schema(kPositiveIntegerSchema));
 }
 
 std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release) {
@@ -85,15 +86,15 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
 RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
   using T = GrayContentInfo;
   return make_descriptor(tag,
-                     {.name = "GrayContent",
-                      .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
-                     member<&T::address>("address", "The address of the config"),
-                     member<&T::name>("name", "The name of the gray release"),
-                     member<&T::revision>("revision", "The revision in which the gray release got it"),
-                     member<&T::base_release>("base_release", "The release on which it is based"),
-                     member<&T::time>("time"), member<&T::author>("author"), member<&T::comment>("comment"),
-                     member<&T::status>("status", "replaced: the gray release received new content")
-                         .with_schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
+                         {.name = "GrayContent",
+                          .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
+                         member<&T::address>("address", "The address of the config"),
+                         member<&T::name>("name", "The name of the gray release"),
+                         member<&T::revision>("revision", "The revision in which the gray release got it"),
+                         member<&T::base_release>("base_release", "The release on which it is based"),
+                         member<&T::time>("time"), member<&T::author>("author"), member<&T::comment>("comment"),
+                         member<&T::status>("status", "replaced: the gray release received new content")
+                             .with_schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
 }
 
 RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
@@ -110,56 +111,58 @@ RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
 
 RecordDescriptor describe(TypeTag<ReleaseWithContent> tag) {
   return make_descriptor(tag, {.name = "ReleaseWithContent", .description = "A release with its content"},
-                     base_fields<ReleaseInfo>(tag),
-                     member<&ReleaseWithContent::content>("content", "The content as it was published"));
+                         base_fields<ReleaseInfo>(tag),
+                         member<&ReleaseWithContent::content>("content", "The content as it was published"));
 }
 
 RecordDescriptor describe(TypeTag<DiffResponseLine> tag) {
   using T = DiffResponseLine;
   return make_descriptor(tag, {}, member<&T::kind>("kind").with_schema(R"({"enum": ["same", "removed", "added"]})"),
-                     member<&T::text>("text", "The line, without its newline"),
-                     member<&T::old_line>("old_line", "The line number, from 1; absent for an added line")
-                         .omit_empty()
-                         .with_schema(kPositiveIntegerSchema),
-                     member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line")
-                         .omit_empty()
-                         .with_schema(kPositiveIntegerSchema));
+                         member<&T::text>("text", "The line, without its newline"),
+                         member<&T::old_line>("old_line", "The line number, from 1; absent for an added line")
+                             .omit_empty()
+                             .with_schema(kPositiveIntegerSchema),
+                         member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line")
+                             .omit_empty()
+                             .with_schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<DiffResponse> tag) {
   using T = DiffResponse;
   return make_descriptor(tag, {.name = "Diff", .description = "The differences, line by line"},
-                     member<&T::from>("from", "A release, draft, published or @REVISION"),
-                     member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
-                     member<&T::lines>("lines"));
+                         member<&T::from>("from", "A release, draft, published or @REVISION"),
+                         member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
+                         member<&T::lines>("lines"));
 }
 
 RecordDescriptor describe(TypeTag<ReleasesQuery> tag) {
   using T = ReleasesQuery;
   return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                     query_param<&T::release_number>("release", "This release instead of the latest", "3")
-                         .with_schema(kPositiveIntegerSchema),
-                     diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(),
-                     flattened_member<&T::page>());
+                         query_param<&T::release_number>("release", "This release instead of the latest", "3")
+                             .with_schema(kPositiveIntegerSchema),
+                         diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(),
+                         flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<ReleaseHistoryQuery> tag) {
   return make_descriptor(tag, {}, flattened_member<&ReleaseHistoryQuery::address>(address_path_descriptor()),
-                     flattened_member<&ReleaseHistoryQuery::page>());
+                         flattened_member<&ReleaseHistoryQuery::page>());
 }
 
 RecordDescriptor describe(TypeTag<ReleaseDiffQuery> tag) {
   return make_descriptor(tag, {}, flattened_member<&ReleaseDiffQuery::address>(address_path_descriptor()),
-                     diff_query_param<&ReleaseDiffQuery::diff_range>(), diff_output_query_param<&ReleaseDiffQuery::output_format>());
+                         diff_query_param<&ReleaseDiffQuery::diff_range>(),
+                         diff_output_query_param<&ReleaseDiffQuery::output_format>());
 }
 
 RecordDescriptor describe(TypeTag<RollbackConfigRequest> tag) {
   using T = RollbackConfigRequest;
-  return make_descriptor(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                     query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
-                         .required()
-                         .with_schema(kPositiveIntegerSchema),
-                     comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
+  return make_descriptor(
+      tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+      query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
+          .required()
+          .with_schema(kPositiveIntegerSchema),
+      comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<WatchRevisionsRequest> tag) {
@@ -209,7 +212,7 @@ RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
 RecordDescriptor describe(TypeTag<RollbackRevisionRequest> tag) {
   using T = RollbackRevisionRequest;
   return make_descriptor(tag, {}, revision_path_param<&T::revision>(), comment_query_param<&T::comment>(),
-                     force_query_param<&T::force>());
+                         force_query_param<&T::force>());
 }
 
 }  // namespace cc::contract

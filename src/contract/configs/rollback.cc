@@ -39,22 +39,24 @@ RecordDescriptor describe(TypeTag<RollbackPreview> tag) {
       member<&T::configs>("configs", "The first 1000, with 50 keys each"),
       member<&T::rejection>("refusal", "The error that the rollback would get now"),
       member<&T::gray_releases_to_abandon>("abandons", "The gray releases that it ends").omit_empty(),
-      member<&T::unreverted_change_warnings>("not_undone", "What stays different for instances, and what to do").omit_empty(),
-      member<&T::reverted_password_warnings>("old_passwords", "The passwords that revert to an earlier value").omit_empty());
+      member<&T::unreverted_change_warnings>("not_undone", "What stays different for instances, and what to do")
+          .omit_empty(),
+      member<&T::reverted_password_warnings>("old_passwords", "The passwords that revert to an earlier value")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RollbackRequest> tag) {
   using T = RollbackRequest;
   return make_descriptor(tag, {}, flattened_member<&T::target>(), preview_revision_query_param<&T::preview_revision>(),
-                     comment_query_param<&T::comment>());
+                         comment_query_param<&T::comment>());
 }
 
 RecordDescriptor describe(TypeTag<ProposeRollbackRequest> tag) {
   using T = ProposeRollbackRequest;
   return make_descriptor(tag, {.name = "RollbackRequest", .example = R"({"title": "Undo the smaller pool"})"},
-                     flattened_member<&T::target>(), preview_revision_query_param<&T::preview_revision>(),
-                     member<&T::title>("title"), member<&T::description>("description").default_if_absent(),
-                     member<&T::reviewers>("reviewers").omit_empty());
+                         flattened_member<&T::target>(), preview_revision_query_param<&T::preview_revision>(),
+                         member<&T::title>("title"), member<&T::description>("description").default_if_absent(),
+                         member<&T::reviewers>("reviewers").omit_empty());
 }
 
 }  // namespace cc::contract

@@ -188,8 +188,8 @@ RecordDescriptor describe(TypeTag<PutGrayReleaseRequest> tag) {
 
 RecordDescriptor describe(TypeTag<EndGrayReleaseRequest> tag) {
   return make_descriptor(tag, {}, flattened_member<&EndGrayReleaseRequest::gray>(),
-                     comment_query_param<&EndGrayReleaseRequest::comment>(),
-                     if_match_header<&EndGrayReleaseRequest::if_match>());
+                         comment_query_param<&EndGrayReleaseRequest::comment>(),
+                         if_match_header<&EndGrayReleaseRequest::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<StepsResponse> tag) {
@@ -288,9 +288,9 @@ RecordDescriptor describe(TypeTag<GrayFilter> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ListGrayReleasesResponse> tag) {
-  return make_descriptor(tag,
-                     {.name = "GrayList", .example = make_page_metadata(get_descriptor<GrayReleaseResponse>()).example},
-                     member<&ListGrayReleasesResponse::items>("items"));
+  return make_descriptor(
+      tag, {.name = "GrayList", .example = make_page_metadata(get_descriptor<GrayReleaseResponse>()).example},
+      member<&ListGrayReleasesResponse::items>("items"));
 }
 
 RecordDescriptor describe(TypeTag<AbandonGrayReleaseResponse> tag) {

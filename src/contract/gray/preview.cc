@@ -20,9 +20,9 @@ RecordDescriptor describe(TypeTag<GrayPreviewRequest> tag) {
 RecordDescriptor describe(TypeTag<GrayPreviewInstance> tag) {
   using T = GrayPreviewInstance;
   return make_descriptor(tag, {.name = "PreviewedInstance"},
-                     member<&T::name>("name", "For `members`: the name of the instance, otherwise its address"),
-                     member<&T::ip>("ip"), member<&T::matches>("matches", "Whether 100 % would select it"),
-                     member<&T::selected>("selected", "Whether it would get the content"));
+                         member<&T::name>("name", "For `members`: the name of the instance, otherwise its address"),
+                         member<&T::ip>("ip"), member<&T::matches>("matches", "Whether 100 % would select it"),
+                         member<&T::selected>("selected", "Whether it would get the content"));
 }
 
 RecordDescriptor describe(TypeTag<GrayPreview> tag) {

@@ -8,8 +8,9 @@ const Codec& get_codec(TypeTag<RolloutStatus::Phase>) {
 
 RecordDescriptor describe(TypeTag<RolloutStatus::ConfigRelease> tag) {
   using T = RolloutStatus::ConfigRelease;
-  return make_descriptor(tag, {}, member<&T::address>("address"),
-                     member<&T::release_number>("release", "Its release, once the rollout is published").omit_empty());
+  return make_descriptor(
+      tag, {}, member<&T::address>("address"),
+      member<&T::release_number>("release", "Its release, once the rollout is published").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
@@ -28,8 +29,8 @@ RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ReadRolloutRequest> tag) {
-  return make_descriptor(tag, {},
-                     path_param<&ReadRolloutRequest::name>("rollout", "The name of the rollout", R"("rollout-42")"));
+  return make_descriptor(
+      tag, {}, path_param<&ReadRolloutRequest::name>("rollout", "The name of the rollout", R"("rollout-42")"));
 }
 
 }  // namespace cc::contract

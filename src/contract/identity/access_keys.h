@@ -22,18 +22,18 @@ struct AccessKeyResponse {
   std::optional<Timestamp> last_used_at{};
   bool in_use = false;
   std::vector<NodeId> missing_nodes{};  // nodes that did not respond, and may have seen a later use
-  std::string replace_reason{};  // "creator_left" or "expires_soon" if the key should be replaced
+  std::string replace_reason{};         // "creator_left" or "expires_soon" if the key should be replaced
 };
 RecordDescriptor describe(TypeTag<AccessKeyResponse>);
 
 struct CreateAccessKeyRequest {
   std::optional<std::string> application{};  // in place of `applications`
-  std::vector<std::string> applications{};  // empty means all applications of the environment
+  std::vector<std::string> applications{};   // empty means all applications of the environment
   std::string environment{}, description{};  // environment "": all environments
-  std::vector<std::string> allowed_ips{};  // IP ranges; empty allows any
+  std::vector<std::string> allowed_ips{};    // IP ranges; empty allows any
   std::optional<Timestamp> expires_at{};
-  std::optional<Role> role{};              // default: viewer
-  std::optional<bool> can_read_secrets{};  // defaults to true for a viewer key whose creator can read them
+  std::optional<Role> role{};                      // default: viewer
+  std::optional<bool> can_read_secrets{};          // defaults to true for a viewer key whose creator can read them
   std::optional<WorkloadIdentityRule> workload{};  // the key then has no secret
   std::string name{};
   std::optional<std::string> apollo_secret{};  // in place of a new secret; it only signs requests

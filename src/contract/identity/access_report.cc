@@ -4,12 +4,13 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<AccessReportQuery> tag) {
   using T = AccessReportQuery;
-  return make_descriptor(tag, {}, application_path_param<&T::application>(), environment_filter_param<&T::environment>(),
-                     query_param<&T::config>("config",
-                                             "Only configs with this name, since a team can own a config of the shared "
-                                             "application. Absent: the permissions that apply to all configs",
-                                             R"("database.yaml")"),
-                     flattened_member<&T::page>());
+  return make_descriptor(
+      tag, {}, application_path_param<&T::application>(), environment_filter_param<&T::environment>(),
+      query_param<&T::config>("config",
+                              "Only configs with this name, since a team can own a config of the shared "
+                              "application. Absent: the permissions that apply to all configs",
+                              R"("database.yaml")"),
+      flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<AccessReason> tag) {

@@ -12,7 +12,7 @@ namespace cc::contract {
 struct AccessReportQuery {
   std::string application{};
   std::string environment{};  // empty: all
-  std::string config{};  // a config name; if empty, reports the access that applies to all configs
+  std::string config{};       // a config name; if empty, reports the access that applies to all configs
   PageRequest page{};
 };
 RecordDescriptor describe(TypeTag<AccessReportQuery>);

@@ -7,9 +7,9 @@ namespace cc::contract {
 RecordDescriptor describe(TypeTag<LdapCheckRequest> tag) {
   using T = LdapCheckRequest;
   return make_descriptor(tag, {},
-                     query_param<&T::name>("name", "The name with which the person logs in", R"("zhang")")
-                         .required()
-                         .with_schema(R"({"minLength": 1, "maxLength": 128})"));
+                         query_param<&T::name>("name", "The name with which the person logs in", R"("zhang")")
+                             .required()
+                             .with_schema(R"({"minLength": 1, "maxLength": 128})"));
 }
 
 RecordDescriptor describe(TypeTag<LdapCheckStep> tag) {
@@ -27,9 +27,10 @@ RecordDescriptor describe(TypeTag<LdapCheckResponse> tag) {
                    {"name": "server", "found": "ldaps://dc1.example.com:636"},
                    {"name": "entry", "found": "uid=zhang,ou=people,dc=example,dc=com"}],
                    "groups": ["cn=shop,ou=groups,dc=example,dc=com"], "grants": []})"},
-                     member<&T::can_log_in>("can_log_in", "Whether the right password would log the person in"),
-                     member<&T::steps>("steps"), member<&T::groups>("groups", "The group names, as teams spell them"),
-                     member<&T::grants>("grants", "The roles that the person would have, also through teams"));
+                         member<&T::can_log_in>("can_log_in", "Whether the right password would log the person in"),
+                         member<&T::steps>("steps"),
+                         member<&T::groups>("groups", "The group names, as teams spell them"),
+                         member<&T::grants>("grants", "The roles that the person would have, also through teams"));
 }
 
 }  // namespace cc::contract

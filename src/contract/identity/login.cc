@@ -11,13 +11,13 @@ RecordDescriptor describe(TypeTag<LoginRequest> tag) {
 
 RecordDescriptor describe(TypeTag<LoginResponse> tag) {
   using T = LoginResponse;
-  return make_descriptor(tag,
-                     {.name = "Token",
-                      .example = R"({"token": "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJzdWIiOiJ6aGFuZyJ9.c2lnbmF0dXJl",
+  return make_descriptor(
+      tag,
+      {.name = "Token",
+       .example = R"({"token": "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJzdWIiOiJ6aGFuZyJ9.c2lnbmF0dXJl",
                    "expires_at": "2026-01-02T03:04:05.678Z", "user": "zhang"})"},
-                     member<&T::token>("token", "Send it as Authorization: Bearer"),
-                     member<&T::expires_at>("expires_at"), member<&T::user>("user"),
-                     ignored_member<&T::device_token>());
+      member<&T::token>("token", "Send it as Authorization: Bearer"), member<&T::expires_at>("expires_at"),
+      member<&T::user>("user"), ignored_member<&T::device_token>());
 }
 
 RecordDescriptor describe(TypeTag<ClusterIdentityProofRequest> tag) {
@@ -30,8 +30,9 @@ RecordDescriptor describe(TypeTag<ClusterIdentityProofRequest> tag) {
 
 RecordDescriptor describe(TypeTag<ClusterIdentityProofResponse> tag) {
   using T = ClusterIdentityProofResponse;
-  return make_descriptor(tag, {.name = "Proof", .example = R"({"proof": "9sZK2m8oJX1u0dCq5p7rTgYwVb3nEaLh6iFkRxMvQzA"})"},
-                     member<&T::proof>("proof"));
+  return make_descriptor(tag,
+                         {.name = "Proof", .example = R"({"proof": "9sZK2m8oJX1u0dCq5p7rTgYwVb3nEaLh6iFkRxMvQzA"})"},
+                         member<&T::proof>("proof"));
 }
 
 RecordDescriptor describe(TypeTag<WhoAmIResponse> tag) {
@@ -53,15 +54,15 @@ RecordDescriptor describe(TypeTag<WhoAmIResponse> tag) {
 RecordDescriptor describe(TypeTag<SessionUser> tag) {
   using T = SessionUser;
   return make_descriptor(tag, {.name = "SessionUser"}, member<&T::name>("name"),
-                     member<&T::display_name>("display_name").omit_empty(),
-                     member<&T::expires_at>("expires_at", "When the login expires, unless it is renewed"),
-                     member<&T::grants>("grants"));
+                         member<&T::display_name>("display_name").omit_empty(),
+                         member<&T::expires_at>("expires_at", "When the login expires, unless it is renewed"),
+                         member<&T::grants>("grants"));
 }
 
 RecordDescriptor describe(TypeTag<SsoProvider> tag) {
   using T = SsoProvider;
   return make_descriptor(tag, {}, member<&T::name>("name"),
-                     member<&T::url>("url", "The address at which browsers must log in; absent: any").omit_empty());
+                         member<&T::url>("url", "The address at which browsers must log in; absent: any").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ConsoleSession> tag) {
@@ -85,11 +86,12 @@ RecordDescriptor describe(TypeTag<ConsoleSession> tag) {
 
 RecordDescriptor describe(TypeTag<ConsoleSessionRequest> tag) {
   using T = ConsoleSessionRequest;
-  return make_descriptor(tag, {},
-                     header_param<&T::csrf_header>(
-                         "X-Requested-With",
-                         "config-center-console: required with the session cookie, for all methods except GET and HEAD",
-                         R"("config-center-console")"));
+  return make_descriptor(
+      tag, {},
+      header_param<&T::csrf_header>(
+          "X-Requested-With",
+          "config-center-console: required with the session cookie, for all methods except GET and HEAD",
+          R"("config-center-console")"));
 }
 
 }  // namespace cc::contract

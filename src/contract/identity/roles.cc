@@ -27,10 +27,10 @@ json::object permissions_schema(json::object& named_schemas) {
 
 RecordDescriptor describe_scope(FieldDescriptor::Presence presence) {
   using T = AccessScope;
-  RecordDescriptor descriptor =
-      make_descriptor(TypeTag<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
-                  member<&T::application>("application", "Only for this application; empty: for all"),
-                  member<&T::team>("team", "Only for the applications of this team; empty: for all"));
+  RecordDescriptor descriptor = make_descriptor(
+      TypeTag<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
+      member<&T::application>("application", "Only for this application; empty: for all"),
+      member<&T::team>("team", "Only for the applications of this team; empty: for all"));
   for (FieldDescriptor& field : descriptor.fields)
     field.presence = presence;
   return descriptor;
@@ -45,7 +45,7 @@ const Codec& get_codec(TypeTag<Role>) {
 RecordDescriptor describe(TypeTag<Grant> tag) {
   static const RecordDescriptor kScope = describe_scope(FieldDescriptor::Presence::required);
   return make_descriptor(tag, {.name = "Grant", .description = "A role and its scope"}, member<&Grant::role>("role"),
-                     flattened_member<&Grant::scope>(kScope));
+                         flattened_member<&Grant::scope>(kScope));
 }
 
 const RecordDescriptor& grant_request_descriptor() {
@@ -58,16 +58,16 @@ const RecordDescriptor& grant_request_descriptor() {
 RecordDescriptor describe(TypeTag<RoleSummary> tag) {
   using T = RoleSummary;
   return make_descriptor(tag, {}, member<&T::name>("name").with_codec(codec_with_schema<std::string, role_schema>()),
-                     member<&T::permissions>("permissions")
-                         .with_codec(codec_with_schema<std::vector<std::string>, permissions_schema>()),
-                     member<&T::description>("description"));
+                         member<&T::permissions>("permissions")
+                             .with_codec(codec_with_schema<std::vector<std::string>, permissions_schema>()),
+                         member<&T::description>("description"));
 }
 
 RecordDescriptor describe(TypeTag<ListRolesResponse> tag) {
   using T = ListRolesResponse;
   return make_descriptor(tag, {.name = "Roles", .example = R"({"items": [{"name": "viewer", "permissions": ["read"],
                    "description": "Reads published configs and their history"}]})"},
-                     member<&T::items>("items"));
+                         member<&T::items>("items"));
 }
 
 }  // namespace cc::contract

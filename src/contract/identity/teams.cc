@@ -4,9 +4,10 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<TeamMember> tag) {
   using T = TeamMember;
-  return make_descriptor(tag, {.name = "TeamMember", .description = "A user, or a group of the directory or the provider"},
-                     member<&T::name>("name"),
-                     member<&T::is_admin>("admin", "Runs the team: has the role admin for its applications"));
+  return make_descriptor(tag,
+                         {.name = "TeamMember", .description = "A user, or a group of the directory or the provider"},
+                         member<&T::name>("name"),
+                         member<&T::is_admin>("admin", "Runs the team: has the role admin for its applications"));
 }
 
 RecordDescriptor describe(TypeTag<TeamRules> tag) {
@@ -21,10 +22,10 @@ RecordDescriptor describe(TypeTag<TeamRules> tag) {
 RecordDescriptor describe(TypeTag<Team> tag) {
   using T = Team;
   return make_descriptor(tag, {}, member<&T::name>("name"), member<&T::description>("description"),
-                     member<&T::members>("members", "Users"),
-                     member<&T::groups>("groups", "Their users are members, too"),
-                     member<&T::grants>("grants", "The roles that all members have"), member<&T::rules>("rules"),
-                     ignored_member<&T::revision>(), member<&T::created_at>("created"));
+                         member<&T::members>("members", "Users"),
+                         member<&T::groups>("groups", "Their users are members, too"),
+                         member<&T::grants>("grants", "The roles that all members have"), member<&T::rules>("rules"),
+                         ignored_member<&T::revision>(), member<&T::created_at>("created"));
 }
 
 RecordDescriptor describe(TypeTag<TeamResponse> tag) {
@@ -45,17 +46,17 @@ RecordDescriptor describe(TypeTag<TeamResponse> tag) {
 
 RecordDescriptor describe(TypeTag<TeamRef> tag) {
   return make_descriptor(tag, {},
-                     path_param<&TeamRef::name>("name", "The name of the team", R"("sales")")
-                         .with_schema(R"({"minLength": 1, "maxLength": 128})"));
+                         path_param<&TeamRef::name>("name", "The name of the team", R"("sales")")
+                             .with_schema(R"({"minLength": 1, "maxLength": 128})"));
 }
 
 RecordDescriptor describe(TypeTag<PutTeamRequest> tag) {
   using T = PutTeamRequest;
   return make_descriptor(tag,
-                     {.name = "TeamChange",
-                      .description = "Absent members stay unchanged",
-                      .example = R"({"description": "Orders and carts"})"},
-                     flattened_member<&T::team>(), member<&T::description>("description"));
+                         {.name = "TeamChange",
+                          .description = "Absent members stay unchanged",
+                          .example = R"({"description": "Orders and carts"})"},
+                         flattened_member<&T::team>(), member<&T::description>("description"));
 }
 
 RecordDescriptor describe(TypeTag<TeamMemberRequest> tag) {

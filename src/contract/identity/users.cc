@@ -95,13 +95,14 @@ RecordDescriptor describe(TypeTag<SetPasswordRequest> tag) {
 
 RecordDescriptor describe(TypeTag<UserGrantRequest> tag) {
   using T = UserGrantRequest;
-  return make_descriptor(tag,
-                     {.name = "GrantRequest",
-                      .description = "A role and its scope: everything, an environment, an application or a team, or "
-                                     "one of the latter two in an environment",
-                      .example = R"({"role": "publisher", "environment": "prod",
+  return make_descriptor(
+      tag,
+      {.name = "GrantRequest",
+       .description = "A role and its scope: everything, an environment, an application or a team, or "
+                      "one of the latter two in an environment",
+       .example = R"({"role": "publisher", "environment": "prod",
                    "application": "order-service"})"},
-                     flattened_member<&T::user>(), flattened_member<&T::grant>(grant_request_descriptor()));
+      flattened_member<&T::user>(), flattened_member<&T::grant>(grant_request_descriptor()));
 }
 
 }  // namespace cc::contract

@@ -14,11 +14,12 @@ Result<> validate_schema_samples(const InferSchemaRequest& samples) {
 
 RecordDescriptor describe(TypeTag<SchemaInfo> tag) {
   using T = SchemaInfo;
-  return make_descriptor(tag, {.name = "SchemaInfo", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
+  return make_descriptor(
+      tag, {.name = "SchemaInfo", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
                    "author": "zhang", "time": "2026-01-02T03:04:05.678Z", "size": 812})"},
-                     member<&T::pattern>("pattern", "The pattern of config addresses"),
-                     member<&T::revision>("revision").with_schema(kPositiveIntegerSchema), member<&T::author>("author"),
-                     member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
+      member<&T::pattern>("pattern", "The pattern of config addresses"),
+      member<&T::revision>("revision").with_schema(kPositiveIntegerSchema), member<&T::author>("author"),
+      member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
 }
 
 RecordDescriptor describe(TypeTag<Page<SchemaInfo>> tag) {
@@ -41,22 +42,23 @@ RecordDescriptor describe(TypeTag<ReadSchemaRequest> tag) {
 
 RecordDescriptor describe(TypeTag<PutSchemaRequest> tag) {
   using T = PutSchemaRequest;
-  return make_descriptor(tag, {}, flattened_member<&T::pattern>(address_path_descriptor()), raw_body_field<&T::content>(),
-                     dry_run_query_param<&T::dry_run>(), flattened_member<&T::precondition>());
+  return make_descriptor(tag, {}, flattened_member<&T::pattern>(address_path_descriptor()),
+                         raw_body_field<&T::content>(), dry_run_query_param<&T::dry_run>(),
+                         flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<SchemaViolation> tag) {
   using T = SchemaViolation;
   return make_descriptor(tag, {}, member<&T::line>("line").with_schema(kPositiveIntegerSchema),
-                     member<&T::column>("column", "The column, in characters").with_schema(kPositiveIntegerSchema),
-                     member<&T::message>("message"));
+                         member<&T::column>("column", "The column, in characters").with_schema(kPositiveIntegerSchema),
+                         member<&T::message>("message"));
 }
 
 RecordDescriptor describe(TypeTag<ViolatingConfig> tag) {
   using T = ViolatingConfig;
   return make_descriptor(tag, {}, member<&T::address>("address"),
-                     member<&T::release_number>("release").with_schema(kPositiveIntegerSchema),
-                     member<&T::problems>("problems", "The first 10 problems"));
+                         member<&T::release_number>("release").with_schema(kPositiveIntegerSchema),
+                         member<&T::problems>("problems", "The first 10 problems"));
 }
 
 RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
@@ -83,7 +85,7 @@ RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
 
 RecordDescriptor describe(TypeTag<DeleteSchemaRequest> tag) {
   return make_descriptor(tag, {}, flattened_member<&DeleteSchemaRequest::pattern>(address_path_descriptor()),
-                     if_match_header<&DeleteSchemaRequest::if_match>());
+                         if_match_header<&DeleteSchemaRequest::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteSchemaResponse> tag) {

@@ -58,7 +58,8 @@ RecordDescriptor describe(TypeTag<DeleteApplicationRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ConfigUsage> tag) {
-  return make_descriptor(tag, {}, member<&ConfigUsage::address>("address"), member<&ConfigUsage::instances>("instances"));
+  return make_descriptor(tag, {}, member<&ConfigUsage::address>("address"),
+                         member<&ConfigUsage::instances>("instances"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteApplicationResponse> tag) {
@@ -78,30 +79,30 @@ RecordDescriptor describe(TypeTag<ConfigCluster> tag) {
   using T = ConfigCluster;
   return make_descriptor(tag, {.name = "Cluster", .example = R"({"environment": "prod", "application": "order-service",
                    "cluster": "default", "description": "", "created": "2026-01-02T03:04:05.678Z"})"},
-                     member<&T::environment>("environment"), member<&T::application>("application"),
-                     member<&T::name>("cluster"), member<&T::description>("description"),
-                     member<&T::created_at>("created"), ignored_member<&T::revision>());
+                         member<&T::environment>("environment"), member<&T::application>("application"),
+                         member<&T::name>("cluster"), member<&T::description>("description"),
+                         member<&T::created_at>("created"), ignored_member<&T::revision>());
 }
 
 RecordDescriptor describe(TypeTag<ListConfigClustersRequest> tag) {
   using T = ListConfigClustersRequest;
-  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
-                     flattened_member<&T::page>());
+  return make_descriptor(tag, {}, environment_filter_param<&T::environment>(),
+                         application_filter_param<&T::application>(), flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<ConfigClusterRef> tag) {
   using T = ConfigClusterRef;
   return make_descriptor(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
-                     cluster_path_param<&T::name>());
+                         cluster_path_param<&T::name>());
 }
 
 RecordDescriptor describe(TypeTag<PutConfigClusterRequest> tag) {
   return make_descriptor(tag,
-                     {.name = "ClusterChange",
-                      .description = "Absent members stay unchanged",
-                      .example = R"({"description": "the site in Shanghai"})"},
-                     flattened_member<&PutConfigClusterRequest::cluster>(),
-                     member<&PutConfigClusterRequest::description>("description"));
+                         {.name = "ClusterChange",
+                          .description = "Absent members stay unchanged",
+                          .example = R"({"description": "the site in Shanghai"})"},
+                         flattened_member<&PutConfigClusterRequest::cluster>(),
+                         member<&PutConfigClusterRequest::description>("description"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigClusterResponse> tag) {

@@ -23,7 +23,7 @@ struct PutApplicationRequest {
   std::string name;
   std::optional<std::string> team{}, description{};
   std::optional<std::vector<std::string>> parsers{};
-  std::optional<TeamByConfigName> config_teams{};  // unlisted configs keep their team; "" removes it
+  std::optional<TeamByConfigName> config_teams{};               // unlisted configs keep their team; "" removes it
   std::optional<std::map<std::string, bool>> anonymous_read{};  // by environment; others stay as they are
 };
 RecordDescriptor describe(TypeTag<PutApplicationRequest>);

@@ -22,7 +22,8 @@ RecordDescriptor describe(TypeTag<WireFreeze> tag) {
        .description = "A period in which published configs of an environment cannot be changed: one-off (from, until), "
                       "or weekly (weekly, zone)"},
       member<&T::from>("from"), member<&T::until>("until"), member<&T::weekly>("weekly", "Fri 16:00-Mon 08:00"),
-      member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").default_if_absent());
+      member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"),
+      member<&T::reason>("reason").default_if_absent());
 }
 
 // The wire form of RequiredRolloutSteps.
@@ -156,7 +157,8 @@ RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
       environment_path_param<&T::name>(), member<&T::description>("description"),
       member<&T::sort_order>("order", "The position in lists; 0: none").with_schema(R"({"maximum": 1000000})"),
       member<&T::color>("color", R"("": none)")
-          .with_schema(R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray", ""]})"),
+          .with_schema(
+              R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray", ""]})"),
       member<&T::production>("production"),
       member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all; []: none"),
       member<&T::approvals>("approvals", "The number of approvals by other users that a change needs; 0: none")

@@ -47,35 +47,36 @@ const Codec& get_codec(TypeTag<NotificationLanguage>) {
 }
 
 const Codec& get_codec(TypeTag<NotificationDelivery::State>) {
-  return enum_codec_with_fallback<parse_delivery_state, NotificationDelivery::State::unknown>([](json::object& named_schemas) {
-    return make_enum_schema(named_schemas, {}, {}, enum_names(NotificationDelivery::State::waiting));
-  });
+  return enum_codec_with_fallback<parse_delivery_state, NotificationDelivery::State::unknown>(
+      [](json::object& named_schemas) {
+        return make_enum_schema(named_schemas, {}, {}, enum_names(NotificationDelivery::State::waiting));
+      });
 }
 
 RecordDescriptor describe(TypeTag<Subscription::FailureState> tag) {
   using T = Subscription::FailureState;
   return make_descriptor(tag, {}, member<&T::first_failed_at>("since"), member<&T::attempt_count>("attempts"),
-                     member<&T::reason>("reason"));
+                         member<&T::reason>("reason"));
 }
 
 RecordDescriptor describe(TypeTag<NotificationDelivery> tag) {
   using T = NotificationDelivery;
-  return make_descriptor(tag,
-                     {.name = "Delivery",
-                      .description = "A message that was delivered, has failed or is waiting",
-                      .example = R"({"id": 4711, "time": "2026-01-02T03:04:05.678Z",
+  return make_descriptor(
+      tag,
+      {.name = "Delivery",
+       .description = "A message that was delivered, has failed or is waiting",
+       .example = R"({"id": 4711, "time": "2026-01-02T03:04:05.678Z",
                    "action": "config.publish", "target": "prod/order-service/default/application.yaml",
                    "changes": 1, "state": "failed", "attempts": 412, "status": 503, "duration_ms": 12,
                    "response": "no healthy upstream"})"},
-                     member<&T::first_audit_id>("id", "The ID of the first audit record in the message"),
-                     ignored_member<&T::last_audit_id>(), member<&T::time>("time"), member<&T::action>("action"),
-                     member<&T::target>("target"),
-                     member<&T::change_count>("changes", "The number of changes in the message"),
-                     member<&T::state>("state", "failed: it will not be sent again; waiting: it will be sent again"),
-                     member<&T::attempt_count>("attempts"),
-                     member<&T::status_code>("status", "The status of HTTP or SMTP; 0: no response"),
-                     member<&T::duration>("duration_ms"),
-                     member<&T::response>("response", "The beginning of the response, or why there was none"));
+      member<&T::first_audit_id>("id", "The ID of the first audit record in the message"),
+      ignored_member<&T::last_audit_id>(), member<&T::time>("time"), member<&T::action>("action"),
+      member<&T::target>("target"), member<&T::change_count>("changes", "The number of changes in the message"),
+      member<&T::state>("state", "failed: it will not be sent again; waiting: it will be sent again"),
+      member<&T::attempt_count>("attempts"),
+      member<&T::status_code>("status", "The status of HTTP or SMTP; 0: no response"),
+      member<&T::duration>("duration_ms"),
+      member<&T::response>("response", "The beginning of the response, or why there was none"));
 }
 
 RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
@@ -152,18 +153,18 @@ RecordDescriptor describe(TypeTag<PutSubscriptionResponse> tag) {
 RecordDescriptor describe(TypeTag<TestSubscriptionResponse> tag) {
   using T = TestSubscriptionResponse;
   return make_descriptor(tag,
-                     {.name = "SubscriptionTestResult",
-                      .description = "The response of the receiver",
-                      .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "response": "ok"})"},
-                     member<&T::accepted>("accepted"), member<&T::status>("status", "0: no response"),
-                     member<&T::duration>("duration_ms"), member<&T::response>("response"));
+                         {.name = "SubscriptionTestResult",
+                          .description = "The response of the receiver",
+                          .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "response": "ok"})"},
+                         member<&T::accepted>("accepted"), member<&T::status>("status", "0: no response"),
+                         member<&T::duration>("duration_ms"), member<&T::response>("response"));
 }
 
 RecordDescriptor describe(TypeTag<ListDeliveriesRequest> tag) {
   using T = ListDeliveriesRequest;
   return make_descriptor(tag, {}, flattened_member<&T::subscription>(),
-                     query_param<&T::state>("state", "Only messages in this state", R"("failed")"),
-                     flattened_member<&T::page>());
+                         query_param<&T::state>("state", "Only messages in this state", R"("failed")"),
+                         flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<RetryDeliveriesRequest> tag) {

@@ -204,10 +204,11 @@ bool UnifiedDiffWriter::begin_hunk(std::string& out) {
   for (std::size_t i = 0; i < context_lines_; ++i)
     hunk_end_.next();
   out += std::exchange(header_, {});
-  out += fmt::format(
-      "@@ -{} +{} @@\n",
-      format_hunk_range(cursor_.old_lines_consumed() + 1, hunk_end_.old_lines_consumed() - cursor_.old_lines_consumed()),
-      format_hunk_range(cursor_.new_lines_consumed() + 1, hunk_end_.new_lines_consumed() - cursor_.new_lines_consumed()));
+  out += fmt::format("@@ -{} +{} @@\n",
+                     format_hunk_range(cursor_.old_lines_consumed() + 1,
+                                       hunk_end_.old_lines_consumed() - cursor_.old_lines_consumed()),
+                     format_hunk_range(cursor_.new_lines_consumed() + 1,
+                                       hunk_end_.new_lines_consumed() - cursor_.new_lines_consumed()));
   return true;
 }
 

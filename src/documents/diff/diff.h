@@ -28,7 +28,7 @@ class Diff {
   class Cursor {
    public:
     explicit Cursor(const Diff& diff) : diff_(&diff) {}
-    std::optional<DiffLine> next();                                 // nullopt at the end; the text includes its newline
+    std::optional<DiffLine> next();  // nullopt at the end; the text includes its newline
     std::size_t old_lines_consumed() const { return old_lines_consumed_; }  // number of lines before the position
     std::size_t new_lines_consumed() const { return new_lines_consumed_; }
     bool operator==(const Cursor&) const = default;

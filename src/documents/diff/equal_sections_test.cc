@@ -45,7 +45,8 @@ int expect_same_rows(ConfigFormat format, const std::vector<std::string>& chunks
 
 TEST(EqualSections, AreLeftOut) {
   const std::string same = "first:\n  a: 1\npool:\n  hosts: [a, 'b']\n  url: ${URL}\n";
-  EXPECT_EQ(remove_equal_sections(ConfigFormat::yaml, same + "port: 1\n", same + "port: 2\n").value().back(), "port: 2\n");
+  EXPECT_EQ(remove_equal_sections(ConfigFormat::yaml, same + "port: 1\n", same + "port: 2\n").value().back(),
+            "port: 2\n");
 }
 
 TEST(EqualSections, AreNotSoughtInsideQuotesAndBrackets) {
@@ -57,28 +58,28 @@ TEST(EqualSections, AreNotSoughtInsideQuotesAndBrackets) {
 
 TEST(EqualSections, ChangeNoRowOfYaml) {
   EXPECT_GT(expect_same_rows(ConfigFormat::yaml, {"a:\n  x: 1\n",
-                                            "a:\n  x: 2\n",
-                                            "a.x: 3\n",
-                                            "b:\n- id: 1\n- id: 2\n",
-                                            "b:\n- id: 2\n",
-                                            "c:\n  t: |\n    it's \"\n",
-                                            "d:\n  k: &k 1\n",
-                                            "e:\n  k: *k\n",
-                                            "f:\n  /a/*: 1\n",
-                                            "g:\n  /b/*: 1\n",
-                                            "h:\n  q: \"a\n",
-                                            "i:\n  r: b\"\n",
-                                            "name: password\n",
-                                            "value: hunter2\n",
-                                            "value: hunter3\n",
-                                            "metadata:\n  name: shop\n",
-                                            "# comment\n",
-                                            "j:\n  y: [1, {z: 2}]\n",
-                                            "k:\n  y: 1\n",
-                                            "l:\n  y: 1\n",
-                                            "m:\n",
-                                            "  more: 1\n",
-                                            "---\n"}),
+                                                  "a:\n  x: 2\n",
+                                                  "a.x: 3\n",
+                                                  "b:\n- id: 1\n- id: 2\n",
+                                                  "b:\n- id: 2\n",
+                                                  "c:\n  t: |\n    it's \"\n",
+                                                  "d:\n  k: &k 1\n",
+                                                  "e:\n  k: *k\n",
+                                                  "f:\n  /a/*: 1\n",
+                                                  "g:\n  /b/*: 1\n",
+                                                  "h:\n  q: \"a\n",
+                                                  "i:\n  r: b\"\n",
+                                                  "name: password\n",
+                                                  "value: hunter2\n",
+                                                  "value: hunter3\n",
+                                                  "metadata:\n  name: shop\n",
+                                                  "# comment\n",
+                                                  "j:\n  y: [1, {z: 2}]\n",
+                                                  "k:\n  y: 1\n",
+                                                  "l:\n  y: 1\n",
+                                                  "m:\n",
+                                                  "  more: 1\n",
+                                                  "---\n"}),
             100);
 }
 

@@ -26,7 +26,8 @@ namespace {
 using RowKind = ChangedKey::Kind;
 
 std::string item_row_key(std::string_view key, std::size_t document) {
-  return key.empty() ? fmt::format("(document {})", document + 1) : std::string(key) + format_document_number_suffix(document);
+  return key.empty() ? fmt::format("(document {})", document + 1)
+                     : std::string(key) + format_document_number_suffix(document);
 }
 
 // An empty value and a mere placeholder give nothing away.
@@ -49,8 +50,8 @@ std::string format_item(ConfigFormat format, std::string_view key, const FlatKey
 class KeyDiffBuilder {
  public:
   // `contents` must outlive this object.
-  KeyDiffBuilder(std::array<ConfigFormat, 2> formats, std::array<const VerbatimFlatConfig*, 2> contents, const KeyMatching& pairing,
-                 std::string_view mask)
+  KeyDiffBuilder(std::array<ConfigFormat, 2> formats, std::array<const VerbatimFlatConfig*, 2> contents,
+                 const KeyMatching& pairing, std::string_view mask)
       : formats_(formats), contents_(contents), pairing_(pairing), mask_(mask) {
     for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after})
       for (const FlatDocument& document : contents[side]->documents)
@@ -120,7 +121,8 @@ class KeyDiffBuilder {
     if (!is_same_value(formats_[0], old, formats_[1], current))
       add_row(row, RowKind::value_changed, format_masked(KeyMatching::before, old_document, old),
               format_masked(KeyMatching::after, document, current));
-    const QuotedPathsByKey &old_paths = contents_[0]->quoted_paths[old_document], &paths = contents_[1]->quoted_paths[document];
+    const QuotedPathsByKey &old_paths = contents_[0]->quoted_paths[old_document],
+                           &paths = contents_[1]->quoted_paths[document];
     const std::string& from = old_paths.contains(old.key) ? old_paths.at(old.key) : old.key;
     const std::string& to = paths.contains(current.key) ? paths.at(current.key) : current.key;
     if ((from == old.key) != (to == current.key) || strip_list_indexes(from) != strip_list_indexes(to))
@@ -259,7 +261,7 @@ class TextLines {
       const char* const value_end = at->first + found.value.size();
       if (value_end < from) continue;
       const std::string key = found.name == kValueOnlyLineKey ? fmt::format("line {}", line.number)
-                                                            : found.parent_path + found.name.substr(0, kMaxCopy);
+                                                              : found.parent_path + found.name.substr(0, kMaxCopy);
       if (at->first < from || value_end > end) {
         line.continued.push_back({key, std::string(found.value.substr(0, kMaxCopy))});
       } else {
@@ -430,7 +432,7 @@ class LineDiffBuilder {
   std::map<std::size_t, TextLines::Line> removed_;  // by index; since the last equal line, and not yet in `rows_`
   std::set<std::pair<std::string, std::size_t>> by_skeleton_;
   std::map<std::size_t, UnpairedLine> unpaired_;  // by row; only lines with values
-  std::size_t hunk_ = 0;  // grows with each line that has kept its position
+  std::size_t hunk_ = 0;                          // grows with each line that has kept its position
 };
 
 // A shell takes the CR for a part of the value, and some parsers drop a last line that has no end.
@@ -459,9 +461,9 @@ std::optional<VerbatimFlatConfig> flatten_for_diff(ConfigFormat format, std::str
 
 }  // namespace
 
-std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::string_view before, ConfigFormat new_format,
-                                                 std::string_view after, const Deadline& deadline,
-                                                 std::string_view password_mask,
+std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::string_view before,
+                                                 ConfigFormat new_format, std::string_view after,
+                                                 const Deadline& deadline, std::string_view password_mask,
                                                  const KeyMatching::NameNormalizer& normalize_name) {
   // Only Spring Boot reads properties in the place of another format.
   const bool verbatim = is_key_value_format(old_format) == is_key_value_format(new_format);
@@ -469,9 +471,9 @@ std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::s
              current = flatten_for_diff(new_format, after, verbatim);
   if (deadline.is_expired()) return std::nullopt;
   if (!old || !current) {
-    auto rows =
-        LineDiffBuilder(TextLines(old_format, before), TextLines(new_format, after), password_mask, normalize_name != nullptr)
-            .rows();
+    auto rows = LineDiffBuilder(TextLines(old_format, before), TextLines(new_format, after), password_mask,
+                                normalize_name != nullptr)
+                    .rows();
     if (new_format == ConfigFormat::text && !before.empty() && !after.empty() &&
         describe_line_endings(before) != describe_line_endings(after))
       rows.push_back(
@@ -483,7 +485,8 @@ std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::s
   return KeyDiffBuilder({old_format, new_format}, {&*old, &*current}, pairing, password_mask).take_sorted_rows();
 }
 
-bool is_same_value(ConfigFormat old_format, const FlatKeyValue& before, ConfigFormat new_format, const FlatKeyValue& after) {
+bool is_same_value(ConfigFormat old_format, const FlatKeyValue& before, ConfigFormat new_format,
+                   const FlatKeyValue& after) {
   return before.value == after.value &&
          (before.type == after.type || is_key_value_format(old_format) || is_key_value_format(new_format));
 }

@@ -76,8 +76,9 @@ TEST(ChangedKeysTest, ShowBlanksThatAReaderOfXmlGets) {
   for (const char* text : {"<a>\n{}x\n</a>", "<a>{}\nx</a>", "<a><![CDATA[<b>\n{}</b>]]></a>", "<a b='x\n{}y'/>",
                            "<a>x\n{}<b/></a>", "<a xml:space='preserve'>\n{}<b/></a>"}) {
     for (const char* blank : {" ", "\n"})
-      EXPECT_NE(row_texts(fmt::format(fmt::runtime(text), ""), fmt::format(fmt::runtime(text), blank), ConfigFormat::xml),
-                RowTexts{})
+      EXPECT_NE(
+          row_texts(fmt::format(fmt::runtime(text), ""), fmt::format(fmt::runtime(text), blank), ConfigFormat::xml),
+          RowTexts{})
           << text;
   }
   EXPECT_EQ(row_texts("<a b='1'\nc='2'>\n<!-- it's\nx -->\n</a>", "<a b='1' \n  c='2'>\n <!-- it's\n x -->\n</a>",
@@ -135,9 +136,11 @@ TEST(ChangedKeysTest, PairDocumentsByKindAndNameOrByTheirKeys) {
 }
 
 TEST(ChangedKeysTest, NameTheValuesOfXmlAndText) {
-  EXPECT_EQ(row_texts("<a>\n<db host='x' pool='1'/>\n</a>", "<a>\n<db host='x' pool='2'/>\n<b/>\n</a>", ConfigFormat::xml),
-            (RowTexts{"a.db.@pool: 1 > 2", "line 3: - > <b/>"}));
-  EXPECT_EQ(row_texts("A=1\nB=2\n", "# why\nA=1\nB=3\n", ConfigFormat::text), (RowTexts{"line 1: - > # why", "B: 2 > 3"}));
+  EXPECT_EQ(
+      row_texts("<a>\n<db host='x' pool='1'/>\n</a>", "<a>\n<db host='x' pool='2'/>\n<b/>\n</a>", ConfigFormat::xml),
+      (RowTexts{"a.db.@pool: 1 > 2", "line 3: - > <b/>"}));
+  EXPECT_EQ(row_texts("A=1\nB=2\n", "# why\nA=1\nB=3\n", ConfigFormat::text),
+            (RowTexts{"line 1: - > # why", "B: 2 > 3"}));
 }
 
 TEST(ChangedKeysTest, HaveOneRowForAMovedLine) {
@@ -201,12 +204,15 @@ TEST(SameLinesTest, StayWithTheirKeys) {
 }
 
 TEST(SameLinesTest, DoNotMoveToAnEqualLineOfAnotherItemOrText) {
-  const std::pair<ConfigFormat, const char*> notations[] = {{ConfigFormat::yaml, "- path: {}\n  enabled: {}\n"},
-                                                      {ConfigFormat::yaml, "{}: |\n  enabled: {}\n"},
-                                                      {ConfigFormat::xml, "<f><path>{}</path>\n<on>{}</on></f>\n"}};
+  const std::pair<ConfigFormat, const char*> notations[] = {
+      {ConfigFormat::yaml, "- path: {}\n  enabled: {}\n"},
+      {ConfigFormat::yaml, "{}: |\n  enabled: {}\n"},
+      {ConfigFormat::xml, "<f><path>{}</path>\n<on>{}</on></f>\n"}};
   for (const auto& [format, notation] : notations) {
     const auto item = [&](const char* name, bool on) { return fmt::format(fmt::runtime(notation), name, on); };
-    const auto all = [&](const std::string& items) { return format == ConfigFormat::xml ? "<r>" + items + "</r>" : items; };
+    const auto all = [&](const std::string& items) {
+      return format == ConfigFormat::xml ? "<r>" + items + "</r>" : items;
+    };
     EXPECT_EQ(
         map_unchanged_lines(format, all(item("pay", true)), format, all(item("search", true) + item("pay", false)))
             .at(2),
@@ -456,7 +462,8 @@ void check_line_rows(unsigned seed, ConfigFormat format) {
 }
 
 TEST(ChangedKeysTest, TurnTheOldDocumentIntoTheNewOneInTenThousandCases) {
-  const ConfigFormat formats[] = {ConfigFormat::yaml, ConfigFormat::json, ConfigFormat::toml, ConfigFormat::properties, ConfigFormat::xml, ConfigFormat::text};
+  const ConfigFormat formats[] = {ConfigFormat::yaml,       ConfigFormat::json, ConfigFormat::toml,
+                                  ConfigFormat::properties, ConfigFormat::xml,  ConfigFormat::text};
   for (unsigned seed = 0; seed < 10'000 && !HasFailure(); ++seed) {
     const ConfigFormat format = formats[seed % 6];
     can_flatten(format) ? check_key_rows(seed, format) : check_line_rows(seed, format);

@@ -34,7 +34,7 @@ class KeyMatching {
     std::string_view name{};                         // the value that identifies it; "" if it has none
     std::optional<std::size_t> counterpart_index{};  // its index on the other side
     std::string_view counterpart_key{};              // "routes[3]"
-    bool moved = false;  // set on the fewest items that explain the new order
+    bool moved = false;                              // set on the fewest items that explain the new order
   };
 
   // Takes near-linear time. Once `deadline` has passed, the remaining lists are paired by position: check it

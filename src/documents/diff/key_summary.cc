@@ -24,8 +24,8 @@ std::size_t total_change_bytes(const std::vector<ChangedKey>& changes) {
 
 }  // namespace
 
-void KeyDiffSummarizer::add_config(std::string_view address, ConfigFormat old_format, std::string_view before, ConfigFormat new_format,
-                               std::string_view after) {
+void KeyDiffSummarizer::add_config(std::string_view address, ConfigFormat old_format, std::string_view before,
+                                   ConfigFormat new_format, std::string_view after) {
   const std::uint64_t limit = processed_bytes_ > kMaxSummarizedBytes ? 0 : kMaxSummarizedContentBytes;
   const std::uint64_t old_cost = estimate_parse_cost(old_format, before, limit),
                       new_cost = estimate_parse_cost(new_format, after, limit);

@@ -41,8 +41,7 @@ class KeyDiffSummarizer {
   std::map<Change, ChangeStats> stats_by_change_;
   std::uint32_t unsummarized_count_ = 0;
   // Size of the compared contents and their changes. Aliases can make the changes larger than the content.
-  std::size_t processed_bytes_ =
-      0;
+  std::size_t processed_bytes_ = 0;
 };
 
 }  // namespace cc

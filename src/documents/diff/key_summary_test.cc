@@ -17,9 +17,12 @@ std::vector<std::string> summary_lines(const KeyDiffSummary& summary) {
 
 TEST(KeySummary, GroupsEqualChangesOfAllFormats) {
   KeyDiffSummarizer summarizer;
-  summarizer.add_config("a", ConfigFormat::yaml, "redis: {timeout: 200}\n", ConfigFormat::yaml, "redis: {timeout: 500}\n");
-  summarizer.add_config("b", ConfigFormat::properties, "redis.timeout=200\n", ConfigFormat::properties, "redis.timeout=500\n");
-  summarizer.add_config("c", ConfigFormat::properties, "redis.timeout=300\n", ConfigFormat::properties, "redis.timeout=500\n");
+  summarizer.add_config("a", ConfigFormat::yaml, "redis: {timeout: 200}\n", ConfigFormat::yaml,
+                        "redis: {timeout: 500}\n");
+  summarizer.add_config("b", ConfigFormat::properties, "redis.timeout=200\n", ConfigFormat::properties,
+                        "redis.timeout=500\n");
+  summarizer.add_config("c", ConfigFormat::properties, "redis.timeout=300\n", ConfigFormat::properties,
+                        "redis.timeout=500\n");
   summarizer.add_config("d", ConfigFormat::text, "", ConfigFormat::json, R"({"added": 1})");
   summarizer.add_config("e", ConfigFormat::json, R"({"deleted": 2})", ConfigFormat::text, "");
   EXPECT_THAT(
@@ -51,7 +54,8 @@ TEST(KeySummary, CountsTheConfigsThatItDoesNotDescribe) {
 TEST(KeySummary, DoesNotGroupValuesThatOnlyBeginAlike) {
   KeyDiffSummarizer summarizer;
   for (const char last : {'1', '2'})
-    summarizer.add_config("a", ConfigFormat::properties, "a=1\n", ConfigFormat::properties, "a=" + std::string(300, 'x') + last);
+    summarizer.add_config("a", ConfigFormat::properties, "a=1\n", ConfigFormat::properties,
+                          "a=" + std::string(300, 'x') + last);
   const KeyDiffSummary summary = summarizer.summarize(10);
   ASSERT_EQ(summary.keys.size(), 2u);
   EXPECT_EQ(summary.keys[0].after, std::string(200, 'x') + "… (100 more changed bytes)");

@@ -338,8 +338,9 @@ Result<std::string> set_document_value(ConfigFormat format, std::string_view con
   return std::string(content.substr(0, content.size() - text.size())) + changed;
 }
 
-Result<std::string> set_document_value_multiline(ConfigFormat format, std::string_view content, std::size_t document_index,
-                                                 const std::string& key, const std::string& value) {
+Result<std::string> set_document_value_multiline(ConfigFormat format, std::string_view content,
+                                                 std::size_t document_index, const std::string& key,
+                                                 const std::string& value) {
   if (std::string_view lines = value; format == ConfigFormat::yaml && lines.ends_with('\n')) {
     lines.remove_suffix(1);
     std::string block = "v: |\n";

@@ -50,7 +50,8 @@ Result<std::string> set_document_value(ConfigFormat format, std::string_view con
                                        const std::string& key, std::string_view value);
 
 // Like set_document_value(), but writes a YAML value that ends with a newline as a block scalar.
-Result<std::string> set_document_value_multiline(ConfigFormat format, std::string_view content, std::size_t document_index,
-                                                 const std::string& key, const std::string& value);
+Result<std::string> set_document_value_multiline(ConfigFormat format, std::string_view content,
+                                                 std::size_t document_index, const std::string& key,
+                                                 const std::string& value);
 
 }  // namespace cc

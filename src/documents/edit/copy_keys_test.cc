@@ -10,7 +10,8 @@ namespace cc {
 namespace {
 
 // `keys` have the same name in both texts; one that begins with '-' is removed.
-std::string copy(ConfigFormat format, std::string_view target, std::string_view from, const std::vector<std::string>& keys) {
+std::string copy(ConfigFormat format, std::string_view target, std::string_view from,
+                 const std::vector<std::string>& keys) {
   std::vector<KeyCopySpec> copied;
   for (const std::string& key : keys) {
     if (key.starts_with('-')) {
@@ -45,18 +46,19 @@ TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
       "  one\n"
       "  two\n"
       "last: 1\n";
-  EXPECT_EQ(copy(ConfigFormat::yaml, kInto, "spring.datasource.url: \"jdbc:prod\"\nspring: {datasource: {password: 008}}\n",
-                 {"spring.datasource.url", "spring.datasource.password"}),
-            "# shop\n"
-            "spring:\n"
-            "  datasource:\n"
-            "    url: \"jdbc:prod\"   # the database\n"
-            "    password: 008\n"
-            "hosts: [a, b]\n"
-            "cert: |\n"
-            "  one\n"
-            "  two\n"
-            "last: 1\n");
+  EXPECT_EQ(
+      copy(ConfigFormat::yaml, kInto, "spring.datasource.url: \"jdbc:prod\"\nspring: {datasource: {password: 008}}\n",
+           {"spring.datasource.url", "spring.datasource.password"}),
+      "# shop\n"
+      "spring:\n"
+      "  datasource:\n"
+      "    url: \"jdbc:prod\"   # the database\n"
+      "    password: 008\n"
+      "hosts: [a, b]\n"
+      "cert: |\n"
+      "  one\n"
+      "  two\n"
+      "last: 1\n");
   EXPECT_EQ(copy(ConfigFormat::yaml, kInto, "hosts:\n- c\n- d # new\n\ncert: x\n", {"hosts", "cert"}),
             "# shop\n"
             "spring:\n"
@@ -69,8 +71,8 @@ TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
 }
 
 TEST(CopyKeys, AddsToYamlBesideItsNeighbours) {
-  EXPECT_EQ(copy(ConfigFormat::yaml, "a:\n  b: 1\n  # of d\n  d: 1\ne: 1\n", "a:\n    b: 2\n    c: |\n      x\n        y\n",
-                 {"a.c"}),
+  EXPECT_EQ(copy(ConfigFormat::yaml, "a:\n  b: 1\n  # of d\n  d: 1\ne: 1\n",
+                 "a:\n    b: 2\n    c: |\n      x\n        y\n", {"a.c"}),
             "a:\n  b: 1\n  c: |\n    x\n      y\n  # of d\n  d: 1\ne: 1\n");
   EXPECT_EQ(copy(ConfigFormat::yaml, "e: 1", "a:\n  b:\n    c: 1\n    d: [x]\n", {"a.b.c", "a.b.d"}),
             "e: 1\na:\n  b:\n    c: 1\n    d: [x]\n");
@@ -106,10 +108,12 @@ TEST(CopyKeys, ExpandsAnAliasWithoutItsAnchor) {
 }
 
 TEST(CopyKeys, RejectsChangesThatWouldAffectOtherKeys) {
-  EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x 1\nb: *x\n", "a: 2\n", {"a"}), HasReason("key_not_copyable", {{"key", "b"}}));
+  EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x 1\nb: *x\n", "a: 2\n", {"a"}),
+              HasReason("key_not_copyable", {{"key", "b"}}));
   EXPECT_THAT(copy(ConfigFormat::yaml, "a: {b: 1}\n", "a:\n  b: 1\n  c: |\n    x\n", {"a.c"}),
               HasReason("key_not_copyable", {{"key", "a.c"}}));
-  EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x {b: 1}\nc: *x\n", "c:\n  b: 2\n", {"c.b"}), HasReason("key_not_copyable"));
+  EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x {b: 1}\nc: *x\n", "c:\n  b: 2\n", {"c.b"}),
+              HasReason("key_not_copyable"));
 }
 
 TEST(CopyKeys, KeepsTheLayoutOfJson) {
@@ -194,7 +198,8 @@ TEST(SetKey, KeepsTheNotationOfTheOldValue) {
   EXPECT_EQ(set(ConfigFormat::json, R"({"a": [1, 2]})", "a", "3,4,5"), R"({"a": [3, 4, 5]})");
   EXPECT_EQ(set(ConfigFormat::json, R"({"a": "1"})", "a", "2"), R"({"a": "2"})");
   EXPECT_EQ(set(ConfigFormat::toml, "a = 1\n", "a", "x"), "a = \"x\"\n");
-  EXPECT_EQ(set(ConfigFormat::properties, "a=1\nh[0]=x\n", "a", "jdbc:mysql://x?a=b"), "a=jdbc:mysql://x?a=b\nh[0]=x\n");
+  EXPECT_EQ(set(ConfigFormat::properties, "a=1\nh[0]=x\n", "a", "jdbc:mysql://x?a=b"),
+            "a=jdbc:mysql://x?a=b\nh[0]=x\n");
   EXPECT_EQ(set(ConfigFormat::properties, "a=1\nh[0]=x\n", "h", "y,z"), "a=1\nh[0]=y\nh[1]=z\n");
   EXPECT_THAT(set(ConfigFormat::yaml, "a:\n- b: 1\n", "a", "x"), HasReason("key_is_list_of_maps"));
 }

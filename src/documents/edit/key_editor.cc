@@ -90,7 +90,9 @@ std::string join_key_path(const std::string& path, const std::string& name) {
 }
 
 const KeyEditor& get_key_editor(ConfigFormat format) {
-  return format == ConfigFormat::json ? json_key_editor() : format == ConfigFormat::toml ? toml_key_editor() : yaml_key_editor();
+  return format == ConfigFormat::json   ? json_key_editor()
+         : format == ConfigFormat::toml ? toml_key_editor()
+                                        : yaml_key_editor();
 }
 
 std::size_t line_start(std::string_view content, std::size_t pos) noexcept {

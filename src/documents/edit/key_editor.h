@@ -25,15 +25,15 @@ struct KeyLocation {
   enum class Kind : unsigned char { scalar, list, map };
 
   std::size_t document_index = 0;
-  std::string key;  // as named by flatten_config()
+  std::string key;                      // as named by flatten_config()
   std::size_t parent_index = kNoIndex;  // the entry that contains it; kNoIndex for the top level
   Kind kind = Kind::scalar;
   bool is_list_item = false;
   bool in_flow_collection = false;  // the map or list that contains it has brackets
   std::size_t name_begin = 0;       // position of its name
   std::size_t name_end = 0;         // in YAML, the position after the colon
-  std::optional<TextSpan>
-      value_span{};   // nullopt if the value cannot be replaced separately, because it has its own lines
+  // Nullopt if the value cannot be replaced separately, because it has its own lines.
+  std::optional<TextSpan> value_span{};
   std::string tag{};  // in YAML, the tag directly before `value_span`, with its whitespace: "!Ref "
 };
 
@@ -86,11 +86,11 @@ std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view s
 // The position for a new key.
 struct InsertionPoint {
   std::size_t parent_index = KeyLocation::kNoIndex;  // the map in `target`
-  std::vector<const KeyLocation*>
-      missing_parents{};  // missing maps, as in `source`, that must be created in it, the outermost first
+  // Missing maps, as in `source`, that must be created in it, the outermost first.
+  std::vector<const KeyLocation*> missing_parents{};
   std::vector<std::size_t> sibling_indexes{};  // existing keys of the map
-  std::size_t previous_sibling_index =
-      KeyLocation::kNoIndex;  // the sibling before the new key; kNoIndex if the map is empty
+  // The sibling before the new key; kNoIndex if the map is empty.
+  std::size_t previous_sibling_index = KeyLocation::kNoIndex;
 };
 std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document_index,
                                                    std::string_view key, const IndexedDocument& source,

@@ -21,7 +21,7 @@ std::map<std::string_view, std::vector<EnvVariable>> env_variables_by_name(std::
 }  // namespace
 
 std::vector<FlatKeyValues> parse_key_value_documents(ConfigFormat format, std::string_view content,
-                                                   std::vector<std::size_t>* key_offsets) {
+                                                     std::vector<std::size_t>* key_offsets) {
   if (format == ConfigFormat::properties) return parse_properties(content, key_offsets);
   std::vector<FlatKeyValues> documents;
   for (EnvVariable& variable : parse_env_variables(content)) {

@@ -39,7 +39,8 @@ class JsonKeyEditor final : public KeyEditor {
   std::vector<KeyLocation> locate_keys(std::string_view content) const override {
     std::vector<KeyLocation> keys;
     std::vector<OpenJsonCollection> open;
-    for (std::size_t pos = find_next_json_token(content, 0); pos < content.size(); pos = find_next_json_token(content, pos)) {
+    for (std::size_t pos = find_next_json_token(content, 0); pos < content.size();
+         pos = find_next_json_token(content, pos)) {
       const char c = content[pos];
       if (c == '}' || c == ']') {
         if (open.empty()) return keys;

@@ -213,7 +213,8 @@ std::string append_property(std::string_view content, std::string_view key, std:
 
 }  // namespace
 
-std::vector<std::string> make_literal_candidates(ConfigFormat format, std::string_view old_literal, std::string_view value) {
+std::vector<std::string> make_literal_candidates(ConfigFormat format, std::string_view old_literal,
+                                                 std::string_view value) {
   if (format == ConfigFormat::env && old_literal.starts_with('"')) return {quote_env_value(value)};
   if (is_key_value_format(format)) return {format_string_literal(format, value)};
   const std::string quoted = boost::json::serialize(boost::json::string(value));
@@ -267,7 +268,8 @@ Result<std::string> set_config_value(ConfigFormat format, std::string_view conte
   return not_changeable_error();
 }
 
-Result<std::string> transform_string_values(ConfigFormat format, std::string_view content, const StringTransform& transform) {
+Result<std::string> transform_string_values(ConfigFormat format, std::string_view content,
+                                            const StringTransform& transform) {
   if (content.starts_with(kByteOrderMark)) {
     TRY(const std::string rest, transform_string_values(format, content.substr(kByteOrderMark.size()), transform));
     return std::string(kByteOrderMark) + rest;

@@ -23,7 +23,8 @@ Result<std::string> set_config_value(ConfigFormat format, std::string_view conte
                                      std::string_view value, bool add_if_missing = false);
 
 // Returns ways to write `value` in place of the document's `old_literal`, best first. Some may parse as another value.
-std::vector<std::string> make_literal_candidates(ConfigFormat format, std::string_view old_literal, std::string_view value);
+std::vector<std::string> make_literal_candidates(ConfigFormat format, std::string_view old_literal,
+                                                 std::string_view value);
 
 // Changes the strings that are values of a document, and nothing else in it. `transform` is called for each string with
 // its unescaped text, and returns the new text, or nullopt to keep it. A changed string gets quotes if the
@@ -32,6 +33,7 @@ std::vector<std::string> make_literal_candidates(ConfigFormat format, std::strin
 // requires: `content` passes validate_syntax(), and the format has flat keys. Returns invalid_argument for a string
 // that has several lines in the document.
 using StringTransform = std::function<std::optional<std::string>(std::string_view text)>;
-Result<std::string> transform_string_values(ConfigFormat format, std::string_view content, const StringTransform& transform);
+Result<std::string> transform_string_values(ConfigFormat format, std::string_view content,
+                                            const StringTransform& transform);
 
 }  // namespace cc

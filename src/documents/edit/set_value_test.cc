@@ -46,7 +46,8 @@ TEST(SetValue, QuotesValuesThatWouldChangeTheirType) {
   EXPECT_EQ(set(ConfigFormat::json, R"({"a": 1, "b": "x"})", "a", "x"), R"({"a": "x", "b": "x"})");
   EXPECT_EQ(set(ConfigFormat::json, R"({"a": 1, "b": "x"})", "a", "true"), R"({"a": true, "b": "x"})");
   EXPECT_EQ(set(ConfigFormat::json, R"({"a": 1, "b": "x"})", "b", "2"), R"({"a": 1, "b": "2"})");
-  EXPECT_EQ(set(ConfigFormat::toml, "# é\n[s]\n\"é\" = 'é' # x\n", "s.é", "\"q\""), "# é\n[s]\n\"é\" = \"\\\"q\\\"\" # x\n");
+  EXPECT_EQ(set(ConfigFormat::toml, "# é\n[s]\n\"é\" = 'é' # x\n", "s.é", "\"q\""),
+            "# é\n[s]\n\"é\" = \"\\\"q\\\"\" # x\n");
   EXPECT_EQ(set(ConfigFormat::toml, "[s]\na.b = 1 # x\n", "s.a.b", "2"), "[s]\na.b = 2 # x\n");
 }
 
@@ -61,7 +62,8 @@ TEST(SetValue, SupportsLinesOfProperties) {
   constexpr auto kContent = "# a=0\na = 1\r\nb\\ c: x\\\n  y\nd\na=2";
   EXPECT_EQ(set(ConfigFormat::properties, kContent, "a", " 3"), "# a=0\na = 1\r\nb\\ c: x\\\n  y\nd\na=\\ 3");
   EXPECT_EQ(set(ConfigFormat::properties, kContent, "b c", "z"), "# a=0\na = 1\r\nb\\ c: z\nd\na=2");
-  EXPECT_EQ(set_config_value(ConfigFormat::properties, kContent, "e", "x=y", true), std::string(kContent) + "\ne=x\\=y\n");
+  EXPECT_EQ(set_config_value(ConfigFormat::properties, kContent, "e", "x=y", true),
+            std::string(kContent) + "\ne=x\\=y\n");
   EXPECT_EQ(set_config_value(ConfigFormat::properties, "", "e", "1", true), "e=1\n");
   EXPECT_EQ(set_config_value(ConfigFormat::properties, "a=b,\\\n", "e", "1", true), "a=b,\\\n\ne=1\n");
   EXPECT_EQ(set_config_value(ConfigFormat::properties, "a=b\\", "e", "1", true), "a=b\\\n\ne=1\n");

@@ -20,7 +20,7 @@ namespace cc {
 struct EnvVariable {
   std::string_view name;  // points into the content
   std::string value{};
-  std::size_t begin_offset = 0;  // where `export` starts, or else the name
+  std::size_t begin_offset = 0;                // where `export` starts, or else the name
   std::size_t value_begin = 0, value_end = 0;  // with its quotes
 };
 

@@ -11,7 +11,7 @@ namespace cc {
 
 // The size of a subtree, excluding the key prefix that its ancestors add.
 struct FlattenedSize {
-  static constexpr std::uint64_t kKeyOverheadBytes = 72;  // per key, in addition to the strings
+  static constexpr std::uint64_t kKeyOverheadBytes = 72;     // per key, in addition to the strings
   static constexpr std::size_t kTypicalListIndexLength = 5;  // the usual length of "[123]"
 
   std::uint64_t key_count = 1, bytes = kKeyOverheadBytes;

@@ -83,8 +83,8 @@ Result<> check_content(std::string_view content,
     error = check_body(body, flat_size);
     const std::uint64_t limit = kMaxFlatGrowth * std::max<std::uint64_t>(body.size(), kMinTextBytes);
     if (!error && flat_size.bytes > limit)
-      error =
-          SyntaxError{0, errors::FlatSizeTooLarge{.size = format_byte_size(flat_size.bytes), .limit = format_byte_size(limit)}};
+      error = SyntaxError{
+          0, errors::FlatSizeTooLarge{.size = format_byte_size(flat_size.bytes), .limit = format_byte_size(limit)}};
   }
   if (!error) return {};
   const TextPosition position = offset_to_position(body, error->offset);

@@ -25,8 +25,8 @@ using SyntaxCheckResult = std::optional<SyntaxError>;
 // For valid content, these functions set `flat_size`, which may exclude the bytes of values that are not repeated.
 SyntaxCheckResult check_properties_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_yaml_syntax(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor = nullptr);
-SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size,
-                                    bool allow_comments = false);  // also allows trailing commas
+// Also allows trailing commas.
+SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size, bool allow_comments = false);
 SyntaxCheckResult check_toml_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_env_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_xml_syntax(std::string_view content);

@@ -62,7 +62,8 @@ TEST(EnvFormat, WritesEachValueSoThatItIsReadBack) {
 
 TEST(EnvFormat, ChangesOnlyTheLineOfAKey) {
   const std::string content = "# note\nexport A=1 # why\nB='two\nlines'\nC=3";
-  EXPECT_EQ(set_config_value(ConfigFormat::env, content, "A", "a b"), "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
+  EXPECT_EQ(set_config_value(ConfigFormat::env, content, "A", "a b"),
+            "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
   EXPECT_EQ(set_config_value(ConfigFormat::env, content, "D", "4", true), content + "\nD=4\n");
   EXPECT_EQ(remove_key(ConfigFormat::env, content, "B"), "# note\nexport A=1 # why\nC=3");
   EXPECT_FALSE(set_config_value(ConfigFormat::env, content, "D", "4"));

@@ -72,7 +72,8 @@ TEST(CheckFormat, RejectsInvalidUtf8InEveryFormatWithTheOffset) {
 
 TEST(CheckFormat, AcceptsEmptyContentExceptInJsonAndXml) {
   for (const std::string_view empty : {"", "\xEF\xBB\xBF", " \n\n"}) {
-    for (const ConfigFormat format : {ConfigFormat::properties, ConfigFormat::yaml, ConfigFormat::toml, ConfigFormat::text}) {
+    for (const ConfigFormat format :
+         {ConfigFormat::properties, ConfigFormat::yaml, ConfigFormat::toml, ConfigFormat::text}) {
       EXPECT_EQ(syntax_check_message(format, empty), "accepted") << to_string(format);
     }
   }
@@ -101,7 +102,8 @@ TEST(CheckFormat, ReturnsLineColumnAndReason) {
 TEST(CheckFormat, TranslatesPositionAndProblem) {
   const Result<> result = validate_syntax(ConfigFormat::yaml, "a: 1\na: 2\n");
   ASSERT_FALSE(result);
-  EXPECT_EQ(format_message(result.error(), MessageLanguage::chinese), "第 2 行第 1 列：重复的键“a”（首次出现在第 1 行）");
+  EXPECT_EQ(format_message(result.error(), MessageLanguage::chinese),
+            "第 2 行第 1 列：重复的键“a”（首次出现在第 1 行）");
 }
 
 TEST(CheckFormat, CountsColumnsInCodePointsAndLinesByAnyLineEnd) {

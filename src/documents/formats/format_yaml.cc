@@ -346,7 +346,7 @@ class YamlInputBuffer : public std::streambuf {
   std::string chunk_;
   std::size_t pos_ = 0;
   std::vector<Chunk> chunks_;
-  std::size_t parsed_chunks_ = 0;  // offset up to which chunks were passed
+  std::size_t parsed_chunks_ = 0;         // offset up to which chunks were passed
   std::size_t items_ = 0, brackets_ = 0;  // in the remaining content
 };
 

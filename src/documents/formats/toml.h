@@ -71,7 +71,7 @@ class TomlOffsetIndex {
 
  private:
   std::size_t content_size_;
-  std::vector<std::size_t> char_offsets_;  // byte offset of each code point
+  std::vector<std::size_t> char_offsets_;    // byte offset of each code point
   std::vector<std::size_t> line_starts_{0};  // index of each line's first code point
 };
 

@@ -15,7 +15,8 @@ namespace {
 // Reverses join_surrogate_pairs(): in a text that does not support escapes, the two escapes were literal text.
 void split_surrogate_pairs(std::string& text) {
   constexpr std::size_t kJoinedLength = kEscapedSurrogatePairLength - 2;
-  for (std::size_t pos = text.find(kYamlPaddingChar); pos != std::string::npos; pos = text.find(kYamlPaddingChar, pos)) {
+  for (std::size_t pos = text.find(kYamlPaddingChar); pos != std::string::npos;
+       pos = text.find(kYamlPaddingChar, pos)) {
     std::uint32_t code = 0;
     if (pos >= kJoinedLength && text.compare(pos - kJoinedLength, 2, "\\U") == 0)
       std::from_chars(text.data() + pos - kJoinedLength + 2, text.data() + pos, code, 16);

@@ -22,8 +22,8 @@ inline constexpr char kYamlPaddingChar = '\x02';
 bool is_question_mark_in_scalar(std::string_view content, std::size_t offset);
 
 // Replaces each single \r by a line end: in YAML it ends a line, but yaml-cpp treats it as a space.
-void replace_lone_carriage_returns(std::string& chunk,
-                                   char next_char) noexcept;  // `next_char`: the character after the chunk, or 0
+// `next_char`: the character after the chunk, or 0.
+void replace_lone_carriage_returns(std::string& chunk, char next_char) noexcept;
 
 // yaml-cpp rejects a surrogate pair of escapes, \ud83d\ude00, which is valid JSON and accepted by most parsers. Returns
 // the character of the pair at the start of the text; nullopt if there is none.

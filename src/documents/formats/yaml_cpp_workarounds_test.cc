@@ -41,7 +41,7 @@ TEST(YamlText, CombinesSurrogatePairs) {
 
 TEST(YamlText, RepairsEscapesThatTheParserMisreads) {
   EXPECT_EQ(postprocess_yaml_scalar("a\xA0"
-                                "b\x85"),
+                                    "b\x85"),
             "a\u00a0b\u0085");
   EXPECT_EQ(postprocess_yaml_scalar("\u00a0é"), "\u00a0é");
 }

@@ -28,8 +28,8 @@ class YamlVisitor {
   virtual void on_collection_end() = 0;                                   // the current list or map ends
 };
 
-// Like validate_syntax(ConfigFormat::yaml, content), and reports the nodes to `visitor`. Offsets do not include the byte
-// order mark.
+// Like validate_syntax(ConfigFormat::yaml, content), and reports the nodes to `visitor`. Offsets do not include the
+// byte order mark.
 Result<> visit_yaml(std::string_view content, YamlVisitor& visitor);
 
 }  // namespace cc

@@ -36,9 +36,9 @@ Result<ThirdPartyRelease> read_source_release(const json::value& value) {
   if (object == nullptr || !std::ranges::all_of(*object, [](const auto& member) { return member.value().is_string(); }))
     return fail(errors::ManifestReleaseInvalid{});
   ThirdPartyRelease release{.author = string_member(*object, "author"),
-                        .comment = string_member(*object, "comment"),
-                        .content = string_member(*object, "content"),
-                        .encrypted_data_key = string_member(*object, "encrypted_data_key")};
+                            .comment = string_member(*object, "comment"),
+                            .content = string_member(*object, "content"),
+                            .encrypted_data_key = string_member(*object, "encrypted_data_key")};
   if (object->contains("time")) {
     TRY(release.time, parse_timestamp(string_member(*object, "time")));
   }

@@ -67,7 +67,8 @@ bool is_os_metadata_file(std::string_view name);
 std::vector<std::string> remove_os_metadata_files(std::vector<ZipEntry>& files, const ExportManifest& manifest);
 
 // prefix_manifest_paths() returns the manifest for a larger tree that contains this tree in `directory`.
-// make_subdirectory_manifest() returns the manifest for the part of a tree in `directory`. Both adapt the scope of the origin.
+// make_subdirectory_manifest() returns the manifest for the part of a tree in `directory`. Both adapt the scope of the
+// origin.
 ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest manifest);
 ExportManifest make_subdirectory_manifest(std::string_view directory, const ExportManifest& manifest);
 

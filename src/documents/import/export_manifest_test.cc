@@ -9,12 +9,13 @@ namespace {
 using testing::HasSubstr;
 
 TEST(ExportManifest, RoundTrips) {
-  const ExportManifest manifest = {.origin = {"a \"cluster\"", "dev/shop"},
-                                   .configs = {{"default/.env", {ConfigFormat::text}},
-                                               {"default/\"quoted\\\" 中文", {ConfigFormat::properties, false, 17, "a sum"}},
-                                               {"default/gone", {.revision = 3, .removed = true}},
-                                               {"default/new", {.revision = 3, .proposed_md5 = "another sum"}},
-                                               {"default/passwords", {ConfigFormat::json, true}}}};
+  const ExportManifest manifest = {
+      .origin = {"a \"cluster\"", "dev/shop"},
+      .configs = {{"default/.env", {ConfigFormat::text}},
+                  {"default/\"quoted\\\" 中文", {ConfigFormat::properties, false, 17, "a sum"}},
+                  {"default/gone", {.revision = 3, .removed = true}},
+                  {"default/new", {.revision = 3, .proposed_md5 = "another sum"}},
+                  {"default/passwords", {ConfigFormat::json, true}}}};
   EXPECT_EQ(parse_manifest(serialize_manifest(manifest)).value(), manifest);
   EXPECT_EQ(parse_manifest(serialize_manifest({})).value(), ExportManifest{});
   EXPECT_EQ(serialize_manifest({.configs = {{"a", {ConfigFormat::json}}}}),
@@ -38,7 +39,8 @@ TEST(ExportManifest, RejectsManifestsOfOtherPrograms) {
 
 TEST(ExportManifest, IsRemovedFromTheTree) {
   const ExportManifest manifest{.configs = {{"a", {ConfigFormat::xml}}}};
-  std::vector<ZipEntry> files = {{"default/a", "x"}, {std::string(kExportManifestFileName), serialize_manifest(manifest)}};
+  std::vector<ZipEntry> files = {{"default/a", "x"},
+                                 {std::string(kExportManifestFileName), serialize_manifest(manifest)}};
   EXPECT_EQ(extract_manifest(files).value(), manifest);
   ASSERT_EQ(files.size(), 1u);
   EXPECT_EQ(files[0].name, "default/a");

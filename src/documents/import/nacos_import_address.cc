@@ -7,8 +7,8 @@
 
 namespace cc {
 
-NacosImportAddress resolve_nacos_import_address(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
-                                       std::string_view data_id) {
+NacosImportAddress resolve_nacos_import_address(const NameMappings& mappings, const ImportTarget& target,
+                                                std::string_view group, std::string_view data_id) {
   const ConfigAddress mapped = mappings.resolve_nacos_address({}, group, data_id);
   ConfigAddress address{.environment = target.environment,
                         .application = target.application.empty() ? mapped.application : target.application,

@@ -19,7 +19,7 @@ struct NacosImportAddress {
 };
 
 // The application and the cluster of `target`, if it has them, take precedence over the mappings.
-NacosImportAddress resolve_nacos_import_address(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
-                                       std::string_view data_id);
+NacosImportAddress resolve_nacos_import_address(const NameMappings& mappings, const ImportTarget& target,
+                                                std::string_view group, std::string_view data_id);
 
 }  // namespace cc

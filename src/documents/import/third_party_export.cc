@@ -24,8 +24,8 @@ namespace {
 constexpr std::string_view kNacosMetadata = ".metadata.yml";  // since Nacos 2
 // The file of earlier versions. It only lists the applications that use a config.
 constexpr std::string_view kNacosApplications = ".meta.yml";
-constexpr std::string_view kNacosEncryptedPrefix =
-    "cipher-";  // prefix of the names of configs that Nacos stores encrypted
+// Prefix of the names of configs that Nacos stores encrypted.
+constexpr std::string_view kNacosEncryptedPrefix = "cipher-";
 
 // Removes the directories above a file if they only repeat the names of the target.
 void remove_common_directory(std::vector<ZipEntry>& files, ExportManifest& manifest) {

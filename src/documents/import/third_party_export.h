@@ -25,7 +25,8 @@ struct ImportTarget {
 
 // Renames the files, removes those that only hold metadata, and records their formats in `manifest`. Returns "Nacos" or
 // "Apollo", or "" for any other tree, which is left unchanged. A tree with a manifest is never changed.
-// * Nacos: each config goes where clients read it (nacos_import_address.h). Fails with invalid_argument if the target does
+// * Nacos: each config goes where clients read it (nacos_import_address.h). Fails with invalid_argument if the target
+// does
 //   not allow that.
 // * Apollo: if there are several environments or applications, uses the one named like the target, or fails with
 //   invalid_argument. Public namespaces go to the shared application if the target names no application.

@@ -13,8 +13,8 @@
 namespace cc {
 
 struct DocumentTree {
-  std::vector<TreeNodePtr> documents;  // without empty documents of YAML
-  bool has_only_string_values = false;             // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
+  std::vector<TreeNodePtr> documents;   // without empty documents of YAML
+  bool has_only_string_values = false;  // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
 };
 // Returns no documents for text and xml. `resolve_scalar` is for YAML. requires: `content` passes validate_syntax()
 DocumentTree parse_document_tree(ConfigFormat format, std::string_view content,

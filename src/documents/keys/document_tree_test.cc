@@ -35,8 +35,9 @@ using Nodes = std::vector<std::string>;
 TEST(DocumentTree, HasThePositionsOfItsNodes) {
   EXPECT_EQ(describe_nodes(ConfigFormat::yaml, "a: 1\nserver:\n  hosts: [x, \"y\"]\n"),
             (Nodes{"a@a", "=1@1", "server@server", "hosts@hosts", "=x@x", "=y@\"y\""}));
-  EXPECT_EQ(describe_nodes(ConfigFormat::json, "\xEF\xBB\xBF{\"a\\n\":1, \"b\": {\"c\": [true, null, \"d\"]}, \"e\": 2}"),
-            (Nodes{"a\n@\"a\\n\"", "=1@1", "b@\"b\"", "c@\"c\"", "=true@true", "=d@\"d\"", "e@\"e\"", "=2@2"}));
+  EXPECT_EQ(
+      describe_nodes(ConfigFormat::json, "\xEF\xBB\xBF{\"a\\n\":1, \"b\": {\"c\": [true, null, \"d\"]}, \"e\": 2}"),
+      (Nodes{"a\n@\"a\\n\"", "=1@1", "b@\"b\"", "c@\"c\"", "=true@true", "=d@\"d\"", "e@\"e\"", "=2@2"}));
   EXPECT_EQ(describe_nodes(ConfigFormat::toml, "é = 1\n[b]\nc = {d = \"ü\", e = 2}\n"),
             (Nodes{"é@é", "=1@1", "b@b", "c@c", "d@d", "=ü@\"ü\"", "e@e", "=2@2"}));
 }
@@ -47,9 +48,9 @@ TEST(DocumentTree, NestsProperties) {
             (Nodes{"a@a.c[0", "c@a.c[0", "=x@a.c[0", "=y@a.c[1", "b@a.b", "=2@a.b"}));
   const DocumentTree tree = parse_document_tree(ConfigFormat::properties, content);
   EXPECT_TRUE(tree.has_only_string_values);
-  EXPECT_EQ(
-      source_position_to_offset(ConfigFormat::properties, content, tree.documents[0]->children[0].second->children[1].first->source_position),
-      content.rfind("a.b"));
+  EXPECT_EQ(source_position_to_offset(ConfigFormat::properties, content,
+                                      tree.documents[0]->children[0].second->children[1].first->source_position),
+            content.rfind("a.b"));
 }
 
 TEST(DocumentTree, HasOneRootForEachDocument) {

@@ -129,7 +129,8 @@ class Flattener {
       keys_.push_back(make_entry(node, is_collection));
       // The parser puts a missing value at the next token.
       if (positions_ != nullptr)
-        positions_->push_back(node.kind == TreeNodeKind::null && key != nullptr ? key->source_position : node.source_position);
+        positions_->push_back(node.kind == TreeNodeKind::null && key != nullptr ? key->source_position
+                                                                                : node.source_position);
     } else {
       empty_maps_.push_back(make_entry(node, true));
     }
@@ -375,7 +376,8 @@ bool should_merge_document(const FlatDocument& document, std::span<const std::st
   return document.has_legacy_profile_key || matches_profiles(document, profiles);
 }
 
-void merge_documents_into(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles) {
+void merge_documents_into(FlatKeyValues& keys, std::span<const FlatDocument> documents,
+                          std::span<const std::string> profiles) {
   const bool is_first = keys.empty();
   std::size_t merged = 0;
   for (const FlatDocument& document : documents) {

@@ -21,8 +21,8 @@ namespace cc {
 
 // The type of a value in its document. Spring Boot reads the last three as an empty string.
 enum class FlatValueType {
-  text,  // includes all properties values, and numbers that JSON cannot represent, such as Infinity
-  number,  // a valid JSON number
+  text,     // includes all properties values, and numbers that JSON cannot represent, such as Infinity
+  number,   // a valid JSON number
   boolean,  // "true" or "false"
   null,
   empty_list,
@@ -44,7 +44,7 @@ struct FlatDocument {
   // 2.4. Examples are "dev" and "!dev & (eu | us)". The document applies if any of them is true, or if there are none.
   std::vector<std::string> profile_expressions{};
   bool requires_cloud_platform = false;  // never matches, because the server does not know the client's platform
-  bool has_legacy_profile_key = false;  // the expressions come from `spring.profiles`
+  bool has_legacy_profile_key = false;   // the expressions come from `spring.profiles`
   // The keys that add other configs: spring.profiles.include, spring.profiles.group.* and spring.config.import.
   FlatKeyValues import_directives{};
   // The 1-based line of each value in `keys`; only \n ends a line. flatten_config() leaves this empty.
@@ -79,6 +79,7 @@ bool matches_profiles(const FlatDocument& document, std::span<const std::string>
 bool should_merge_document(const FlatDocument& document, std::span<const std::string> profiles);
 // Adds the keys of the documents for which should_merge_document() is true. The value added last wins; a key keeps its
 // position.
-void merge_documents_into(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
+void merge_documents_into(FlatKeyValues& keys, std::span<const FlatDocument> documents,
+                          std::span<const std::string> profiles);
 
 }  // namespace cc

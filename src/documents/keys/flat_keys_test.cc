@@ -147,7 +147,8 @@ TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
 
 // All keys of this list would have 250 GB.
 TEST(FlatKeysTest, StopExpandingAListOfPropertiesAtTheLimit) {
-  const auto flat = flatten_config(ConfigFormat::properties, std::string(500'000, 'k') + "[]=" + std::string(500'000, ','));
+  const auto flat =
+      flatten_config(ConfigFormat::properties, std::string(500'000, 'k') + "[]=" + std::string(500'000, ','));
   ASSERT_FALSE(flat);
   EXPECT_EQ(flat.error().code, Code::exhausted);
 }

@@ -140,7 +140,8 @@ void for_each_json_key(std::string_view content, const KeyVisitor& visit) {
   KeyPathTracker path(visit);
   LineCounter lines(content);
   std::size_t end = 0;
-  for (std::size_t begin = find_next_json_token(content, 0); begin < content.size(); begin = find_next_json_token(content, end)) {
+  for (std::size_t begin = find_next_json_token(content, 0); begin < content.size();
+       begin = find_next_json_token(content, end)) {
     const char c = content[begin];
     end = skip_json_token(content, begin);
     if (c == '}' || c == ']') {
@@ -190,7 +191,8 @@ void for_each_property(ConfigFormat format, std::string_view content, const KeyV
 
 void for_each_key(ConfigFormat format, std::string_view content, const KeyVisitor& visit) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  if (format == ConfigFormat::yaml && !try_for_each_block_yaml_key(content, visit)) for_each_parsed_yaml_key(content, visit);
+  if (format == ConfigFormat::yaml && !try_for_each_block_yaml_key(content, visit))
+    for_each_parsed_yaml_key(content, visit);
   if (format == ConfigFormat::json) for_each_json_key(content, visit);
   if (is_key_value_format(format)) for_each_property(format, content, visit);
   if (format != ConfigFormat::toml) return;

@@ -19,8 +19,8 @@ namespace cc {
 namespace {
 
 constexpr std::size_t kMaxLevels = 100;
-constexpr std::size_t kPlaceholderCost =
-    64;  // cost of a placeholder, as the number of bytes of text that take the same time
+// Cost of a placeholder, as the number of bytes of text that take the same time.
+constexpr std::size_t kPlaceholderCost = 64;
 
 class PlaceholderResolver {
  public:

@@ -198,8 +198,10 @@ std::optional<std::string> normalize_yaml_float(std::string_view text) {
 }
 
 TreeNodePtr make_string_node(std::string text, std::uint64_t source_position, std::string_view source_text) {
-  return std::make_shared<const TreeNode>(TreeNode{
-      .kind = TreeNodeKind::string, .text = std::move(text), .source_position = source_position, .source_text = std::string(source_text)});
+  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::string,
+                                                   .text = std::move(text),
+                                                   .source_position = source_position,
+                                                   .source_text = std::string(source_text)});
 }
 
 TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t source_position, std::string_view source_text) {
@@ -221,7 +223,8 @@ TreeNodePtr resolve_plain_scalar(std::string_view text, std::uint64_t source_pos
   if (is_one_of(kNull)) return make_null_node(source_position);
   if (is_one_of(kTrue)) return make_number_or_bool_node("true", source_position, text);
   if (is_one_of(kFalse)) return make_number_or_bool_node("false", source_position, text);
-  if (auto number = normalize_yaml_int(text)) return make_number_or_bool_node(*std::move(number), source_position, text);
+  if (auto number = normalize_yaml_int(text))
+    return make_number_or_bool_node(*std::move(number), source_position, text);
   if (is_float(text)) return make_number_or_bool_node(*normalize_yaml_float(text), source_position, text);
   return make_string_node(std::string(text), source_position, is_ambiguous_scalar(text) ? text : "");
 }

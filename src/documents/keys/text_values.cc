@@ -77,7 +77,8 @@ TextAssignment parse_value_line(std::string_view line) {
   const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||
                         (sign.starts_with(':') && after.size() < rest.size() - name.size());
   if (name.empty() || (!has_sign && sign.size() == after.size()) || classify_value("", name) != ValueKind::ordinary)
-    return {.parent_path = {}, .name = std::string(kValueOnlyLineKey), .raw_value = line, .value = line, .entry_text = {}};
+    return {
+        .parent_path = {}, .name = std::string(kValueOnlyLineKey), .raw_value = line, .value = line, .entry_text = {}};
   const std::string_view raw = has_sign ? skip_any(sign.substr(sign.starts_with("=>") ? 2 : 1), " \t") : sign;
   return {.parent_path = {}, .name = std::string(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
 }

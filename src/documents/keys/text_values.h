@@ -15,12 +15,13 @@ namespace cc {
 inline constexpr std::string_view kValueOnlyLineKey = "(line)";
 
 struct TextAssignment {
-  std::string parent_path;            // the elements, blocks or section around it: "server.location /api."
+  std::string parent_path;      // the elements, blocks or section around it: "server.location /api."
   std::string name;             // scope + name is its key, which can occur several times
   std::string_view raw_value;   // the part of the text to replace, in a line with its quotes and comment
-  std::string_view value;  // without quotes and comment
+  std::string_view value;       // without quotes and comment
   std::string_view entry_text;  // the whole line, attribute or element, with the line end or whitespace before it
-  std::string indexed_parent_path{};  // like `parent_path`, but as a flat key that tells equal elements apart: "server[1].db[0]."
+  // Like `parent_path`, but as a flat key that tells equal elements apart: "server[1].db[0].".
+  std::string indexed_parent_path{};
 };
 
 // Returns the values in document order. The result points into `content`.

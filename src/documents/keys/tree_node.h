@@ -30,7 +30,8 @@ struct TreeNode {
 };
 
 TreeNodePtr make_string_node(std::string text, std::uint64_t source_position = 0, std::string_view source_text = {});
-TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t source_position = 0, std::string_view source_text = {});
+TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t source_position = 0,
+                                     std::string_view source_text = {});
 TreeNodePtr make_null_node(std::uint64_t source_position = 0);
 // An unquoted scalar of YAML 1.1: a number, true, false, null or text.
 TreeNodePtr resolve_plain_scalar(std::string_view text, std::uint64_t source_position = 0);
@@ -49,8 +50,8 @@ std::string format_key_segment(const TreeNode& key);
 std::vector<TreeNodePtr> parse_yaml_trees(
     std::string_view content,
     const ScalarResolver& resolve_scalar = resolve_plain_scalar);  // without empty documents
-TreeNodePtr parse_json_tree(std::string_view content,
-                            bool with_positions = false);  // positions need a second pass over the text
+// Positions need a second pass over the text.
+TreeNodePtr parse_json_tree(std::string_view content, bool with_positions = false);
 TreeNodePtr parse_toml_tree(std::string_view content);
 // `key_offsets`, if not null, receives the start of the line of each key, in the order of the keys. Once the keys
 // of lists exceed kMaxFlattenedBytes, the rest of each list is one item.
@@ -58,7 +59,7 @@ std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vecto
 
 // Like parse_properties(), but for any format that satisfies is_key_value_format().
 std::vector<FlatKeyValues> parse_key_value_documents(ConfigFormat format, std::string_view content,
-                                                   std::vector<std::size_t>* key_offsets);
+                                                     std::vector<std::size_t>* key_offsets);
 
 // Converts flat keys to nested ones, as nested_keys.h does; the last of equal keys is used. `key_offsets`: the position
 // of each key.

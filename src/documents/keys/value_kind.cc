@@ -568,9 +568,12 @@ bool is_in_word_list(std::string_view word, std::string_view space_separated_wor
   if (word.empty() || word.size() > space_separated_words.size() || word.contains(' ')) return false;
   std::string lowercase(word);
   std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
-  for (std::size_t at = space_separated_words.find(lowercase); at != std::string_view::npos; at = space_separated_words.find(lowercase, at + 1)) {
+  for (std::size_t at = space_separated_words.find(lowercase); at != std::string_view::npos;
+       at = space_separated_words.find(lowercase, at + 1)) {
     const std::size_t end = at + lowercase.size();
-    if ((at == 0 || space_separated_words[at - 1] == ' ') && (end == space_separated_words.size() || space_separated_words[end] == ' ')) return true;
+    if ((at == 0 || space_separated_words[at - 1] == ' ') &&
+        (end == space_separated_words.size() || space_separated_words[end] == ' '))
+      return true;
   }
   return false;
 }

@@ -16,7 +16,7 @@ inline constexpr std::string_view kBooleanWords = "true false on off yes no enab
 enum class ValueKind {
   ordinary,
   network_address,  // a host, a URL, the port of another service, the name of a database or a bucket
-  account_name,          // a user name, or the id of a client
+  account_name,     // a user name, or the id of a client
   secret,           // a password, a token or a key, also encrypted or as a part of an address
 };
 

@@ -68,14 +68,16 @@ class YamlTreeBuilder : public YAML::EventHandler {
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeNodeKind::list, .source_position = mark_offset(mark), .source_text = explicit_tag(tag)},
-                     .anchor = anchor});
+    open_.push_back(
+        {.node = {.kind = TreeNodeKind::list, .source_position = mark_offset(mark), .source_text = explicit_tag(tag)},
+         .anchor = anchor});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeNodeKind::map, .source_position = mark_offset(mark), .source_text = explicit_tag(tag)},
-                     .anchor = anchor,
-                     .is_set = tag == std::string(kYamlTag) + "set"});
+    open_.push_back(
+        {.node = {.kind = TreeNodeKind::map, .source_position = mark_offset(mark), .source_text = explicit_tag(tag)},
+         .anchor = anchor,
+         .is_set = tag == std::string(kYamlTag) + "set"});
   }
   void OnSequenceEnd() override { end(); }
   void OnMapEnd() override { end(); }

@@ -18,7 +18,8 @@ Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 
 // Returns the problems in `content`, sorted by position. Returns a single error if the content fails validate_syntax(),
 // has merge conflict markers or is a Git LFS pointer. Takes O(n log n) time.
-std::vector<Problem> lint_content(ConfigFormat format, std::string_view content, const ParserSpecs& parsers = default_parsers());
+std::vector<Problem> lint_content(ConfigFormat format, std::string_view content,
+                                  const ParserSpecs& parsers = default_parsers());
 
 // Returns a warning for each plaintext password (../search/plaintext_secrets.h), or none if the syntax is invalid.
 // Leaves `line_text` empty, so that the warnings do not leak the passwords.

@@ -21,7 +21,8 @@ ParserSpecs named(std::initializer_list<std::string_view> names) {
   return parsers;
 }
 
-std::vector<std::string> codes(ConfigFormat format, std::string_view content, const ParserSpecs& parsers = default_parsers()) {
+std::vector<std::string> codes(ConfigFormat format, std::string_view content,
+                               const ParserSpecs& parsers = default_parsers()) {
   std::vector<std::string> out;
   for (const Problem& problem : lint_content(format, content, parsers))
     out.push_back(fmt::format("{}:{} {}", problem.line, problem.column, problem.code));
@@ -68,8 +69,9 @@ TEST(LintCheck, ReportsProfileKeysThatSpringBootRefuses) {
   EXPECT_THAT(codes(ConfigFormat::yaml, "a: 1\n---\nspring:\n  profiles: dev\n", boot),
               ElementsAre("4:3 spring-old-profile-key"));
   EXPECT_THAT(codes(ConfigFormat::properties, "a=1\nspring.profiles=dev\n"), ElementsAre("2:1 spring-old-profile-key"));
-  EXPECT_THAT(codes(ConfigFormat::yaml, "spring.config.activate.on-profile: a & b | c\nspring.profiles.include: [d]\n", boot),
-              ElementsAre("1:1 spring-profile-expression", "2:1 spring-profile-include"));
+  EXPECT_THAT(
+      codes(ConfigFormat::yaml, "spring.config.activate.on-profile: a & b | c\nspring.profiles.include: [d]\n", boot),
+      ElementsAre("1:1 spring-profile-expression", "2:1 spring-profile-include"));
   EXPECT_THAT(
       codes(ConfigFormat::yaml, "spring.profiles: {include: a}\n---\nspring.config.activate.on-profile: a, b\n", boot),
       IsEmpty());
@@ -104,7 +106,8 @@ TEST(LintCheck, RefusesYamlThatOnlyOurParserAcceptsAndKeepsItReadable) {
            {"password: !x^y\n", "1:11 yaml-tag-name"},
            {"%TAG !a! tag:a,2026:\n--- !a!b\nc: 1\n--- !a!b\nc: 2\n", "4:5 yaml-tag-handle"}}) {
     EXPECT_THAT(codes(ConfigFormat::yaml, content), testing::Contains(expected)) << content;
-    EXPECT_EQ(compute_verdict(lint_content(ConfigFormat::yaml, content, named({"go-yaml"}))), Verdict::reject) << content;
+    EXPECT_EQ(compute_verdict(lint_content(ConfigFormat::yaml, content, named({"go-yaml"}))), Verdict::reject)
+        << content;
     EXPECT_TRUE(validate_syntax(ConfigFormat::yaml, content)) << content;
   }
 }
@@ -164,11 +167,13 @@ TEST(LintCheck, ReportsOnlyProblemsOfTheParserOfAKnownTool) {
               ElementsAre("3:7 yaml-leading-zero", "4:1 yaml-documents"));
   EXPECT_THAT(codes(ConfigFormat::yaml, "apiVersion: v1\nkind: ConfigMap\ndata: {country: NO}\n"),
               ElementsAre("3:17 yaml-yes-no"));
-  EXPECT_THAT(codes(ConfigFormat::yaml, "apiVersion: v1\nkind: Panel\nat: {x: 1, y: 2}\n"), ElementsAre("3:12 yaml-letter"));
+  EXPECT_THAT(codes(ConfigFormat::yaml, "apiVersion: v1\nkind: Panel\nat: {x: 1, y: 2}\n"),
+              ElementsAre("3:12 yaml-letter"));
   EXPECT_THAT(codes(ConfigFormat::yaml, "on: push\njobs: {}\n"), IsEmpty());
   EXPECT_THAT(codes(ConfigFormat::yaml, "on: push\n"), ElementsAre("1:1 yaml-yes-no"));
   EXPECT_THAT(codes(ConfigFormat::yaml, "services:\n  db: &db\n    image: db\n  more:\n    <<: *db\n"), IsEmpty());
-  EXPECT_THAT(codes(ConfigFormat::yaml, "- hosts: all\n  become: yes\n  time: 2026-02-30\n"), ElementsAre("3:9 yaml-date"));
+  EXPECT_THAT(codes(ConfigFormat::yaml, "- hosts: all\n  become: yes\n  time: 2026-02-30\n"),
+              ElementsAre("3:9 yaml-date"));
   EXPECT_THAT(codes(ConfigFormat::yaml, "- name: start\n  service: {enabled: yes}\n  when: first\n"), IsEmpty());
   EXPECT_THAT(codes(ConfigFormat::yaml, "- name: Norway\n  code: NO\n"), ElementsAre("2:9 yaml-yes-no"));
 }
@@ -251,7 +256,8 @@ TEST(LintCheck, FindsEachKindOfProblemAfterManyOthers) {
 }
 
 TEST(LintCheck, RecognisesVersionNumbers) {
-  EXPECT_THAT(codes(ConfigFormat::yaml, "price: 10.50\nlat: 52.520008000\nrate: 0.10\ntotal: 1.10\na: 1.0\n"), IsEmpty());
+  EXPECT_THAT(codes(ConfigFormat::yaml, "price: 10.50\nlat: 52.520008000\nrate: 0.10\ntotal: 1.10\na: 1.0\n"),
+              IsEmpty());
   EXPECT_THAT(codes(ConfigFormat::yaml, "version: 24.10\nimage: 1.20\npython: [3.9, 3.10]\na: 1.10\n"),
               ElementsAre("1:10 yaml-trailing-zero", "2:8 yaml-trailing-zero", "3:15 yaml-trailing-zero",
                           "4:4 yaml-trailing-zero"));
@@ -310,7 +316,8 @@ TEST(LintCheck, PropertiesWithAValueAndKeysBelowItAreReportedForParsersThatLoseT
                 ElementsAre("1:1 properties-parent-key", "2:1 properties-parent-key"));
   }
   EXPECT_THAT(codes(ConfigFormat::properties, "log.level=info\nlog.level.web=debug\n"), IsEmpty());
-  EXPECT_THAT(codes(ConfigFormat::properties, "log.level=info\nlog.level.web=debug\n", named({"spring-boot"})), IsEmpty());
+  EXPECT_THAT(codes(ConfigFormat::properties, "log.level=info\nlog.level.web=debug\n", named({"spring-boot"})),
+              IsEmpty());
 }
 
 // Hashing the beginning of the key for each of its parts would take half a minute.

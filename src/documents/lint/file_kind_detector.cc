@@ -83,7 +83,8 @@ void FileKindDetector::remove_irrelevant_problems(std::vector<Problem>& problems
           tool_interpretation = &interpretation;
       }
       // When the interpretations of all parsers are listed, the tool's own is the intended one.
-      return tool_interpretation == nullptr || (count == parser_count && tool_interpretation->value != kParsedAsInvalid);
+      return tool_interpretation == nullptr ||
+             (count == parser_count && tool_interpretation->value != kParsedAsInvalid);
     });
     return;
   }

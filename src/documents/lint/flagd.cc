@@ -207,7 +207,8 @@ class FlagdLinter {
     for (const auto& [key, value] : node.children) {
       if (contains_word(kFlagMembers, key->text) || (is_in_list && key->text == "key")) continue;
       if (!problems_.has_reached_problem_limit(Severity::warning, kFlagdProviders))
-        warn(kFlagdProviders, *key, errors::FlagdUnknownMember{.flag = flag.name, .name = truncate_for_message(key->text)});
+        warn(kFlagdProviders, *key,
+             errors::FlagdUnknownMember{.flag = flag.name, .name = truncate_for_message(key->text)});
     }
     check_metadata(resolve_member(node, "metadata"));
     const TreeNode* const state = resolve_member(node, "state");
@@ -233,8 +234,9 @@ class FlagdLinter {
       if (!charge(*name)) return false;
       flag.variants.insert(name->text);
       if (have_same_type(resolve(*first), resolve(*value))) continue;
-      reject(*name, errors::FlagdMixedTypes{
-                        .one = truncate_for_message(first_name->text), .other = truncate_for_message(name->text), .flag = flag.name});
+      reject(*name, errors::FlagdMixedTypes{.one = truncate_for_message(first_name->text),
+                                            .other = truncate_for_message(name->text),
+                                            .flag = flag.name});
     }
     return true;
   }
@@ -244,9 +246,9 @@ class FlagdLinter {
       return reject(default_variant, errors::FlagdDefaultNotText{.flag = flag.name});
     if (!charge(default_variant) || default_variant.text.empty() || flag.variants.contains(default_variant.text))
       return;
-    reject(default_variant,
-           errors::FlagdUnknownDefault{
-               .name = truncate_for_message(default_variant.text), .flag = flag.name, .names = flag.variants_for_message()});
+    reject(default_variant, errors::FlagdUnknownDefault{.name = truncate_for_message(default_variant.text),
+                                                        .flag = flag.name,
+                                                        .names = flag.variants_for_message()});
   }
 
   // Operators, their arguments and references. Each node is checked once.
@@ -262,7 +264,8 @@ class FlagdLinter {
     if (name->text == "$ref") {
       if (is_in_evaluator) return reject(*name, errors::FlagdNestedReference{});
       const TreeNode& evaluator = resolve(node);
-      if (&evaluator == &node) return reject(*name, errors::FlagdUnknownReference{.name = truncate_for_message(arguments->text)});
+      if (&evaluator == &node)
+        return reject(*name, errors::FlagdUnknownReference{.name = truncate_for_message(arguments->text)});
       return check_rule(evaluator, true);
     }
     if (!contains_word(kConditionOperators, name->text) && !contains_word(kValueOperators, name->text))

@@ -39,14 +39,16 @@ TEST(Flagd, ChecksAConditionOnceForAllFlagsThatReferToIt) {
 
 TEST(Flagd, StopsWithAWarningIfReferencesMultiplyTheWork) {
   const std::string evaluator = fmt::format(R"("e": {{"if": [{} "a"]}})", flagd_repeated(R"(false, "a", )", 2000));
-  const std::vector<Problem> problems = lint_content(ConfigFormat::json, flagd_document(500, kFlagWithReference, evaluator));
+  const std::vector<Problem> problems =
+      lint_content(ConfigFormat::json, flagd_document(500, kFlagWithReference, evaluator));
   ASSERT_EQ(problems.size(), 1U);
   EXPECT_EQ(problems[0].code, "flagd-unchecked");
   EXPECT_TRUE(std::ranges::binary_search(warning_codes(), problems[0].code));
 }
 
 TEST(Flagd, StopsAfterAHundredErrors) {
-  EXPECT_EQ(lint_content(ConfigFormat::json, flagd_document(500, R"("state": "on", "variants": {"a": 1})")).size(), 100U);
+  EXPECT_EQ(lint_content(ConfigFormat::json, flagd_document(500, R"("state": "on", "variants": {"a": 1})")).size(),
+            100U);
 }
 
 TEST(Flagd, ManyWarningsDoNotHideAnError) {

@@ -28,7 +28,7 @@ class KeyCaseFinder {
  public:
   void visit(const TreeNode& node) {
     if (node.children.empty() || !visited_.insert(&node).second) return;  // an alias is the same node again
-    std::vector<std::pair<std::string, std::uint64_t>> keys;  // in lower case, with their positions
+    std::vector<std::pair<std::string, std::uint64_t>> keys;              // in lower case, with their positions
     for (const auto& [key, value] : node.children) {
       // Numbers, true and null are no texts. The tree has them in one form, so `NO` beside `no` is not found.
       if (key != nullptr && key->kind == TreeNodeKind::string)
@@ -58,7 +58,8 @@ class KeyCaseFinder {
 
 void lint_key_case(ConfigFormat format, ProblemCollector& problems) {
   const Rule& rule = format == ConfigFormat::toml ? kTomlCase : kYamlCase;
-  if (std::ranges::none_of(problems.parsers(), &ParserSpec::is_user_specified) || !problems.has_matching_quirk(rule)) return;
+  if (std::ranges::none_of(problems.parsers(), &ParserSpec::is_user_specified) || !problems.has_matching_quirk(rule))
+    return;
   const DocumentTree tree = parse_document_tree(format, problems.content());
   KeyCaseFinder finder;
   for (const TreeNodePtr& document : tree.documents)

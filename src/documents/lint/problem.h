@@ -18,7 +18,7 @@ std::string_view to_string(Severity severity) noexcept;
 
 struct ParserInterpretation {
   std::vector<std::string> parser_names;  // "Spring Boot"
-  std::string value;  // a literal, such as `420` or `"0644"`, or one of the constants below
+  std::string value;                      // a literal, such as `420` or `"0644"`, or one of the constants below
 };
 
 // These strings are part of the API and must not change. rule.cc has a localized message for each.
@@ -37,12 +37,12 @@ struct Replacement {
 
 struct Problem {
   Severity severity = Severity::warning;
-  std::string_view code;  // identifies the rule: "yaml-octal"
+  std::string_view code;   // identifies the rule: "yaml-octal"
   std::size_t offset = 0;  // in bytes of the content
   std::string message;     // what is wrong, what each parser reads, and what to do
   std::vector<ParserInterpretation> interpretations{};
   std::string suggestion{};                             // how to write it so that all parsers agree; may be empty
-  std::optional<Replacement> fix{};  // the suggestion as an edit, if it is unambiguous
+  std::optional<Replacement> fix{};                     // the suggestion as an edit, if it is unambiguous
   std::size_t line = 1, column = 1;                     // from 1, columns in code points
   std::string line_text{};                              // the line; shortened to the part around the column
   std::optional<LocalizedMessage> localized_message{};  // the translatable form of `message`

@@ -47,7 +47,8 @@ LocalizedMessage format_clause(const ParserInterpretation& interpretation,
 }
 
 // `treated_as`: one for each interpretation.
-LocalizedMessage append_clauses(const LocalizedMessage& summary, const std::vector<ParserInterpretation>& interpretations,
+LocalizedMessage append_clauses(const LocalizedMessage& summary,
+                                const std::vector<ParserInterpretation>& interpretations,
                                 const std::vector<std::optional<LocalizedMessage>>& treated_as) {
   if (interpretations.empty()) return summary;
   LocalizedMessage clauses = format_clause(interpretations[0], treated_as[0]);
@@ -157,7 +158,8 @@ void ProblemCollector::add(const Rule& rule, std::size_t offset, std::optional<R
   for (const ParserSpec& parser : parsers_) {
     for (const ParserQuirk& quirk : rule.quirks) {
       if (!applies_to(quirk, parser)) continue;
-      std::string value = quirk.parsed_as ? format_message(*quirk.parsed_as, MessageLanguage::english) : kParsedAsInvalid;
+      std::string value =
+          quirk.parsed_as ? format_message(*quirk.parsed_as, MessageLanguage::english) : kParsedAsInvalid;
       const auto it = std::ranges::find(interpretations, value, &ParserInterpretation::value);
       if (it == interpretations.end()) {
         interpretations.push_back({{std::string(parser.display_name)}, std::move(value)});

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "documents/lint/errors.h"
+#include "documents/lint/file_kind_detector.h"
 #include "documents/lint/parser.h"
 #include "documents/lint/problem.h"
-#include "documents/lint/file_kind_detector.h"
 
 namespace cc::lint {
 
@@ -84,7 +84,9 @@ class ProblemCollector {
     return groups;
   }
 
-  void filter_for_file_kind(const FileKindDetector& detector) { detector.remove_irrelevant_problems(problems_, parsers_.size()); }
+  void filter_for_file_kind(const FileKindDetector& detector) {
+    detector.remove_irrelevant_problems(problems_, parsers_.size());
+  }
   std::vector<Problem> take_problems() { return std::move(problems_); }
 
  private:

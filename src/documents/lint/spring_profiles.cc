@@ -57,7 +57,8 @@ bool are_profile_expressions(const TreeNode& value) {
 
 void lint_spring_profiles(ConfigFormat format, ProblemCollector& problems) {
   const std::string_view content = problems.content();
-  if (!content.contains("spring") || !content.contains("profile") || !problems.has_matching_quirk(kProfileInclude)) return;
+  if (!content.contains("spring") || !content.contains("profile") || !problems.has_matching_quirk(kProfileInclude))
+    return;
   std::size_t count = 0;
   const auto add = [&](const Rule& rule, const ProfileKey& key) {
     if (++count <= kMaxProfileProblems) problems.add(rule, source_position_to_offset(format, content, key.position));

@@ -10,9 +10,9 @@
 #include "base/text/text.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
 #include "documents/formats/yaml_visitor.h"
+#include "documents/lint/file_kind_detector.h"
 #include "documents/lint/format_rules.h"
 #include "documents/lint/spring_key.h"
-#include "documents/lint/file_kind_detector.h"
 #include "documents/lint/yaml_plain_scalar.h"
 #include "documents/lint/yaml_rules.h"
 #include "documents/lint/yaml_structure.h"
@@ -48,7 +48,8 @@ class YamlLinter : public YamlVisitor {
       : problems_(problems),
         content_(problems.content()),
         has_unusual_whitespace_(has_unusual_whitespace(content_)),
-        spring_boot_(std::ranges::find(problems.parsers(), "spring-boot", &ParserSpec::name) != problems.parsers().end()),
+        spring_boot_(std::ranges::find(problems.parsers(), "spring-boot", &ParserSpec::name) !=
+                     problems.parsers().end()),
         has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)) {}
 
   void on_document(std::size_t offset) override {
@@ -66,7 +67,10 @@ class YamlLinter : public YamlVisitor {
     if (other != name.end()) {
       const bool has_value = *other == ':' && other != name.begin() && std::next(other) != name.end();
       const bool is_mark = name.find_first_of(":./*&") != std::string_view::npos;
-      problems_.add(has_value ? kColonInAnchorName : is_mark ? kPunctuationInAnchorName : kNonPortableAnchorName, offset);
+      problems_.add(has_value ? kColonInAnchorName
+                    : is_mark ? kPunctuationInAnchorName
+                              : kNonPortableAnchorName,
+                    offset);
     }
     const auto [anchor, is_new] = anchors_.try_emplace(std::string(name));
     if (!is_new) problems_.add(kDuplicateAnchor, offset);
@@ -288,7 +292,8 @@ class YamlLinter : public YamlVisitor {
       const std::size_t indent = content_.find_first_not_of(' ', line) - line;
       if (indent <= min_column && line + indent == first) return problems_.add(kInsufficientIndentation, first);
       if (indent <= min_column)  // a tab is no indentation
-        return problems_.add(kInsufficientIndentation, first, Replacement{line, first - line, std::string(min_column + 2, ' ')});
+        return problems_.add(kInsufficientIndentation, first,
+                             Replacement{line, first - line, std::string(min_column + 2, ' ')});
     }
   }
 

@@ -18,52 +18,54 @@ inline const Rule kMultipleDocuments{"yaml-documents",
                                      errors::FixSplitDocuments{},
                                      {{"pyyaml"}, {"js-yaml"}, {"serde_yaml"}, {"go-yaml", errors::AsFirstDocument{}}}};
 inline const Rule kUnsupportedDirective{"yaml-directive",
-                             errors::LintDirective{},
-                             errors::FixRemoveDirective{},
-                             {{"go-yaml", errors::AsErrorOrOtherValues{}},
-                              {"pyyaml", errors::AsOldYaml{}},
-                              {"spring-boot", errors::AsOldYaml{}}}};
+                                        errors::LintDirective{},
+                                        errors::FixRemoveDirective{},
+                                        {{"go-yaml", errors::AsErrorOrOtherValues{}},
+                                         {"pyyaml", errors::AsOldYaml{}},
+                                         {"spring-boot", errors::AsOldYaml{}}}};
 inline const Rule kUnknownDirective{
     "yaml-directive", errors::LintUnknownDirective{}, errors::FixRemove{}, {{"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kUnsupportedMergeKey{"yaml-merge-key",
-                            errors::LintMergeKey{},
-                            errors::FixWriteKeysOut{},
-                            {{"js-yaml", errors::AsOrdinaryKey{}, {5, 0}},
-                             {"serde_yaml", errors::AsOrdinaryKey{}},
-                             {"go-yaml", errors::AsOverride{}, {}, {3, 0}}}};
-inline const Rule kMergeKeyWithNull{"yaml-merge-nothing",
-                             errors::LintMergeNothing{},
-                             errors::FixRemove{},
-                             {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
-                             Severity::error};
-inline const Rule kMergeKeyWithScalar{"yaml-merge-scalar",
-                               errors::LintMergeScalar{},
-                               errors::FixReferToMapping{},
-                               {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
-                               Severity::error};
+                                       errors::LintMergeKey{},
+                                       errors::FixWriteKeysOut{},
+                                       {{"js-yaml", errors::AsOrdinaryKey{}, {5, 0}},
+                                        {"serde_yaml", errors::AsOrdinaryKey{}},
+                                        {"go-yaml", errors::AsOverride{}, {}, {3, 0}}}};
+inline const Rule kMergeKeyWithNull{
+    "yaml-merge-nothing",
+    errors::LintMergeNothing{},
+    errors::FixRemove{},
+    {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
+    Severity::error};
+inline const Rule kMergeKeyWithScalar{
+    "yaml-merge-scalar",
+    errors::LintMergeScalar{},
+    errors::FixReferToMapping{},
+    {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
+    Severity::error};
 inline const Rule kMergeKeyAsValue{
     "yaml-merge-text", errors::LintMergeText{}, errors::FixQuote{}, {{"spring-boot"}, {"pyyaml"}}};
 inline const Rule kCollectionAsKey{"yaml-collection-key",
-                                 errors::LintCollectionKey{},
-                                 errors::FixQuote{},
-                                 {{"pyyaml"},
-                                  {"go-yaml"},
-                                  {"js-yaml", errors::AsObjectString{}, {}, {5, 0}},
-                                  {"js-yaml", kRejectedByParser, {5, 0}},
-                                  {"spring-boot", errors::AsBracketedKey{}}}};
+                                   errors::LintCollectionKey{},
+                                   errors::FixQuote{},
+                                   {{"pyyaml"},
+                                    {"go-yaml"},
+                                    {"js-yaml", errors::AsObjectString{}, {}, {5, 0}},
+                                    {"js-yaml", kRejectedByParser, {5, 0}},
+                                    {"spring-boot", errors::AsBracketedKey{}}}};
 inline const Rule kNonPortableAnchorName{
     "yaml-anchor-name", errors::LintAnchorName{}, errors::FixRename{}, {{"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kPunctuationInAnchorName{"yaml-anchor-name",
-                                     errors::LintAnchorName{},
-                                     errors::FixRename{},
-                                     {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+                                           errors::LintAnchorName{},
+                                           errors::FixRename{},
+                                           {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kColonInAnchorName{"yaml-anchor-name",
-                               errors::LintAnchorColon{},
-                               errors::FixRename{},
-                               {{"spring-boot", errors::AsStartOfValue{}},
-                                {"pyyaml", errors::AsStartOfValue{}},
-                                {"go-yaml", errors::AsStartOfValue{}},
-                                {"serde_yaml", errors::AsStartOfValue{}}}};
+                                     errors::LintAnchorColon{},
+                                     errors::FixRename{},
+                                     {{"spring-boot", errors::AsStartOfValue{}},
+                                      {"pyyaml", errors::AsStartOfValue{}},
+                                      {"go-yaml", errors::AsStartOfValue{}},
+                                      {"serde_yaml", errors::AsStartOfValue{}}}};
 inline const Rule kDuplicateAnchor{
     "yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
 inline const Rule kAliasAsKey{
@@ -86,13 +88,13 @@ inline const Rule kBlockScalarWithoutFinalNewline{
     "yaml-block-end", errors::LintBlockEnd{}, errors::FixFinalNewline{}, {{"js-yaml", errors::AsFinalNewline{}}}};
 inline const Rule kFlowColonWithoutSpace{"yaml-flow-key", errors::LintFlowKey{}, errors::FixSpaceAfterColon{}};
 inline const Rule kFlowColonWithoutValue{"yaml-flow-colon",
-                             errors::LintFlowColon{},
-                             errors::FixAddNull{},
-                             {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
+                                         errors::LintFlowColon{},
+                                         errors::FixAddNull{},
+                                         {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
 inline const Rule kFlowScalarLeadingColon{"yaml-flow-text",
-                                    errors::LintFlowText{},
-                                    errors::FixQuote{},
-                                    {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+                                          errors::LintFlowText{},
+                                          errors::FixQuote{},
+                                          {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kInsufficientIndentation{
     "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kEscapedSlash{

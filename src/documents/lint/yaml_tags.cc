@@ -100,8 +100,8 @@ void YamlTagLinter::check_value(const YamlNode& node, std::string_view tag_name)
   if (problems_.has_reached_problem_limit(severity, kCode)) return;
   std::vector<ParserInterpretation> interpretations = problems_.group_parsers_by_interpretation(
       [&](const ParserSpec& parser) { return interpret_tagged_scalar(parser, tag_name, node.text); });
-  const LocalizedMessage summary =
-      append_interpretations(errors::LintTagValue{.text = truncate_for_message(node.text), .tag = tag_name}, interpretations);
+  const LocalizedMessage summary = append_interpretations(
+      errors::LintTagValue{.text = truncate_for_message(node.text), .tag = tag_name}, interpretations);
   problems_.add(with_message(
       {.severity = severity, .code = kCode, .offset = node.offset, .interpretations = std::move(interpretations)},
       summary, errors::FixValueOrTag{}));

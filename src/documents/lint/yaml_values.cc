@@ -83,8 +83,8 @@ std::optional<Replacement> YamlValueLinter::make_quoting_fix(std::string_view te
 void YamlValueLinter::check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset) {
   const std::string_view code = ambiguity_code(node.text);
   if (problems_.has_reached_problem_limit(Severity::warning, code)) return;
-  std::vector<ParserInterpretation> interpretations =
-      problems_.group_parsers_by_interpretation([&](const ParserSpec& parser) { return interpret_plain_scalar(parser, node.text); });
+  std::vector<ParserInterpretation> interpretations = problems_.group_parsers_by_interpretation(
+      [&](const ParserSpec& parser) { return interpret_plain_scalar(parser, node.text); });
   if (interpretations.size() < 2) return check_coercion(node, pos, std::move(interpretations));
   if (code == "yaml-date" && !has_explicit_parsers_ && is_date_intended(interpretations, key_offset)) return;
   const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";
@@ -115,9 +115,9 @@ void YamlValueLinter::check_coercion(const YamlNode& node, std::size_t pos,
   const std::string_view text = node.text, code = ambiguity_code(text);
   const bool is_octal = code == "yaml-leading-zero" && text.find_first_of("xbo") == std::string_view::npos;
   const bool is_telephone = text.starts_with('+') && text.size() > 8;
-  const bool is_word = code == "yaml-yes-no" &&
-                       (node.is_key || text.size() == 1 || (text[0] < 'a' && text[1] < 'a'));  // y, NO, but not no
-  const bool is_id = code == "yaml-exponent" && !text.contains('.');                           // 1e3
+  // Y, NO, but not no.
+  const bool is_word = code == "yaml-yes-no" && (node.is_key || text.size() == 1 || (text[0] < 'a' && text[1] < 'a'));
+  const bool is_id = code == "yaml-exponent" && !text.contains('.');  // 1e3
   if (!is_octal && !is_telephone && !is_word && !is_id && code != "yaml-base-60") return;
   const std::optional<LocalizedMessage> literal = describe_literal_interpretation(text, interpretations[0]);
   const LocalizedMessage summary = literal ? *literal : describe_ambiguity(node, interpretations);

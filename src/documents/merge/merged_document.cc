@@ -192,7 +192,8 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
 }  // namespace
 
 Result<std::string> render_merged_document(std::span<const MergeInput> documents, ConfigFormat output_format,
-                                           const FlatKeyValues& unresolved_values, const FlatKeyValues& resolved_values) {
+                                           const FlatKeyValues& unresolved_values,
+                                           const FlatKeyValues& resolved_values) {
   DataMerger merger(unresolved_values, resolved_values);
   for (const MergeInput& document : std::views::reverse(documents))
     merger.add(document, documents.size() == 1);

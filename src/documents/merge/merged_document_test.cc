@@ -27,9 +27,10 @@ TEST(MergedDocument, KeepsTheDataOfOneDocument) {
 }
 
 TEST(MergedDocument, MergesMapsAndReplacesOtherValues) {
-  EXPECT_EQ(merge_to_json({{ConfigFormat::yaml, "{db: {port: 2}, hosts: [c], proxy: null, tls: {on: true}}"},
-                           {ConfigFormat::yaml, "{db: {host: h, port: 1}, hosts: [a, b], proxy: {host: p}, tls: null}"}}),
-            R"({"db":{"host":"h","port":2},"hosts":["c"],"proxy":null,"tls":{"on":true}})");
+  EXPECT_EQ(
+      merge_to_json({{ConfigFormat::yaml, "{db: {port: 2}, hosts: [c], proxy: null, tls: {on: true}}"},
+                     {ConfigFormat::yaml, "{db: {host: h, port: 1}, hosts: [a, b], proxy: {host: p}, tls: null}"}}),
+      R"({"db":{"host":"h","port":2},"hosts":["c"],"proxy":null,"tls":{"on":true}})");
 }
 
 TEST(MergedDocument, ReplacesAValueThatIsWrittenInAnotherWay) {
@@ -41,7 +42,8 @@ TEST(MergedDocument, ReplacesAValueThatIsWrittenInAnotherWay) {
 
 TEST(MergedDocument, KeepsTheSpellingOfUnquotedYaml) {
   const std::string yaml = "on: off\n404: 0o17\nday: 2026-01-31\ntext: \"off\"\nshort: \"n\"\n";
-  EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{ConfigFormat::yaml, yaml}}, ConfigFormat::yaml).value(), yaml);
+  EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{ConfigFormat::yaml, yaml}}, ConfigFormat::yaml).value(),
+            yaml);
 }
 
 TEST(MergedDocument, GivesOnlyUnquotedPlaceholdersTheTypeOfTheirValue) {

@@ -71,8 +71,8 @@ struct SourceNode {
   std::string directory{};   // of the config below its directory: "" or "db/"
   bool for_profile = false;  // found by a name with a profile
   bool moved_up = false;
-  std::vector<SourceNode> late_imports{},
-      early_imports{};  // imported after and before the profiles are known; the first wins
+  // Imported after and before the profiles are known; the first wins.
+  std::vector<SourceNode> late_imports{}, early_imports{};
 };
 
 // Calls `visit` in the order of precedence: what a document imports wins over it.
@@ -138,7 +138,8 @@ Result<std::vector<SourceLocation>> resolve_import_locations(std::string_view lo
 // profiles, and then reads the configs for these profiles.
 class SourceSelector {
  public:
-  SourceSelector(const PropertySourceQuery& query, const DocumentLookup& lookup, const ContinuePredicate& should_continue)
+  SourceSelector(const PropertySourceQuery& query, const DocumentLookup& lookup,
+                 const ContinuePredicate& should_continue)
       : query_(query), lookup_(lookup), should_continue_(should_continue) {}
 
   bool is_aborted() const { return aborted_; }  // the result of select() then has no meaning
@@ -498,13 +499,13 @@ std::string format_property_source_name(const SelectedDocument& selected) {
                                       : fmt::format("{} (document #{})", selected.address, selected.document_index);
 }
 
-Result<PropertySourceSelection> select_property_sources(const PropertySourceQuery& query, const DocumentLookup& lookup) {
+Result<PropertySourceSelection> select_property_sources(const PropertySourceQuery& query,
+                                                        const DocumentLookup& lookup) {
   return *select_property_sources_interruptible([](std::size_t) { return true; }, query, lookup);
 }
 
-std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(const ContinuePredicate& should_continue,
-                                                                    const PropertySourceQuery& query,
-                                                                    const DocumentLookup& lookup) {
+std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(
+    const ContinuePredicate& should_continue, const PropertySourceQuery& query, const DocumentLookup& lookup) {
   SourceSelector selector(query, lookup, should_continue);
   Result<PropertySourceSelection> selection = selector.select();
   if (selector.is_aborted()) return std::nullopt;

@@ -25,19 +25,22 @@ namespace cc {
 using ConfigAddressPrefixes = std::vector<std::string>;
 
 struct PropertySourceQuery {
-  std::vector<ConfigAddressPrefixes> application_prefixes{};    // the last one wins
-  ConfigAddressPrefixes shared_prefixes{};  // the shared application has the lowest precedence
-  std::vector<std::string> profiles{"default"};          // the last one wins
+  std::vector<ConfigAddressPrefixes> application_prefixes{};  // the last one wins
+  ConfigAddressPrefixes shared_prefixes{};                    // the shared application has the lowest precedence
+  std::vector<std::string> profiles{"default"};               // the last one wins
   std::vector<std::string> config_base_names{"application"};  // without profile and extension; the last one wins
-  // Whole names in any format, with a lower precedence than `config_base_names`; the last one wins. "db.env" also stands for
-  // "db-PROFILE.env". If any are given, all configs of the shared application rank below those of the others.
+  // Whole names in any format, with a lower precedence than `config_base_names`; the last one wins. "db.env" also
+  // stands for "db-PROFILE.env". If any are given, all configs of the shared application rank below those of the
+  // others.
   std::vector<std::string> extra_config_names{};
 };
 
-// Whether the default of PropertySourceQuery::config_base_names covers this name: application.yaml, or application-dev.yaml.
+// Whether the default of PropertySourceQuery::config_base_names covers this name: application.yaml, or
+// application-dev.yaml.
 bool is_spring_application_config(std::string_view name);
-// Returns the PropertySourceQuery::extra_config_names for an application: all `config_names` but the main ones, sorted by name. With
-// `profiles`, db-dev.yaml counts as a profile variant if a config db exists, plain or for an active profile.
+// Returns the PropertySourceQuery::extra_config_names for an application: all `config_names` but the main ones, sorted
+// by name. With `profiles`, db-dev.yaml counts as a profile variant if a config db exists, plain or for an active
+// profile.
 std::vector<std::string> select_extra_config_names(std::span<const std::string> config_names,
                                                    std::span<const std::string> profiles);
 
@@ -63,9 +66,9 @@ struct SearchedConfig {
 };
 
 struct PropertySourceSelection {
-  std::vector<SelectedDocument> documents;         // the first wins
+  std::vector<SelectedDocument> documents;       // the first wins
   std::vector<SearchedConfig> searched_configs;  // each address that was searched for, once; the first wins
-  std::vector<std::string> profiles;               // with included ones and the members of groups; the last one wins
+  std::vector<std::string> profiles;             // with included ones and the members of groups; the last one wins
 };
 
 // An import names a config of the same application, or else of the shared one. Imports of missing configs and of other
@@ -75,9 +78,8 @@ Result<PropertySourceSelection> select_property_sources(const PropertySourceQuer
 // Called before each unit of work, with the total number of steps including that unit. A step takes about 5 ns.
 using ContinuePredicate = std::function<bool(std::size_t steps)>;
 // Like select_property_sources(), but returns nullopt as soon as `should_continue` returns false.
-std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(const ContinuePredicate& should_continue,
-                                                                    const PropertySourceQuery& query,
-                                                                    const DocumentLookup& lookup);
+std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(
+    const ContinuePredicate& should_continue, const PropertySourceQuery& query, const DocumentLookup& lookup);
 
 // Returns each key once, with the value of the first document that has it. A list is taken completely from the first
 // document that has items of it. Leaves out `spring.profiles`, with which Spring Boot 3 does not start.

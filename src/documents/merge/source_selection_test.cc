@@ -16,7 +16,9 @@ using testing::HasSubstr;
 
 class SourceSelectionTest : public testing::Test {
  protected:
-  void put(const std::string& key, std::string_view yaml) { configs[key] = flatten_config(ConfigFormat::yaml, yaml).value(); }
+  void put(const std::string& key, std::string_view yaml) {
+    configs[key] = flatten_config(ConfigFormat::yaml, yaml).value();
+  }
   Result<PropertySourceSelection> select(std::vector<std::string> profiles) {
     return select_property_sources(
         {.application_prefixes = {{"shop/"}}, .shared_prefixes = {"all/"}, .profiles = std::move(profiles)},
@@ -40,7 +42,7 @@ TEST_F(SourceSelectionTest, CountsEachKindOfWork) {
       return configs.contains(key) ? &configs.at(key) : nullptr;
     };
     return select_property_sources_interruptible([](std::size_t steps) { return steps < 100'000; },
-                                        {.application_prefixes = {{"shop/"}}}, find)
+                                                 {.application_prefixes = {{"shop/"}}}, find)
         .has_value();
   };
   const auto repeated = [](std::string_view text, int count) {

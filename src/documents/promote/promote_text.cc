@@ -298,7 +298,8 @@ class TextPromoter {
     for (const FlatKeyValues* keys : {&source, &target}) {
       for (const FlatKeyValue& entry : *keys)
         for (const std::string_view key : {std::string_view(entry.key), enclosing_targeting_rule_key(entry.key)})
-          if (!key.empty() && rules_.keep_keys.matches_key_or_parent_list(key)) out_.matched_keep_keys.emplace_back(key);
+          if (!key.empty() && rules_.keep_keys.matches_key_or_parent_list(key))
+            out_.matched_keep_keys.emplace_back(key);
     }
     const bool is_unused =
         is_only_for_source(target.empty() ? source_documents.front() : target_documents.front(), rules_);
@@ -326,8 +327,8 @@ class TextPromoter {
         out_.kept_keys.push_back(name + format_document_number_suffix(document));
         unchanged.insert(name);
       };
-      const bool is_named =
-          rules_.keep_keys.matches_key_or_parent_list(key) || (!rule.empty() && rules_.keep_keys.matches_key_or_parent_list(rule));
+      const bool is_named = rules_.keep_keys.matches_key_or_parent_list(key) ||
+                            (!rule.empty() && rules_.keep_keys.matches_key_or_parent_list(rule));
       const auto arguments = specific.specific_arguments(key, target_key.value_or(""));
       const auto anchor = aliased_keys_.find({document, key});
       if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret &&
@@ -337,11 +338,11 @@ class TextPromoter {
       } else if (target_key || is_named || (!rule.empty() && target_rules.contains(rule))) {
         keep(key, target_key);
       } else if (!is_placeholder_value(value) && (anchor == aliased_keys_.end() || !decided.contains(anchor->second))) {
-        const bool is_secret =
-            classify_value(effective_key_name(source_values, key), value) == ValueKind::secret;
+        const bool is_secret = classify_value(effective_key_name(source_values, key), value) == ValueKind::secret;
         if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_value_hidden && rules_.is_value_hidden(value)))
           continue;
-        out_.add_missing_key(key + format_document_number_suffix(document), is_secret ? std::string(kHiddenValuePlaceholder) : value);
+        out_.add_missing_key(key + format_document_number_suffix(document),
+                             is_secret ? std::string(kHiddenValuePlaceholder) : value);
         decided.insert(key);
       }
     }
@@ -354,7 +355,8 @@ class TextPromoter {
       if (!is_chosen(key) || !specific.is_specific("", from)) continue;
       if (is_variant_of_removed_flag(key, source_values) && !rules_.keep_keys.matches_key_or_parent_list(key)) continue;
       const auto value = rules_.overrides.find(key + format_document_number_suffix(document));
-      if (value == rules_.overrides.end() && enclosing_targeting_rule_key(key).empty() && rules_.is_force_promoted(key, ""))
+      if (value == rules_.overrides.end() && enclosing_targeting_rule_key(key).empty() &&
+          rules_.is_force_promoted(key, ""))
         continue;
       if (value == rules_.overrides.end() || value->second)
         copied_.push_back({.target_document_index = document,
@@ -385,7 +387,8 @@ class TextPromoter {
   // For a value that is promoted. `other`: its counterpart in the document `counterpart` of the target, or null.
   void translate_names(std::size_t document, const FlatKeyValue& entry, std::size_t counterpart,
                        const FlatKeyValue* other) {
-    auto value = rules_.rewrite_value_for_target(entry.key, entry.value, other == nullptr ? std::string_view() : other->value);
+    auto value =
+        rules_.rewrite_value_for_target(entry.key, entry.value, other == nullptr ? std::string_view() : other->value);
     if (value == entry.value) return;
     std::string name = entry.key + format_document_number_suffix(document);
     if (rules_.overrides.contains(name) || aliased_keys_.contains({document, entry.key})) return;
@@ -512,7 +515,7 @@ bool PromotionRules::is_force_promoted(std::string_view key, std::string_view va
 }
 
 std::optional<std::string> PromotionRules::rewrite_value_for_target(std::string_view key, std::string_view source_value,
-                                                           std::string_view target_value) const {
+                                                                    std::string_view target_value) const {
   // The expression of a profile says where a document applies.
   if (is_legacy_spring_profile_key(key) || key.starts_with("spring.config.activate.") ||
       environment_specific_keys.try_match(key) || is_force_promoted(key, source_value) ||
@@ -534,19 +537,23 @@ void TextPromotionResult::add_missing_key(std::string key, std::string source_va
   missing_key_values.push_back(std::move(source_value));
 }
 
-Result<TextPromotionResult> promote_config_text(ConfigFormat format, std::string_view config_name, std::string_view source_content,
-                                         std::optional<std::string_view> target_content, const PromotionRules& rules,
-                                         const Deadline& deadline) {
+Result<TextPromotionResult> promote_config_text(ConfigFormat format, std::string_view config_name,
+                                                std::string_view source_content,
+                                                std::optional<std::string_view> target_content,
+                                                const PromotionRules& rules, const Deadline& deadline) {
   if (!can_flatten(format)) {
     if (!rules.selected_keys.empty()) return fail(errors::FormatHasNoKeysToPromote{.format = to_string(format)});
-    TextPromotionResult promoted = promote_unstructured_text(format, config_name, source_content, target_content, rules, deadline);
+    TextPromotionResult promoted =
+        promote_unstructured_text(format, config_name, source_content, target_content, rules, deadline);
     if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
     return promoted;
   }
   const std::string_view empty_document = format == ConfigFormat::json ? "{}" : "";
-  TRY(TextPromotionResult merged, TextPromoter(format, rules, deadline).merge(source_content, target_content.value_or(empty_document)));
+  TRY(TextPromotionResult merged,
+      TextPromoter(format, rules, deadline).merge(source_content, target_content.value_or(empty_document)));
   if (rules.selected_keys.empty()) return merged;
-  TRY(merged.content, copy_selected_keys(format, merged.content, target_content.value_or(empty_document), rules, deadline));
+  TRY(merged.content,
+      copy_selected_keys(format, merged.content, target_content.value_or(empty_document), rules, deadline));
   return merged;
 }
 

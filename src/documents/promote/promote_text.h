@@ -23,9 +23,9 @@ inline constexpr std::string_view kHiddenValuePlaceholder = "…";
 // Decides which keys are environment-specific. The target keeps its own values for those.
 struct PromotionRules {
   KeyPatterns environment_specific_keys{};  // classify_value() decides for keys that no pattern matches
-  bool is_secret = false;  // treats all unmatched keys as environment-specific
-  KeyPatterns keep_keys{};  // left as they are in the target, even if missing
-  KeyPatterns overwrite_keys{};  // promoted regardless of the rules above
+  bool is_secret = false;                   // treats all unmatched keys as environment-specific
+  KeyPatterns keep_keys{};                  // left as they are in the target, even if missing
+  KeyPatterns overwrite_keys{};             // promoted regardless of the rules above
   // Values that are never promoted, because the caller may not see them.
   std::function<bool(std::string_view value)> is_value_hidden{};
   KeyPatterns selected_keys{};  // promotes only these keys; empty for the whole text
@@ -43,12 +43,11 @@ struct PromotionRules {
   // key is missing in the target.
   bool differs_by_environment(std::string_view key, std::string_view source_value,
                               std::optional<std::string_view> target_value) const;
-  bool mentions_source_or_target_environment(std::string_view key,
-                                    std::string_view value) const;
+  bool mentions_source_or_target_environment(std::string_view key, std::string_view value) const;
   bool is_force_promoted(std::string_view key, std::string_view value) const;
   // Returns the value to write to the target; see translate_environment_names(). `target_value` is "" if missing.
   std::optional<std::string> rewrite_value_for_target(std::string_view key, std::string_view source_value,
-                                             std::string_view target_value) const;
+                                                      std::string_view target_value) const;
   // Returns a normalizer that pairs "orders-staging" with "orders-prod". It must not outlive this object.
   KeyMatching::NameNormalizer name_normalizer() const;
 };
@@ -57,28 +56,29 @@ struct TextPromotionResult {
   std::string content;
   // Keys have the names that flatten_config() returns. In documents after the first, they include the number:
   // "server.port (document 2)".
-  std::vector<std::string> kept_keys{};  // environment-specific keys that keep their value in the target
+  std::vector<std::string> kept_keys{};           // environment-specific keys that keep their value in the target
   std::vector<std::string> missing_keys{};        // missing in the target: `content` has the source's values
   std::vector<std::string> missing_key_values{};  // the source's values for `missing_keys`
   std::set<std::string> overridden_keys{};        // the keys of `overrides` that were used
   std::vector<std::string> matched_keep_keys{};   // the keys that `keep_keys` selects
-  bool is_config_omitted = false;                        // the config is one value, and the user has omitted it
+  bool is_config_omitted = false;                 // the config is one value, and the user has omitted it
 
   void add_missing_key(std::string key, std::string source_value);
 };
 
 // If `rules.selected_keys` is empty, returns the source text with the target's environment-specific values. Otherwise
-// returns the target text with the selected keys set, added or removed. `target_content` is nullopt if the config does not
-// exist in the target environment.
+// returns the target text with the selected keys set, added or removed. `target_content` is nullopt if the config does
+// not exist in the target environment.
 //
 // KeyMatching pairs list items and documents, ignoring environment-specific values. Each item is decided separately,
-// but a rule (enclosing_targeting_rule_key()) is promoted or kept as a whole. XML and text are split by extract_text_assignments(). A
-// key file or a secret text counts as a single value with the key `config_name`.
+// but a rule (enclosing_targeting_rule_key()) is promoted or kept as a whole. XML and text are split by
+// extract_text_assignments(). A key file or a secret text counts as a single value with the key `config_name`.
 //
 // Fails with invalid_argument if the result cannot be written; see copy_keys().
 // requires: both texts pass validate_syntax()
-Result<TextPromotionResult> promote_config_text(ConfigFormat format, std::string_view config_name, std::string_view source_content,
-                                         std::optional<std::string_view> target_content, const PromotionRules& rules,
-                                         const Deadline& deadline = {});
+Result<TextPromotionResult> promote_config_text(ConfigFormat format, std::string_view config_name,
+                                                std::string_view source_content,
+                                                std::optional<std::string_view> target_content,
+                                                const PromotionRules& rules, const Deadline& deadline = {});
 
 }  // namespace cc

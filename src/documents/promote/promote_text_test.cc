@@ -67,7 +67,8 @@ TEST(PromoteText, ChangesOnlySelectedKeys) {
                                             "# prod\na: 9\nold: 1\nz: 1\n", rules({"*.url"}, {"a", "c.*", "old"}));
   EXPECT_EQ(text.content, "# prod\na: 1\nc:\n  d: 3\nz: 1\n");
   EXPECT_THAT(text.missing_keys, IsEmpty()) << "x.url is not promoted";
-  EXPECT_EQ(promoted(ConfigFormat::json, R"({"a": 1, "b": 2})", std::nullopt, rules({}, {"a"})).content, "{\n  \"a\": 1\n}");
+  EXPECT_EQ(promoted(ConfigFormat::json, R"({"a": 1, "b": 2})", std::nullopt, rules({}, {"a"})).content,
+            "{\n  \"a\": 1\n}");
   EXPECT_THAT(promoted(ConfigFormat::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing_keys,
               ElementsAre("x.url"));
 }
@@ -102,7 +103,8 @@ TEST(PromoteText, KeepsAnEnvironmentSpecificListCompletely) {
             "a: 1\nhosts:\n  - p1\n");
   // No member of the items is the same in both environments.
   EXPECT_THAT(
-      promoted(ConfigFormat::yaml, "db:\n- url: s1\n  password: x\n", "db:\n- url: p1\n  password: y\n- url: p2\n").kept_keys,
+      promoted(ConfigFormat::yaml, "db:\n- url: s1\n  password: x\n", "db:\n- url: p1\n  password: y\n- url: p2\n")
+          .kept_keys,
       ElementsAre("db"));
 }
 
@@ -114,8 +116,9 @@ TEST(PromoteText, MatchesDocumentsByProfile) {
   const TextPromotionResult text = promoted(ConfigFormat::yaml, kSource, kTarget);
   EXPECT_EQ(text.content, "db.url: p\n---\nspring.config.activate.on-profile: eu\ndb.url: p-eu\nx: 2\n");
   EXPECT_THAT(text.kept_keys, ElementsAre("db.url", "db.url (document 2)"));
-  EXPECT_THAT(promoted(ConfigFormat::yaml, "a: 1\n", "a: 1\n---\nspring.config.activate.on-profile: us\ndb.url: p\n").content,
-              HasSubstr("profile us"));
+  EXPECT_THAT(
+      promoted(ConfigFormat::yaml, "a: 1\n", "a: 1\n---\nspring.config.activate.on-profile: us\ndb.url: p\n").content,
+      HasSubstr("profile us"));
 }
 
 TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
@@ -159,11 +162,12 @@ TEST(PromoteText, KnowsShortFormsOfEnvironments) {
 }
 
 TEST(PromoteText, PromotesAnExpressionWithTheNamesOfTheTarget) {
-  const std::pair<ConfigFormat, const char*> notations[] = {{ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}} > {}\n"},
-                                                      {ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}}>{}\n"},
-                                                      {ConfigFormat::yaml, "expr: up of shop.{}.example.com > {}\n"},
-                                                      {ConfigFormat::yaml, "file: |\n  topic orders-{}\n  size {}\n"},
-                                                      {ConfigFormat::text, "QUERY=up{{env=\"{}\"}} > {}\n"}};
+  const std::pair<ConfigFormat, const char*> notations[] = {
+      {ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}} > {}\n"},
+      {ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}}>{}\n"},
+      {ConfigFormat::yaml, "expr: up of shop.{}.example.com > {}\n"},
+      {ConfigFormat::yaml, "file: |\n  topic orders-{}\n  size {}\n"},
+      {ConfigFormat::text, "QUERY=up{{env=\"{}\"}} > {}\n"}};
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const char* name, int n) { return fmt::format(fmt::runtime(notation), name, n); };
     for (const int n : {1, 2})
@@ -193,7 +197,8 @@ TEST(PromoteText, JudgesTheValueOfADirectiveByItsName) {
         "fastcgi_param HTTP_PROXY \"\";\nadd_header Access-Control-Allow-Credentials true always;\n",
         password, variable);
   };
-  EXPECT_EQ(promoted(ConfigFormat::text, text("s", "http_host"), text("p", "host"), {}).content, text("p", "http_host"));
+  EXPECT_EQ(promoted(ConfigFormat::text, text("s", "http_host"), text("p", "host"), {}).content,
+            text("p", "http_host"));
   EXPECT_THAT(promoted(ConfigFormat::text, text("s", "host"), std::nullopt, {}).missing_keys,
               ElementsAre("proxy_set_header Authorization", "fastcgi_param DB_PASSWORD"));
 }
@@ -242,10 +247,10 @@ TEST(PromoteText, AsksOnlyForSecretsInADocumentForTheSource) {
   EXPECT_THAT(promoted(ConfigFormat::yaml, source, "a: 1\n", by).missing_keys, IsEmpty());
   EXPECT_THAT(promoted(ConfigFormat::yaml, source + "password: s\n", "a: 1\n", by).missing_keys,
               ElementsAre("password (document 2)"));
-  EXPECT_THAT(
-      promoted(ConfigFormat::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n", "a: 1\n", by)
-          .missing_keys,
-      ElementsAre("db.host (document 2)"));
+  EXPECT_THAT(promoted(ConfigFormat::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n",
+                       "a: 1\n", by)
+                  .missing_keys,
+              ElementsAre("db.host (document 2)"));
 }
 
 TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
@@ -270,7 +275,8 @@ TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
 TEST(PromoteText, PairsElementsAndBlocksWhoseSettingsChange) {
   const std::pair<ConfigFormat, const char*> notations[] = {
       {ConfigFormat::xml, "<r><db url='jdbc:{0}1' max='{1}'/><db url='jdbc:{0}2' max='{1}'/></r>"},
-      {ConfigFormat::text, "s {{\n listen 80;\n host {0};\n}}\ns {{\n listen 443;\n host {0};\n ttl {1};\n n {1};\n}}\n"}};
+      {ConfigFormat::text,
+       "s {{\n listen 80;\n host {0};\n}}\ns {{\n listen 443;\n host {0};\n ttl {1};\n n {1};\n}}\n"}};
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const char* host, int n) { return fmt::format(fmt::runtime(notation), host, n); };
     EXPECT_EQ(promoted(format, text("s", 9), text("p", 5), {}).content, text("p", 9));

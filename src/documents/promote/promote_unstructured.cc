@@ -56,7 +56,8 @@ ValueRuns find_value_runs(ConfigFormat format, std::string_view content, const P
 // The source's text with the target's environment-specific values.
 class UnstructuredPromoter {
  public:
-  UnstructuredPromoter(ConfigFormat format, std::string_view source, std::string_view target, const PromotionRules& rules)
+  UnstructuredPromoter(ConfigFormat format, std::string_view source, std::string_view target,
+                       const PromotionRules& rules)
       : format_(format),
         rules_(rules),
         source_(source),
@@ -237,9 +238,10 @@ class UnstructuredPromoter {
 
 }  // namespace
 
-TextPromotionResult promote_unstructured_text(ConfigFormat format, std::string_view config_name, std::string_view source_content,
-                                         std::optional<std::string_view> target_content, const PromotionRules& rules,
-                                         const Deadline& deadline) {
+TextPromotionResult promote_unstructured_text(ConfigFormat format, std::string_view config_name,
+                                              std::string_view source_content,
+                                              std::optional<std::string_view> target_content,
+                                              const PromotionRules& rules, const Deadline& deadline) {
   const std::string key(config_name);
   TextPromotionResult result{.content = std::string(source_content)};
   if (rules.keep_keys.matches(config_name)) result.matched_keep_keys.push_back(key);
@@ -249,9 +251,10 @@ TextPromotionResult promote_unstructured_text(ConfigFormat format, std::string_v
     result.content = value->second.value_or("");
     return result;
   }
-  const bool is_credential =
-      rules.is_secret || is_credential_file(config_name, source_content) || (target_content && is_credential_file(config_name, *target_content));
-  if (result.matched_keep_keys.empty() && !rules.environment_specific_keys.try_match(config_name).value_or(is_credential))
+  const bool is_credential = rules.is_secret || is_credential_file(config_name, source_content) ||
+                             (target_content && is_credential_file(config_name, *target_content));
+  if (result.matched_keep_keys.empty() &&
+      !rules.environment_specific_keys.try_match(config_name).value_or(is_credential))
     return UnstructuredPromoter(format, source_content, target_content.value_or(""), rules).merge(deadline);
   if (rules.is_force_promoted(config_name, source_content)) return result;
   if (target_content) {

@@ -52,7 +52,9 @@ bool has_opaque_value(const TreeNode& node) {
 class Evaluator : ViolationCollector {
  public:
   Evaluator(const DocumentTree& tree, bool include_values, EvaluationBudget& budget)
-      : ViolationCollector(include_values, budget.steps_used), budget_(budget), is_untyped_(tree.has_only_string_values) {}
+      : ViolationCollector(include_values, budget.steps_used),
+        budget_(budget),
+        is_untyped_(tree.has_only_string_values) {}
 
   // `only_values`: ignores required keys and keywords that combine schemas.
   void check_document(const Subschema& schema, const TreeNode& root, bool only_values) {
@@ -325,7 +327,8 @@ class Evaluator : ViolationCollector {
       const auto name = key_name(*key);
       if (!name) continue;
       // Keys from a merge key are located elsewhere.
-      const std::uint64_t position = key->source_position > instance.key_position ? key->source_position : instance.key_position;
+      const std::uint64_t position =
+          key->source_position > instance.key_position ? key->source_position : instance.key_position;
       if (!check_member(schema, *name, {.node = value.get(), .key_position = position})) valid = false;
     }
     return check_all([&] { return valid; },
@@ -360,7 +363,8 @@ class Evaluator : ViolationCollector {
       }
     }
     if (schema.property_names != nullptr) {
-      const TreeNode text{.kind = TreeNodeKind::string, .text = std::string(name), .source_position = value.key_position};
+      const TreeNode text{
+          .kind = TreeNodeKind::string, .text = std::string(name), .source_position = value.key_position};
       if (!satisfies(*schema.property_names,
                      {.node = &text, .key_position = value.key_position, .is_type_resolved = true})) {
         const std::optional<Pattern>& pattern = schema.property_names->pattern;
@@ -422,7 +426,8 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool report_missing_dependency(const DocumentValue& instance, std::string_view missing, std::string_view required_by) {
+  bool report_missing_dependency(const DocumentValue& instance, std::string_view missing,
+                                 std::string_view required_by) {
     std::string dependent = format_path(required_by);
     charge_steps(dependent.size() / kViolationBytesPerStep);
     auto make_error = [dependent = std::move(dependent)](const MessageArg& subject) -> Error {
@@ -497,8 +502,8 @@ class Evaluator : ViolationCollector {
 
 }  // namespace
 
-std::vector<Violation> find_violations(const CompiledSchema& schema, const DocumentTree& tree, bool show_values_in_errors,
-                                       EvaluationBudget& budget) {
+std::vector<Violation> find_violations(const CompiledSchema& schema, const DocumentTree& tree,
+                                       bool show_values_in_errors, EvaluationBudget& budget) {
   static const TreeNodePtr kEmptyMap = std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::map});
   Evaluator evaluator(tree, show_values_in_errors, budget);
   const TreeNodePtr root = tree.documents.empty()       ? kEmptyMap

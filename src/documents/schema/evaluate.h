@@ -22,8 +22,8 @@ struct Violation {
 // Texts with `${…}` and encrypted texts satisfy every schema, because their values are unknown here.
 //
 // If the budget is used up, the result is a single violation with this reason.
-std::vector<Violation> find_violations(const CompiledSchema& schema, const DocumentTree& tree, bool show_values_in_errors,
-                                       EvaluationBudget& budget);
+std::vector<Violation> find_violations(const CompiledSchema& schema, const DocumentTree& tree,
+                                       bool show_values_in_errors, EvaluationBudget& budget);
 
 inline constexpr std::uint64_t kMaxEvaluationSteps = 10'000'000;  // takes about half a second
 

@@ -15,7 +15,7 @@ namespace cc::schema {
 
 struct ConfigSample {
   ConfigFormat format = ConfigFormat::yaml;
-  std::string_view content;  // passes validate_syntax()
+  std::string_view content;     // passes validate_syntax()
   lint::ParserSpecs parsers{};  // as for Schema::validate()
 };
 

@@ -71,7 +71,8 @@ TEST(Propose, RejectsConfigsWithoutKeys) {
 TEST(Propose, EndsAtItsDeadline) {
   const ManualClock clock;
   const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
-  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{ConfigFormat::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{ConfigFormat::json, R"({"a":1})"}}, passed).error().code,
+            Code::timeout);
 }
 
 }  // namespace

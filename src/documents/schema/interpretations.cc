@@ -7,7 +7,7 @@
 namespace cc::schema {
 
 void for_each_parse_tree(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
-                             const std::function<bool(const DocumentTree&)>& visit) {
+                         const std::function<bool(const DocumentTree&)>& visit) {
   const lint::ParserSpecs yaml_parsers = lint::filter_parsers(format, parsers);
   if (format != ConfigFormat::yaml || yaml_parsers.empty()) {
     visit(parse_document_tree(format, content));

@@ -13,6 +13,6 @@ namespace cc::schema {
 // same tree. Only unquoted scalars of YAML differ; without a YAML parser, they are read as by Spring Boot.
 // requires: `content` passes validate_syntax()
 void for_each_parse_tree(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
-                             const std::function<bool(const DocumentTree&)>& visit);
+                         const std::function<bool(const DocumentTree&)>& visit);
 
 }  // namespace cc::schema

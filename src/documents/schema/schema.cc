@@ -72,8 +72,8 @@ std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violati
 }
 
 // The problems that `check` finds for the first parser that has any.
-std::vector<lint::Problem> check_interpretations(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
-                                                 const auto& check) {
+std::vector<lint::Problem> check_interpretations(ConfigFormat format, std::string_view content,
+                                                 const lint::ParserSpecs& parsers, const auto& check) {
   std::vector<lint::Problem> problems;
   for_each_parse_tree(format, content, parsers, [&](const DocumentTree& tree) {
     problems = check(tree);
@@ -88,7 +88,8 @@ bool supports_schema(ConfigFormat format) noexcept {
   return format != ConfigFormat::xml && format != ConfigFormat::text;
 }
 
-Schema::Schema(CompiledSchema subschemas) : subschemas_(std::make_shared<const CompiledSchema>(std::move(subschemas))) {}
+Schema::Schema(CompiledSchema subschemas)
+    : subschemas_(std::make_shared<const CompiledSchema>(std::move(subschemas))) {}
 
 Result<Schema> Schema::parse(std::string_view text) {
   if (text.size() > kMaxSchemaBytes) {
@@ -111,8 +112,8 @@ std::vector<lint::Problem> Schema::validate(ConfigFormat format, std::string_vie
 }
 
 std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view> schema_texts, ConfigFormat format,
-                                                std::string_view content, bool show_values_in_errors, EvaluationBudget& budget,
-                                                const lint::ParserSpecs& parsers) {
+                                                std::string_view content, bool show_values_in_errors,
+                                                EvaluationBudget& budget, const lint::ParserSpecs& parsers) {
   if (schema_texts.empty() || !supports_schema(format)) return {};
   return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
     std::vector<lint::Problem> problems;
@@ -122,8 +123,8 @@ std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view
       budget.steps_used += compile_cost(text, *parsed->subschemas_);
       if (tree.documents.size() > 1) budget.steps_used += content.size() / kMergedBytesPerStep;
       merge_problems(problems,
-                     violations_to_problems(find_violations(*parsed->subschemas_, tree, show_values_in_errors, budget), format,
-                                            content, show_values_in_errors));
+                     violations_to_problems(find_violations(*parsed->subschemas_, tree, show_values_in_errors, budget),
+                                            format, content, show_values_in_errors));
       // In both cases there is a problem, so the other schemas cannot change the verdict.
       if (budget.steps_used > kMaxEvaluationSteps || problems.size() >= kMaxTotalProblems) break;
     }

@@ -62,7 +62,8 @@ TEST(Schema, DescribesProblemsInLimitedTime) {
   EXPECT_EQ(problem_messages(kTexts, content, ConfigFormat::json).size(), 100);
   constexpr std::string_view kEither = R"({"additionalProperties": {"$ref": "#"},
       "items": {"anyOf": [{"type": "string"}, {"type": "integer"}]}})";
-  EXPECT_THAT(problem_messages(kEither, content, ConfigFormat::json), ElementsAre(HasReason("violation_check_too_long")));
+  EXPECT_THAT(problem_messages(kEither, content, ConfigFormat::json),
+              ElementsAre(HasReason("violation_check_too_long")));
   EXPECT_THAT(problem_messages(kEither, R"({"a": [1, "b"]})", ConfigFormat::json), IsEmpty());
 }
 

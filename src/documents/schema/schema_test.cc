@@ -102,17 +102,20 @@ TEST(Schema, ConvertsPropertiesToTheRequiredType) {
   EXPECT_THAT(problem_messages(kCode, "code=123\n", ConfigFormat::properties), IsEmpty());
   EXPECT_THAT(problem_messages(kCode, "code=1234\n", ConfigFormat::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMaxLength{.subject = "code", .limit = 3}, "4")));
-  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", ConfigFormat::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", ConfigFormat::properties),
+              IsEmpty());
   EXPECT_THAT(problem_messages(R"({"properties": {"n": {"minLength": 5}}})", "n=abc\n", ConfigFormat::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMinLength{.subject = "n", .limit = 5}, "3")));
-  EXPECT_THAT(problem_messages(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", ConfigFormat::properties),
-              IsEmpty());
+  EXPECT_THAT(
+      problem_messages(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", ConfigFormat::properties),
+      IsEmpty());
 }
 
 TEST(Schema, AcceptsDotsInKeysOfAMapInProperties) {
   constexpr std::string_view kLevels =
       R"({"properties": {"level": {"additionalProperties": {"enum": ["info", "debug"]}}}})";
-  EXPECT_THAT(problem_messages(kLevels, "level.org.example=info\nlevel.root=debug\n", ConfigFormat::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kLevels, "level.org.example=info\nlevel.root=debug\n", ConfigFormat::properties),
+              IsEmpty());
   EXPECT_THAT(problem_messages(kLevels, "level.org.example=loud\n", ConfigFormat::properties),
               ElementsAre("1:1: level.org.example must be one of \"info\", \"debug\", not \"loud\""));
 }

@@ -46,10 +46,10 @@ struct UnformattedViolation {
   ErrorFactory make_error;
   std::size_t depth = 0;                 // levels below the root of the document
   std::optional<ValueExcerpt> actual{};  // only if messages may quote values
-  std::uint8_t allowed_type_mask = 0;        // allowed types; 0: the type is not the problem
+  std::uint8_t allowed_type_mask = 0;    // allowed types; 0: the type is not the problem
   bool is_value_mismatch = false;        // another type or value would be valid
-  std::vector<std::size_t>
-      alternative_counts{};  // the numbers of alternatives among which it was chosen, innermost first
+  // The numbers of alternatives among which it was chosen, innermost first.
+  std::vector<std::size_t> alternative_counts{};
 };
 using UnformattedViolations = std::vector<UnformattedViolation>;
 
@@ -159,7 +159,7 @@ class ViolationCollector {
   std::vector<std::string> path_segments_;
   UnformattedViolations violations_;
   UnformattedViolations* sink_ = &violations_;  // null: violations are not collected
-  std::uint64_t& steps_used_;  // refers to EvaluationBudget::steps_used
+  std::uint64_t& steps_used_;                   // refers to EvaluationBudget::steps_used
 };
 
 }  // namespace cc::schema

@@ -159,7 +159,8 @@ void find_in_text(ConfigFormat format, std::string_view content, std::vector<Tex
         has_private_key(line) || (line.contains("://") && line.contains('@') && is_plaintext_secret("", line));
     is_in_pem = (is_in_pem || line.contains("-----BEGIN ")) && !line.contains("-----END ");
     for (; value != values.end() && value->raw_value.data() <= line.data() + line.size(); ++value) {
-      if (is_in_pem || !match.key.empty() || !should_report_as_secret(value->parent_path + value->name, value->value)) continue;
+      if (is_in_pem || !match.key.empty() || !should_report_as_secret(value->parent_path + value->name, value->value))
+        continue;
       is_secret = true;
       // What looks like a name can be a part of the secret.
       if (value->name != kValueOnlyLineKey && !is_plaintext_secret("", value->name)) match.key = value->name;

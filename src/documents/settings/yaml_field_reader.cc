@@ -287,7 +287,7 @@ void YamlFieldReader::read_as_command_line_value(std::string_view name, std::str
 }
 
 void YamlFieldReader::read_flattened(std::string_view name, const std::string& key_prefix,
-                                    std::map<std::string, std::string>& out) {
+                                     std::map<std::string, std::string>& out) {
   const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   if (node.IsMap()) return flatten(node, key_prefix, out, true);

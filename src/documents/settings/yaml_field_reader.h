@@ -51,7 +51,7 @@ class YamlErrorCollector {
 // Controls what is accepted at the root besides a mapping.
 struct YamlRootOptions {
   bool allow_empty = false;
-  std::string_view list_key = {};             // if not empty, a list is read as the value of this key
+  std::string_view list_key = {};                     // if not empty, a list is read as the value of this key
   std::optional<MessageArg> wrong_type_message = {};  // replaces the default error for any other root
 };
 

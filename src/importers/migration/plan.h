@@ -62,7 +62,7 @@ struct MigrationPlan {
   std::string server_url{}, user{};  // Nacos only.
   std::string shared_application = "application";
   std::map<std::string, PlannedEnvironment> environments{};  // Keyed by name in the source.
-  std::map<std::string, PlannedMapping> mappings{};  // Nacos only; keyed by GROUP or GROUP/PATTERN.
+  std::map<std::string, PlannedMapping> mappings{};          // Nacos only; keyed by GROUP or GROUP/PATTERN.
   std::map<std::string, PlannedApplication> applications{};
   std::map<std::string, PlannedTeam> teams{};
   std::map<std::string, PlannedUser> users{};

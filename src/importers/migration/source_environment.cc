@@ -67,7 +67,7 @@ SourceOptions make_source_options(const MigrationPlan& plan, const std::string& 
 }
 
 Result<SourceEnvironment> fetch_source_environment(const MigrationPlan& plan, const std::string& environment_name,
-                                                  const SourceOptions& base_options, const NameMappings& mappings) {
+                                                   const SourceOptions& base_options, const NameMappings& mappings) {
   const SourceOptions options = make_source_options(plan, environment_name, base_options);
   return plan.kind == SourceKind::apollo ? list_apollo(environment_name, options) : list_nacos(plan, options, mappings);
 }

@@ -17,8 +17,8 @@
 namespace cc::importers {
 
 struct SourceEnvironment {
-  std::string source_id{};  // See model/migration.h.
-  std::vector<SourceConfig> configs{};  // Listed without their contents.
+  std::string source_id{};                                      // See model/migration.h.
+  std::vector<SourceConfig> configs{};                          // Listed without their contents.
   std::map<std::string, ClientAuthInfo> auth_by_application{};  // Keyed by target application.
   std::vector<ApolloApplication> apollo_applications{};
   // Fills in the contents of a batch copied from `configs`. Blocks.
@@ -31,6 +31,6 @@ SourceOptions make_source_options(const MigrationPlan& plan, const std::string& 
 
 // Connects to the source and lists the environment's configs. Blocks. `mappings` assigns addresses to Nacos configs.
 Result<SourceEnvironment> fetch_source_environment(const MigrationPlan& plan, const std::string& environment_name,
-                                                  const SourceOptions& base_options, const NameMappings& mappings);
+                                                   const SourceOptions& base_options, const NameMappings& mappings);
 
 }  // namespace cc::importers

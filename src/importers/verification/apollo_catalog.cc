@@ -25,7 +25,8 @@ Result<SourceClient> find_admin_service(const VerificationScope& scope) {
   TRY(SourceClient config_service, SourceClient::create(scope.source_read_url(), scope.source_options.ca_file));
   TRY(const http::ClientResponse services, config_service.send("GET", "/services/admin"));
   const json::value service_list = parse_json_or_null(services.body);
-  if (!service_list.is_array() && scope.source_server_url.empty()) return fail(errors::VerificationNeedsConfigService{});
+  if (!service_list.is_array() && scope.source_server_url.empty())
+    return fail(errors::VerificationNeedsConfigService{});
   std::vector<std::string> urls;
   if (!scope.source_server_url.empty() && !scope.source_options.url.empty()) urls.push_back(scope.source_options.url);
   for (const json::value& entry : array_or_empty(service_list))

@@ -25,7 +25,7 @@ struct ApolloInstance {
 
 struct ApolloRelease {
   std::shared_ptr<const boost::json::object> values{};  // Ordered strings; null if never released.
-  std::set<ApolloInstance> instances{};  // Seen in the last 25 hours. Apollo does not record labels.
+  std::set<ApolloInstance> instances{};                 // Seen in the last 25 hours. Apollo does not record labels.
 };
 
 struct ApolloGrayRule {

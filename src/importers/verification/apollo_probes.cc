@@ -149,7 +149,8 @@ class ApolloProbePlanner {
       for (const ApolloNamespace& ns : application.namespaces)
         add_instance_probes(ns);
     }
-    plan_.coverage_gaps.try_emplace(plan_.probes.empty() ? CoverageGap::clients_unknown : CoverageGap::apollo_old_clients);
+    plan_.coverage_gaps.try_emplace(plan_.probes.empty() ? CoverageGap::clients_unknown
+                                                         : CoverageGap::apollo_old_clients);
     for (const auto& [read, own] : reads_)
       add_cluster_probes(read.first, read.second, own);
     add_access_probes();
@@ -386,7 +387,8 @@ class ApolloProbePlanner {
     for (auto& [read, probe] : access_probes_) {
       const std::string& reader = read.first;
       probe.checks_access_only = true;
-      probe.source_path = fmt::format("/configs/{}/{}/{}", percent_encode(reader), kDefaultConfigCluster, kNoSuchNamespace);
+      probe.source_path =
+          fmt::format("/configs/{}/{}/{}", percent_encode(reader), kDefaultConfigCluster, kNoSuchNamespace);
       probe.credential = anonymous_credential();
       plan_.probes.push_back(probe);
       const ApolloApplication* const application = resolver_.find_application(reader);
@@ -401,8 +403,8 @@ class ApolloProbePlanner {
   const VerificationScope& scope_;
   const ApolloCatalog& catalog_;
   ApolloReleaseResolver resolver_;
-  std::map<std::pair<std::string, std::string>, NamespaceVariants>
-      reads_;                                                        // by the reading application and the namespace
+  // By the reading application and the namespace.
+  std::map<std::pair<std::string, std::string>, NamespaceVariants> reads_;
   std::map<std::string, NamespaceVariants> public_namespaces_;       // by namespace
   std::set<std::pair<std::string, std::string>> secret_namespaces_;  // applications and namespaces
   StringSet gray_namespaces_;                                        // namespaces

@@ -21,7 +21,7 @@ struct ObservedContent {
   std::map<std::string, boost::json::value> values_by_key{};
   std::vector<std::vector<std::string>> key_orders{};  // lists of keys whose order an application can rely on
   std::string text{};
-  std::string config_type{};  // Nacos only; empty if unknown.
+  std::string config_type{};         // Nacos only; empty if unknown.
   std::string encrypted_data_key{};  // Nacos only; the client needs it to decrypt `text`.
 };
 

@@ -22,7 +22,7 @@ struct Finding {
     anonymous_denied,
     credential_denied,
     missing,  // only the source has it
-    extra,  // only the target has it
+    extra,    // only the target has it
     data_key_mismatch,
     value_mismatch,
     text_mismatch,
@@ -38,7 +38,7 @@ struct Finding {
   };
   std::string subject;  // Probe::name, a config address, or a namespace.
   Kind kind = Kind::value_mismatch;
-  std::string key{};  // A key in the config, or empty for the whole config.
+  std::string key{};     // A key in the config, or empty for the whole config.
   std::string detail{};  // The types ("boolean -> string"), the first differing line number, or the HTTP status.
   std::string environment{}, application{};
   ProbeVariant variant = ProbeVariant::plain;  // Other variants are reported only if the plain reads match.

@@ -75,8 +75,9 @@ class ProbeRunner {
       expected = parse_content(probe.format, response);
       if (!expected) return ProbeResults{.findings = {failure_finding(Finding::Kind::source_failed, response)}};
     }
-    ProbeResults out{.compared_content_count = expected->exists ? 1u : 0u,
-                     .compared_key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->values_by_key.size()};
+    ProbeResults out{
+        .compared_content_count = expected->exists ? 1u : 0u,
+        .compared_key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->values_by_key.size()};
     TRY(const http::ClientResponse response, read_from_target(probe, thread, out.findings));
     if (const std::optional<ObservedContent> actual = parse_content(probe.format, response)) {
       std::ranges::move(compare_contents(*expected, *actual), std::back_inserter(out.findings));
@@ -128,7 +129,8 @@ class ProbeRunner {
 
   Result<http::ClientResponse> send_to_target(const Probe& probe, const Credential* credential, std::size_t thread) {
     http::ClientRequest request{.target = probe.target_path, .headers = probe.target_headers, .body = {}};
-    if (credential == nullptr) return retry_if_rate_limited([&] { return targets_[thread].send_as_logged_in_user(request); });
+    if (credential == nullptr)
+      return retry_if_rate_limited([&] { return targets_[thread].send_as_logged_in_user(request); });
     append_headers(request.headers, credential->target_headers);
     if (!credential->apollo_secret.empty())
       append_headers(request.headers, sign_(probe.application, credential->apollo_secret, probe.target_path));
@@ -142,8 +144,7 @@ class ProbeRunner {
   std::vector<SourceClient> sources_;
   Mutex mutex_;
   // Pairs of application and whether the denied config was secret.
-  std::set<std::pair<std::string, bool>> denied_
-      GUARDED_BY(mutex_);
+  std::set<std::pair<std::string, bool>> denied_ GUARDED_BY(mutex_);
 };
 
 // If the plain read of a config differs, its variants differ for the same reason and are omitted.

@@ -14,7 +14,7 @@ namespace cc::verification {
 
 // One thread's connection to config-center.
 struct TargetConnection {
-  RequestSender send_as_application;  // Adds no credential.
+  RequestSender send_as_application;     // Adds no credential.
   RequestSender send_as_logged_in_user;  // Authenticates as the user running the verification.
 };
 
@@ -23,9 +23,9 @@ using ApolloSigner =
     std::function<Headers(const std::string& application, const std::string& secret, const std::string& target)>;
 
 struct ProbeResults {
-  std::vector<Finding> findings{};  // In probe order.
+  std::vector<Finding> findings{};         // In probe order.
   std::size_t compared_content_count = 0;  // Number of probes for which the source has content.
-  std::size_t compared_key_count = 0;  // Total number of keys in that content.
+  std::size_t compared_key_count = 0;      // Total number of keys in that content.
 };
 
 // Runs the probes in parallel and blocks until they finish. `targets` must have importers::kMaxConcurrentRequests

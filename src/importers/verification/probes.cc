@@ -49,7 +49,7 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
 }
 
 void add_extra_config_findings(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
-                          ProbePlan& plan) {
+                               ProbePlan& plan) {
   std::set<std::pair<std::string, std::string>> clusters;
   for (const ConfigAddress& address : source_addresses)
     clusters.emplace(address.application, address.cluster);

@@ -31,23 +31,23 @@ using RequestSender = std::function<Result<http::ClientResponse>(const http::Cli
 
 // How a client authenticates.
 struct Credential {
-  std::string name{};  // Display name; empty for an anonymous client.
+  std::string name{};           // Display name; empty for an anonymous client.
   std::string apollo_secret{};  // Used to sign the request.
   Headers source_headers{}, target_headers{};
 };
 std::shared_ptr<const Credential> anonymous_credential();
 
 struct Probe {
-  std::string name;  // Display name: "shop/dev", "shop+default+application", "ORDERS/shop.yml".
+  std::string name;           // Display name: "shop/dev", "shop+default+application", "ORDERS/shop.yml".
   std::string application{};  // The target application that the client reads.
-  std::string config_id{};  // Shared by all variants of a read.
+  std::string config_id{};    // Shared by all variants of a read.
   ProbeVariant variant = ProbeVariant::plain;
   ResponseFormat format = ResponseFormat::text;
   std::string source_path{}, target_path{};  // Including the query.
   Headers source_headers{}, target_headers{};
-  std::shared_ptr<const Credential> credential{};  // If null (unknown), the verifying user's logins are used.
+  std::shared_ptr<const Credential> credential{};       // If null (unknown), the verifying user's logins are used.
   std::function<ObservedContent()> expected_content{};  // If set, replaces the request to the source.
-  bool checks_access_only = false;  // Compare only whether the request is denied.
+  bool checks_access_only = false;                      // Compare only whether the request is denied.
   bool is_secret_in_target = false;
 };
 
@@ -60,19 +60,20 @@ struct TargetConfig {
 // Describes the environment to verify.
 struct VerificationScope {
   importers::SourceOptions source_options;
-  std::string source_server_url{};  // The URL that applications read from, if not `source_options.url`.
+  std::string source_server_url{};           // The URL that applications read from, if not `source_options.url`.
   std::span<const ZipEntry> export_files{};  // Not owned.
   // Applies --include and --exclude, given a config's names in the source and the target.
   std::function<bool(const std::string& source, const std::string& name)> name_filter;
   std::map<ConfigAddress, TargetConfig> target_configs{};
   std::map<std::string, std::string> source_secrets{};  // Keyed by Apollo application or Nacos user.
   // The access keys that clients will use after the migration, by application.
-  std::map<std::string, std::string>
-      target_access_keys{};
+  std::map<std::string, std::string> target_access_keys{};
   StringSet skipped_namespaces{};            // namespaces of Nacos  // Nacos only.
   bool allow_instance_registration = false;  // Also send reads that Apollo records as new instances.
 
-  const std::string& source_read_url() const { return source_server_url.empty() ? source_options.url : source_server_url; }
+  const std::string& source_read_url() const {
+    return source_server_url.empty() ? source_options.url : source_server_url;
+  }
   // Whether the config is in the target or shared with it, and is not excluded.
   bool is_selected(const ConfigAddress& address) const;
   const TargetConfig& target_config(const ConfigAddress& address) const;  // Returns defaults if it does not exist.
@@ -106,7 +107,7 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
 // Reports target configs that are missing from `source_addresses`, if they were imported or share their application and
 // cluster with a source config.
 void add_extra_config_findings(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
-                          ProbePlan& plan);
+                               ProbePlan& plan);
 // Reports a finding if the target config has a gray release. Used for source products that have no such feature.
 void add_gray_release_finding(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan);
 // Returns whether one probe per label and IP address covers all instances that `rule` selects.

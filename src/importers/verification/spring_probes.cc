@@ -99,8 +99,8 @@ class SpringProbePlanner {
   StringSet applications() const {
     if (!options_.target.application.empty()) return {options_.target.application};
     if (!options_.applications.empty()) return {options_.applications.begin(), options_.applications.end()};
-    StringSet result{
-        std::string(importers::kSpringSharedApplication)};  // stands for the applications without a file of their own
+    // Stands for the applications without a file of their own.
+    StringSet result{std::string(importers::kSpringSharedApplication)};
     result.insert(imported_.begin(), imported_.end());
     for (const SourceConfig* const config : configs_) {
       if (config->application != shared_application()) result.insert(config->application);
@@ -164,7 +164,8 @@ class SpringProbePlanner {
 
 Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source_configs) {
   TRY(const SourceClient logged_in, importers::connect_to_spring(scope.source_read_url(), scope.source_options));
-  ProbePlan plan{.probes = SpringProbePlanner(scope, source_configs).build(), .source_auth_headers = logged_in.headers()};
+  ProbePlan plan{.probes = SpringProbePlanner(scope, source_configs).build(),
+                 .source_auth_headers = logged_in.headers()};
   TRY(SourceClient anonymous, SourceClient::create(scope.source_read_url(), scope.source_options.ca_file));
   std::map<std::string, bool> allows_anonymous;  // by application
   for (Probe& probe : plan.probes) {

@@ -234,7 +234,7 @@ Result<UrlOrigin> parse_url_origin(const std::string& text) {
                     port = get_url_part(url.get(), CURLUPART_PORT);
   if ((scheme != "http" && scheme != "https") || host.empty()) return fail(errors::RemoteUrlInvalid{});
   return UrlOrigin{.host = host.starts_with('[') ? host.substr(1, host.size() - 2) : host,
-             .origin = fmt::format("{}://{}{}{}", scheme, host, port.empty() ? "" : ":", port)};
+                   .origin = fmt::format("{}://{}{}{}", scheme, host, port.empty() ? "" : ":", port)};
 }
 
 std::string_view Response::header(std::string_view name) const {

@@ -20,7 +20,7 @@
 namespace cc::curl {
 
 struct UrlOrigin {
-  std::string host;  // IPv6 addresses have no brackets here.
+  std::string host;    // IPv6 addresses have no brackets here.
   std::string origin;  // As in "https://host:8443". Omits the user info, path and query, which may be secret.
 };
 // Accepts only http:// and https:// URLs with a host. The error does not quote `text`, which may contain secrets.
@@ -42,7 +42,7 @@ struct Response {
 
   bool is_success() const { return status >= 200 && status < 300; }
   std::string_view header(std::string_view name) const;  // Ignores case. Returns "" if the header is missing.
-  std::chrono::seconds retry_after() const;  // Returns 0 unless Retry-After is a number of seconds.
+  std::chrono::seconds retry_after() const;              // Returns 0 unless Retry-After is a number of seconds.
 };
 
 struct MailServer {
@@ -57,7 +57,7 @@ struct Mail {
 };
 
 enum class TrustPolicy {
-  file_or_system,  // Trust only `ca_file` if it is set, and otherwise the system's CAs and kInstalledCaFile.
+  file_or_system,   // Trust only `ca_file` if it is set, and otherwise the system's CAs and kInstalledCaFile.
   file_and_system,  // Trust the system's CAs, plus `ca_file` if it is set.
 };
 enum class IpVersion { any, v4, v6 };
@@ -99,7 +99,7 @@ struct RejectedRecipient {
 struct TransferResult {
   Response response{};  // Whatever was received, even after a failure. The body is cut off at max_body_bytes.
   TransferFailure failure = TransferFailure::none;
-  std::string error_message{};  // libcurl's description of the failure.
+  std::string error_message{};                           // libcurl's description of the failure.
   std::vector<RejectedRecipient> rejected_recipients{};  // Sending mail fails only if all recipients are rejected.
 };
 

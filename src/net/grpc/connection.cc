@@ -24,8 +24,7 @@ using Progress = http::Transport::Status;
 constexpr std::chrono::seconds kLingerTimeout{2};
 constexpr std::size_t kPrefaceSize = 24;
 // Larger receive buffers count against the memory budget.
-constexpr std::size_t kUnaccountedBufferBytes =
-    1024;
+constexpr std::size_t kUnaccountedBufferBytes = 1024;
 // Larger responses count against the memory budget immediately, smaller ones only if the client reads slowly.
 constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::size_t kCallOverheadBytes = 512;
@@ -164,7 +163,8 @@ bool Connection::process_input(std::string_view bytes) {
   if (!fresh) bytes = pending_input_.append(bytes);
   const bool first = !http2_.has_started();
   const std::size_t used = http2_.receive(bytes);
-  if (first && http2_.is_terminated() && http::is_proxy_protocol_header(bytes)) manager_.log_untrusted_proxy(remote_address_);
+  if (first && http2_.is_terminated() && http::is_proxy_protocol_header(bytes))
+    manager_.log_untrusted_proxy(remote_address_);
   if (fresh) {
     pending_input_.assign(bytes.substr(used));
   } else {

@@ -37,9 +37,7 @@ class Connection final : public Peer, private Http2Session::Handler {
   void drain();  // Sends GOAWAY, and closes once the running calls have finished.
   void abort();  // Closes the socket immediately, and cancels the running calls.
   // Called by the manager's periodic sweep to enforce timeouts and replenish the session's frame credit.
-  void check_timeouts(
-      SteadyTime now,
-      std::int32_t frame_budget_refill);
+  void check_timeouts(SteadyTime now, std::int32_t frame_budget_refill);
   std::list<Connection>::iterator list_position;  // This connection's position in the manager's list.
   bool has_bidi_stream() const { return bidi_stream_id_ != 0; }
   bool has_active_calls() const { return !active_calls_.empty(); }
@@ -116,10 +114,10 @@ class Connection final : public Peer, private Http2Session::Handler {
   std::unique_ptr<http::ProxyHeaderReader> proxy_header_reader_;
   std::list<ActiveCall> active_calls_;
   const SteadyTime connected_at_;
-  SteadyTime last_activity_at_;  // When the client last sent something.
+  SteadyTime last_activity_at_;                         // When the client last sent something.
   SteadyTime write_blocked_since_ = SteadyTime::max();  // max() unless output is waiting for the client.
-  std::uint32_t bytes_since_blocked_ = 0;  // Bytes written since write_blocked_since_.
-  std::int32_t bidi_stream_id_ = 0;  // 0 if no bidirectional stream is open.
+  std::uint32_t bytes_since_blocked_ = 0;               // Bytes written since write_blocked_since_.
+  std::int32_t bidi_stream_id_ = 0;                     // 0 if no bidirectional stream is open.
   Phase phase_ = Phase::open;
   bool from_trusted_proxy_;
   bool read_pending_ = false, write_pending_ = false;  // An asynchronous wait on the socket is outstanding.

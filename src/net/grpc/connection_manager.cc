@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kEvictionBackoff{100};
 constexpr std::size_t kMaxEvictionBatch = 64;
-constexpr std::size_t kEvictionDivisor = 16;   // closes 1/16 of the connections from one address
+constexpr std::size_t kEvictionDivisor = 16;  // closes 1/16 of the connections from one address
 // active streams are closed only when one address has more than 8 times as many connections as another
 constexpr std::size_t kImbalanceFactor = 8;
 constexpr std::int32_t kCreditPerSecond = 2'000;

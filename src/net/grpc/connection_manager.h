@@ -44,7 +44,8 @@ class ConnectionManager {
     return options_.is_trusted_proxy && options_.is_trusted_proxy(address);
   }
   void log_untrusted_proxy(std::string_view address);
-  void log_l7_proxy_detected(std::string_view address, std::string_view evidence);  // See Peer::log_l7_proxy_detected().
+  // See Peer::log_l7_proxy_detected().
+  void log_l7_proxy_detected(std::string_view address, std::string_view evidence);
   void remove(Connection& connection);
   const Http2Session::Options& http2_options() const { return http2_options_; }
   // All connections share these scratch buffers, so their contents do not survive a wait.

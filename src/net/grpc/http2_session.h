@@ -35,7 +35,7 @@ class Stream {
   bool finishing_ = false, closed_ = false;
   std::size_t send_offset_ = 0;
   std::string send_buffer_;  // The bytes from send_offset_ onward are unsent.
-  Headers trailers_;  // Held back until the data is sent, which they would otherwise overtake.
+  Headers trailers_;         // Held back until the data is sent, which they would otherwise overtake.
 };
 
 struct RequestHead {
@@ -132,7 +132,7 @@ class Http2Session {
   FrameEvents events_;
   RequestHead head_;
   std::size_t header_block_size_ = 0, header_list_size_ = 0;  // The current headers' compressed and decoded sizes.
-  std::string control_frames_;  // Non-DATA frames waiting for take_output().
+  std::string control_frames_;                                // Non-DATA frames waiting for take_output().
   std::string* output_ = nullptr;  // This and max_output_bytes_ pass serialize_frames()'s arguments to callbacks.
   std::size_t max_output_bytes_ = 0;
   std::int32_t last_stream_id_ = 0;  // The latest stream that the handler accepted.

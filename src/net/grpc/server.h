@@ -47,8 +47,8 @@ inline constexpr std::string_view kL7ProxyErrorMessage =
 class Service {
  public:
   virtual ~Service() = default;
-  // Called once for a message larger than kLargeMessageThresholdBytes, with at least its first kLargeMessagePeekBytes bytes. An
-  // error ends the call before the rest is received.
+  // Called once for a message larger than kLargeMessageThresholdBytes, with at least its first kLargeMessagePeekBytes
+  // bytes. An error ends the call before the rest is received.
   virtual Result<> admit_large_message(std::string_view /*path*/, std::string_view /*begun*/) { return {}; }
   // Handles a unary call. An Error is sent as the corresponding gRPC status and message.
   virtual Task<Result<std::string>> handle_call(std::string path, std::string message) = 0;
@@ -59,12 +59,12 @@ class Service {
 };
 
 struct ServerLimits {
-  std::size_t max_message_bytes = 10u << 20;  // Larger messages fail with RESOURCE_EXHAUSTED.
-  std::uint32_t max_streams = 100;  // Limits concurrent streams per connection.
-  std::size_t max_unsent_bytes = 1u << 20;  // Limits the queue of Peer::send().
+  std::size_t max_message_bytes = 10u << 20;          // Larger messages fail with RESOURCE_EXHAUSTED.
+  std::uint32_t max_streams = 100;                    // Limits concurrent streams per connection.
+  std::size_t max_unsent_bytes = 1u << 20;            // Limits the queue of Peer::send().
   std::chrono::milliseconds receive_timeout{30'000};  // Limits receiving a message, from its first byte.
-  std::chrono::milliseconds write_timeout{30'000};  // Limits how long pending output may stall.
-  std::chrono::milliseconds idle_timeout{300'000};  // Limits the time between frames from the client.
+  std::chrono::milliseconds write_timeout{30'000};    // Limits how long pending output may stall.
+  std::chrono::milliseconds idle_timeout{300'000};    // Limits the time between frames from the client.
 };
 
 class Server {
@@ -74,9 +74,9 @@ class Server {
 
   struct Options {
     std::string host = "127.0.0.1";
-    std::uint16_t port = 9848;  // 0 picks a free port, which port() returns.
-    std::string_view port_setting_name;  // The setting to mention if listening fails.
-    std::vector<std::string> unary_methods = {};  // Method paths, such as "/Request/request".
+    std::uint16_t port = 9848;                        // 0 picks a free port, which port() returns.
+    std::string_view port_setting_name;               // The setting to mention if listening fails.
+    std::vector<std::string> unary_methods = {};      // Method paths, such as "/Request/request".
     std::vector<std::string> streaming_methods = {};  // Paths in neither list fail with UNIMPLEMENTED.
     ServerLimits limits;
     std::shared_ptr<http::TlsContext> tls;  // Null disables TLS.
@@ -91,7 +91,7 @@ class Server {
   ~Server();  // REQUIRES: stop() has completed, or the io_context no longer runs.
 
   std::uint16_t port() const;
-  void start();  // Starts accepting connections. May be called before the I/O thread runs.
+  void start();           // Starts accepting connections. May be called before the I/O thread runs.
   void stop_accepting();  // Leaves existing connections open.
   // Stops accepting, sends GOAWAY, lets running calls finish until `deadline`, and then aborts the rest.
   Task<> stop(SteadyTime deadline);

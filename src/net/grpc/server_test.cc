@@ -77,11 +77,11 @@ TEST_F(GrpcServer, TransfersLargeMessagesInBothDirections) {
 TEST_F(GrpcServer, InvalidMessageEndsOnlyItsCall) {
   start();
   TestClient client(port());
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\1\0\0\0\1a", 6))).status(),
-            "12");  // compressed
+  // compressed.
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\1\0\0\0\1a", 6))).status(), "12");
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\7\0\0\0\1a", 6))).status(), "13");
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\0\0\0\0\2a", 6))).status(),
-            "13");  // incomplete message
+  // Incomplete message.
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\0\0\0\0\2a", 6))).status(), "13");
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "")).status(), "13");
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, frame_message("a") + frame_message("b"))).status(),
             "12");

@@ -123,11 +123,11 @@ class Connection final : private LongPollObserver {
   Transport transport_;
   asio::cancellation_signal cancel_signal_;
   std::string remote_address_;  // From the socket or the PROXY header. Request headers can override it per request.
-  std::string pending_input_;  // The bytes from pending_offset_ onward are not parsed yet.
+  std::string pending_input_;   // The bytes from pending_offset_ onward are not parsed yet.
   std::uint32_t pending_offset_ = 0;
   MemoryReservation pending_reservation_;  // Accounts for a large, incomplete header.
   HeaderScanner header_scanner_;
-  std::unique_ptr<Request> request_;  // Set from the end of the header until the response is sent.
+  std::unique_ptr<Request> request_;       // Set from the end of the header until the response is sent.
   std::unique_ptr<RequestParser> parser_;  // Set while the body is being received.
   std::unique_ptr<RequestError> rejection_;
   std::unique_ptr<PendingResponse> pending_response_;
@@ -149,7 +149,7 @@ class Connection final : private LongPollObserver {
   bool expired_ = false;
   bool aborted_ = false;
   bool seen_by_sweep_ = false;  // See detect_long_running_handler().
-  bool offloaded_ = false;  // The current request is going to a background thread, or has been on one.
+  bool offloaded_ = false;      // The current request is going to a background thread, or has been on one.
   bool cheap_read_request_ = false;
   bool admitted_ = false;  // The current request has passed admit_large_body.
 };

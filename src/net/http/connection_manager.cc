@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::size_t kMaxProbeConnections = 64;
 constexpr std::size_t kMaxEvictionBatch = 64;
-constexpr std::size_t kEvictionDivisor = 16;      // closes 1/16 of the connections from one address
+constexpr std::size_t kEvictionDivisor = 16;  // closes 1/16 of the connections from one address
 
 // Reserved connections of all servers in this process, since each needs a file descriptor.
 std::atomic<std::size_t> g_probe_connections{0};

@@ -39,7 +39,7 @@ class ConnectionManager {
   // that monitoring does not declare the node dead. Other requests on those get 503.
   void add(Socket socket, std::string remote_address);
 
-  Task<> run_timeout_sweeps();  // Runs until cancelled.
+  Task<> run_timeout_sweeps();      // Runs until cancelled.
   Task<> run_disconnect_watcher();  // Runs until cancelled.
   void set_router(const Router& router) { router_ = &router; }
   // These implement the corresponding methods of Server.
@@ -109,7 +109,7 @@ class ConnectionManager {
   ConnectionManager* background_manager_ = nullptr;
   ConnectionManager* background_read_manager_ = nullptr;  // Set together with background_manager_.
   std::size_t offloaded_count_ = 0;  // Our connections that are on a background thread or in transit.
-  asio::steady_timer drain_timer_;  // Cancelled to wake stop() when the last connection ends.
+  asio::steady_timer drain_timer_;   // Cancelled to wake stop() when the last connection ends.
   std::string request_id_prefix_;
   std::uint64_t request_id_counter_ = 0;
   bool keep_alive_disabled_ = false, stopping_ = false, aborted_ = false;

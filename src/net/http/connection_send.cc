@@ -16,13 +16,13 @@ namespace cc::http {
 namespace {
 
 constexpr std::size_t kWriteProgressBytes = 1u << 20;  // The write timeout restarts after this many bytes.
-constexpr std::size_t kMaxWriteBytes = 64u << 10;  // A connection yields after writing this much of a body.
+constexpr std::size_t kMaxWriteBytes = 64u << 10;      // A connection yields after writing this much of a body.
 constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::string_view kLastChunk = "0\r\n\r\n";
 
 Response error_response(unsigned status, const Error& error, std::string_view request_id) {
-  return Response::error(status, error_from_fields(status_to_error_code(status), error.reason, error.values, error.message),
-                         request_id);
+  return Response::error(
+      status, error_from_fields(status_to_error_code(status), error.reason, error.values, error.message), request_id);
 }
 
 }  // namespace
@@ -66,8 +66,8 @@ const Handler* Connection::route_request() {
     if (!offloaded_ && manager_->options().on_health_probe && manager_->is_health_probe_path(match.pattern))
       manager_->options().on_health_probe(*request_);
     if (offloaded_ || !manager_->can_offload_requests()) return match.handler;
-    cheap_read_request_ =
-        match.cost == HandlerCost::bounded && request_->method != Method::put;  // long polls can be POST
+    // Long polls can be POST.
+    cheap_read_request_ = match.cost == HandlerCost::bounded && request_->method != Method::put;
     offloaded_ = match.cost == HandlerCost::unbounded ||
                  request_->target.size() + request_->body.size() > Server::kMaxInlineRequestBytes;
     if (offloaded_) return nullptr;

@@ -39,7 +39,7 @@ class Listener {
   Result<> open(const std::string& host, std::uint16_t port, std::string_view port_setting_name);
   std::uint16_t port() const { return port_; }
   Task<> run_accept_loop(AcceptCallback on_accepted);  // Runs until close() or cancellation.
-  void close();  // Also closes the queued connections.
+  void close();                                        // Also closes the queued connections.
 
  private:
   struct PendingConnection {

@@ -59,10 +59,9 @@ class MemoryReservation {
 struct ResourceUsage {
   std::atomic<std::uint64_t> connection_count{0};
   std::uint64_t max_connections = 100'000;  // ConnectionManager::add() describes what happens at the limit.
-  MemoryBudget request_memory;  // Covers request bodies. When it is exhausted, requests get 503.
+  MemoryBudget request_memory;              // Covers request bodies. When it is exhausted, requests get 503.
   // Covers unshared response bodies until they are sent. When it is exhausted, requests get 503.
-  MemoryBudget
-      response_memory;
+  MemoryBudget response_memory;
 };
 
 }  // namespace cc::http

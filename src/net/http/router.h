@@ -35,11 +35,11 @@ class Router {
 
   struct Match {
     const Handler* handler = nullptr;  // If null, `status` says why.
-    std::string_view pattern;  // Empty if no route matches the path.
+    std::string_view pattern;          // Empty if no route matches the path.
     HandlerCost cost = HandlerCost::bounded;
-    unsigned status = 200;  // 400, 404 or 405 if there is no handler.
+    unsigned status = 200;        // 400, 404 or 405 if there is no handler.
     std::string allowed_methods;  // The Allow header for status 405.
-    Error error;  // The reason for status 400.
+    Error error;                  // The reason for status 400.
   };
   // Finds the handler, and sets `request.path_params` and `request.route_pattern`.
   Match match(Request& request) const;

@@ -32,7 +32,8 @@ Result<std::unique_ptr<Server>> Server::listen(asio::io_context& io_context, Opt
 std::unique_ptr<Server> Server::create_background_server(asio::io_context& io_context, Options options,
                                                          const Router& router, ResourceUsage& usage,
                                                          const Clock& clock) {
-  return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(io_context, std::move(options), router, usage, clock)));
+  return std::unique_ptr<Server>(
+      new Server(std::make_unique<Impl>(io_context, std::move(options), router, usage, clock)));
 }
 
 std::uint16_t Server::port() const {

@@ -32,13 +32,12 @@ namespace cc::http {
 // Timeouts are enforced by a periodic sweep, so they can fire up to 500 ms late.
 struct ServerLimits {
   std::size_t max_header_bytes = 32u << 10;  // Exceeding it yields 431, or 414 if the request line exceeds half.
-  std::uint64_t max_body_bytes = 8u << 20;  // Exceeding it yields 413.
+  std::uint64_t max_body_bytes = 8u << 20;   // Exceeding it yields 413.
   std::chrono::milliseconds header_timeout{10'000};  // Counts from the request's first byte, and yields 408.
-  std::chrono::milliseconds body_timeout{30'000};  // Counts from the end of the header, and yields 408.
+  std::chrono::milliseconds body_timeout{30'000};    // Counts from the end of the header, and yields 408.
   // Limits the time spent waiting for the client to accept a response or stream. It restarts after every MiB.
-  std::chrono::milliseconds write_timeout{
-      30'000};
-  std::chrono::milliseconds idle_timeout{300'000};  // Applies before and between requests.
+  std::chrono::milliseconds write_timeout{30'000};
+  std::chrono::milliseconds idle_timeout{300'000};           // Applies before and between requests.
   std::chrono::milliseconds max_long_poll_timeout{300'000};  // Counts from the request's arrival.
 };
 
@@ -46,9 +45,8 @@ struct ServerLimits {
 class TlsContext {
  public:
   // Reads the PEM files. If `client_ca_file` is set, clients must present a certificate signed by that CA.
-  static Result<std::shared_ptr<TlsContext>> load(
-      const std::string& certificate_file, const std::string& key_file,
-      const std::string& client_ca_file = "");
+  static Result<std::shared_ptr<TlsContext>> load(const std::string& certificate_file, const std::string& key_file,
+                                                  const std::string& client_ca_file = "");
   // Rereads the files for use by new connections. Fails and keeps the current certificate if the new one is unreadable,
   // does not match its key, is not currently valid, or is for a different host.
   Result<> reload();
@@ -75,14 +73,14 @@ class Server {
 
   struct Options {
     std::string host = "127.0.0.1";
-    std::uint16_t port = 8848;  // 0 picks a free port, which port() returns.
+    std::uint16_t port = 8848;                           // 0 picks a free port, which port() returns.
     std::string_view port_setting_name = "server.port";  // The setting to mention if listening fails.
     ServerLimits limits;
     bool compression_enabled = true;
     // If set, compresses responses that have a Response::body_release(), which allows caching the result.
     std::function<Task<>(const Request&, Response&)> compress_release_response = {};
-    // Called before sending any response that needs_secret_response_filter(), and may replace it. Such responses are never
-    // compressed. If this is null, they are replaced by a 500.
+    // Called before sending any response that needs_secret_response_filter(), and may replace it. Such responses are
+    // never compressed. If this is null, they are replaced by a 500.
     std::function<Task<>(const Request&, Response&)> secret_response_filter = {};
     std::shared_ptr<TlsContext> tls;  // Null disables TLS.
     // Called before receiving a body larger than kMaxSmallBodyBytes. An error rejects the request without running its
@@ -92,8 +90,7 @@ class Server {
     // May add headers to each response with a status of 400 or more.
     std::function<void(Response&)> on_error_response{};
     // These paths are served even at the connection limit.
-    std::vector<std::string>
-        health_probe_paths;
+    std::vector<std::string> health_probe_paths;
     // Decides whether a peer may report its client's address through the PROXY protocol, X-Forwarded-For or Forwarded.
     // If null, none may.
     std::function<bool(std::string_view address)> is_trusted_proxy = {};
@@ -101,8 +98,8 @@ class Server {
     // Called before the handler on each request for one of `health_probe_paths`.
     std::function<void(const Request&)> on_health_probe{};
   };
-  // Opens the listening socket. Fails with unavailable if the port is in use. `io_context`, `router`, `usage` and `clock`
-  // must outlive the server.
+  // Opens the listening socket. Fails with unavailable if the port is in use. `io_context`, `router`, `usage` and
+  // `clock` must outlive the server.
   static Result<std::unique_ptr<Server>> listen(asio::io_context& io_context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
   // Creates a server without a listening socket, for use with set_background_servers().

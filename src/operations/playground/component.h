@@ -33,12 +33,12 @@ struct SystemUser {
 };
 
 struct Component {
-  std::string name;  // For example "node1". Also names its directory and log.
-  std::vector<std::string> arguments;  // Starts with the program's path. It must not daemonize.
+  std::string name;                                // For example "node1". Also names its directory and log.
+  std::vector<std::string> arguments;              // Starts with the program's path. It must not daemonize.
   std::map<std::string, std::string> environment;  // added to the playground's environment
   Path working_dir;
-  std::vector<std::string> depends_on = {};        // names of components that must be ready before the first start
-  Port port = 0;                                   // the port for users
+  std::vector<std::string> depends_on = {};  // names of components that must be ready before the first start
+  Port port = 0;                             // the port for users
   ReadinessProbe readiness_probe;
   std::optional<SystemUser> user = {};
   int stop_signal = 15;  // SIGTERM

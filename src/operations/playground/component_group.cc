@@ -31,7 +31,8 @@ void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSp
 ComponentGroup make_all_components(const PlaygroundSpec& spec) {
   if (!spec.layout.full_stack) return make_node_components(spec);
   ComponentGroup result;
-  for (const auto make : {make_load_balancer_components, make_node_components, make_database_components, make_cache_components, make_monitoring_components}) {
+  for (const auto make : {make_load_balancer_components, make_node_components, make_database_components,
+                          make_cache_components, make_monitoring_components}) {
     ComponentGroup group = make(spec);
     std::ranges::move(group.components, std::back_inserter(result.components));
     std::ranges::move(group.files, std::back_inserter(result.files));

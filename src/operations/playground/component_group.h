@@ -26,7 +26,7 @@ struct PlaygroundSpec {
 
   Port port(const std::string& port_name) const { return layout.ports.at(port_name); }
   Path ca_file() const { return directory / "secrets/tls/ca.pem"; }
-  std::string endpoint(const std::string& port_name) const;                                      // "127.0.0.1:15432"
+  std::string endpoint(const std::string& port_name) const;  // "127.0.0.1:15432"
   // Joins the endpoints of the components numbered 1 to `count`, such as "node1" and "node2".
   std::string join_endpoints(std::string_view name_prefix, unsigned count, char separator) const;
 };
@@ -54,8 +54,8 @@ ComponentGroup make_load_balancer_components(const PlaygroundSpec& spec);  // HA
 ComponentGroup make_node_components(const PlaygroundSpec& spec);
 ComponentGroup make_database_components(const PlaygroundSpec& spec);  // PostgreSQL
 ComponentGroup make_cache_components(const PlaygroundSpec& spec);     // Redis, Sentinels
-ComponentGroup make_monitoring_components(
-    const PlaygroundSpec& spec);  // Prometheus, Alertmanager; exporters and Grafana if installed
+// Prometheus, Alertmanager; exporters and Grafana if installed.
+ComponentGroup make_monitoring_components(const PlaygroundSpec& spec);
 
 // All components of the layout.
 ComponentGroup make_all_components(const PlaygroundSpec& spec);

@@ -143,7 +143,7 @@ void add_grafana(ComponentGroup& group, const PlaygroundSpec& spec) {
   const Path directory = spec.directory / "grafana";
   group.files.push_back({.path = directory / "provisioning/datasources/playground.yml",
                          .content = deploy::render_grafana_datasources({}, "http://" + spec.endpoint("prometheus"),
-                                                               "http://" + spec.endpoint("alertmanager"))});
+                                                                       "http://" + spec.endpoint("alertmanager"))});
   group.files.push_back({.path = directory / "provisioning/dashboards/playground.yml",
                          .content = deploy::render_grafana_dashboard_provider((directory / "dashboards").string())});
   for (deploy::TextFile& dashboard : deploy::render_dashboards({}))

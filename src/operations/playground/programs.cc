@@ -23,17 +23,18 @@ namespace cc::playground {
 namespace {
 
 const std::array<ExternalProgram, 11>& all_programs() {
-  static const std::array<ExternalProgram, 11> programs{{{"haproxy", "haproxy"},
-                                                 {"initdb", "postgresql"},
-                                                 {"postgres", "postgresql"},
-                                                 {"pg_basebackup", "postgresql"},
-                                                 {"redis-server", "redis-server"},
-                                                 {"prometheus", "prometheus"},
-                                                 {"prometheus-alertmanager", "prometheus-alertmanager"},
-                                                 {"prometheus-node-exporter", "prometheus-node-exporter", true},
-                                                 {"prometheus-postgres-exporter", "prometheus-postgres-exporter", true},
-                                                 {"prometheus-redis-exporter", "prometheus-redis-exporter", true},
-                                                 {"grafana-server", "grafana", true}}};
+  static const std::array<ExternalProgram, 11> programs{
+      {{"haproxy", "haproxy"},
+       {"initdb", "postgresql"},
+       {"postgres", "postgresql"},
+       {"pg_basebackup", "postgresql"},
+       {"redis-server", "redis-server"},
+       {"prometheus", "prometheus"},
+       {"prometheus-alertmanager", "prometheus-alertmanager"},
+       {"prometheus-node-exporter", "prometheus-node-exporter", true},
+       {"prometheus-postgres-exporter", "prometheus-postgres-exporter", true},
+       {"prometheus-redis-exporter", "prometheus-redis-exporter", true},
+       {"grafana-server", "grafana", true}}};
   return programs;
 }
 
@@ -120,8 +121,8 @@ Result<> check_programs_installed(const ProgramInventory& programs) {
 
 Result<> install_missing_programs(const ProgramInventory& programs) {
   std::vector<ExternalProgram> to_install = programs.missing;
-  std::erase_if(to_install,
-                [](const ExternalProgram& program) { return program.package == "grafana"; });  // not a Debian package
+  // Not a Debian package.
+  std::erase_if(to_install, [](const ExternalProgram& program) { return program.package == "grafana"; });
   if (to_install.empty()) return {};
   TRYV(run_apt({"apt-get", "update", "-qq"}));
   std::vector<std::string> command{"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-y",

@@ -20,7 +20,7 @@ std::string_view to_string(ComponentState state) noexcept;
 
 struct ComponentStatus {
   ComponentState state = ComponentState::waiting;
-  pid_t pid = 0;  // Zero if not running.
+  pid_t pid = 0;                          // Zero if not running.
   unsigned restart_count = 0;             // since the start of the playground
   SteadyTime state_changed_at{};          // when it entered this state
   std::optional<MessageArg> exit_reason;  // after an exit: the exit status, and the last line of its log

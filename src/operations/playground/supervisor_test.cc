@@ -45,7 +45,8 @@ TEST_F(SupervisorTest, RestartsInOrderAndStopsInReverseOrder) {
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.all_ready(); }));
   ::kill(supervisor.statuses()[1].pid, SIGKILL);
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[1].state == ComponentState::exited; }));
-  EXPECT_EQ(format_message(supervisor.statuses()[1].exit_reason.value(), MessageLanguage::english), "signal 9 (Killed)");
+  EXPECT_EQ(format_message(supervisor.statuses()[1].exit_reason.value(), MessageLanguage::english),
+            "signal 9 (Killed)");
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.all_ready(); }));
   EXPECT_EQ(supervisor.statuses()[1].restart_count, 1U);
   supervisor.request_stop();
@@ -71,7 +72,8 @@ TEST_F(SupervisorTest, ReportsTheSignalOfAKilledProcess) {
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.all_ready(); }));
   ::kill(supervisor.statuses()[0].pid, SIGKILL);
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].state == ComponentState::exited; }));
-  EXPECT_EQ(format_message(supervisor.statuses()[0].exit_reason.value(), MessageLanguage::english), "signal 9 (Killed)");
+  EXPECT_EQ(format_message(supervisor.statuses()[0].exit_reason.value(), MessageLanguage::english),
+            "signal 9 (Killed)");
 }
 
 TEST_F(SupervisorTest, ShowsTheLastOutputOfAProcessThatKeepsFailing) {
@@ -81,7 +83,8 @@ TEST_F(SupervisorTest, ShowsTheLastOutputOfAProcessThatKeepsFailing) {
   Supervisor supervisor(clock, directory.path(), {component("bad", "echo one; echo; echo two; echo; exit 3"), missing});
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].restart_count == 2; }));
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].state == ComponentState::exited; }));
-  EXPECT_EQ(format_message(supervisor.statuses()[0].exit_reason.value(), MessageLanguage::english), "exit status 3: two");
+  EXPECT_EQ(format_message(supervisor.statuses()[0].exit_reason.value(), MessageLanguage::english),
+            "exit status 3: two");
   EXPECT_EQ(format_message(supervisor.statuses()[1].exit_reason.value(), MessageLanguage::english),
             "exit status 127: /nowhere/program: No such file or directory");
 }

@@ -67,7 +67,8 @@ Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext
   if (!is_read_request(request)) {
     TRY(ctx.idempotency_key, parse_idempotency_key(request));
     TRY(ctx.emergency_reason, parse_emergency_reason(request));
-    if (const auto run = request.header(kCiPipelineHeader); !run.empty()) ctx.ci_pipeline_run = parse_ci_pipeline_header(run);
+    if (const auto run = request.header(kCiPipelineHeader); !run.empty())
+      ctx.ci_pipeline_run = parse_ci_pipeline_header(run);
   }
   const Timestamp now = services.clock.wall_time();
   auto session = authenticate_session(services, request, authorization, now);
@@ -90,14 +91,15 @@ void record_request_read(service::ServiceContext& services, const http::Request&
   // A HEAD request receives no content, and a tool that requests encrypted values is only editing it.
   if (request.method == http::Method::head || (requester.is_possibly_admin_tool && requests_encrypted_values(request)))
     return;
-  service::record_instance_read(services, requester, release,
-                                kind == ConditionalReadMode::infer_from_header && request.header("If-None-Match").empty());
+  service::record_instance_read(
+      services, requester, release,
+      kind == ConditionalReadMode::infer_from_header && request.header("If-None-Match").empty());
 }
 
 }  // namespace
 
 Result<service::SessionPtr> authenticate_session(service::ServiceContext& services, const http::Request& request,
-                                         std::string_view authorization, Timestamp now) {
+                                                 std::string_view authorization, Timestamp now) {
   if (authorization.empty()) TRYV(check_host(services, request));
   return services.sessions.get_or_create(services.user_directory, authorization, request.remote_address, now);
 }
@@ -108,14 +110,14 @@ bool is_read_request(const http::Request& request) {
 
 void audit_auth_failure(service::ServiceContext& services, const http::Request& request, const Error& error) {
   services.audit_writer.record({.time = services.clock.wall_time(),
-                         .actor = "anonymous",
-                         .client_ip = request.remote_address,
-                         .request_id = request.request_id,
-                         .action = std::string(to_string(AuditAction::authenticate)),
-                         .target = fmt::format("{} {}", http::to_string(request.method), request.route_pattern),
-                         .outcome = std::string(to_string(error.code)),
-                         .message = error.message},
-                        "", request.forwarding_info != nullptr ? request.forwarding_info->server_name : "");
+                                .actor = "anonymous",
+                                .client_ip = request.remote_address,
+                                .request_id = request.request_id,
+                                .action = std::string(to_string(AuditAction::authenticate)),
+                                .target = fmt::format("{} {}", http::to_string(request.method), request.route_pattern),
+                                .outcome = std::string(to_string(error.code)),
+                                .message = error.message},
+                               "", request.forwarding_info != nullptr ? request.forwarding_info->server_name : "");
 }
 
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
@@ -130,7 +132,8 @@ service::RequestContext make_unauthenticated_context(const service::ServiceConte
 }
 
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
-                                             std::string_view authorization, RequestFingerprintSource fingerprint_source) {
+                                             std::string_view authorization,
+                                             RequestFingerprintSource fingerprint_source) {
   auto ctx = authenticate_unthrottled(services, request, authorization);
   if (ctx && request.is_deferred()) return ctx;  // a read, which was counted before it was deferred
   const auto admitted =
@@ -200,15 +203,17 @@ service::Requester make_requester(const http::Request& request, const identity::
           .instance_name = request.header(kInstanceHeader),
           .user_agent = request.header("User-Agent"),
           .instance = std::move(instance),
-          .is_possibly_admin_tool = (protocol == kNativeProtocolName || might_be_pipeline) && !has_instance_headers(request),
+          .is_possibly_admin_tool =
+              (protocol == kNativeProtocolName || might_be_pipeline) && !has_instance_headers(request),
           .requested_names = {.datacenter = protocol == "consul" ? requested_datacenter(request) : std::string()}};
 }
 
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
                           ConditionalReadMode kind, const service::RequestedScopeNames& names) {
-  if (!service::should_record_instance_read(services, service::get_requester_id(ctx), service::hash_instance(ctx.instance),
-                                            release.address_text, release.revision, services.clock.wall_time()))
+  if (!service::should_record_instance_read(services, service::get_requester_id(ctx),
+                                            service::hash_instance(ctx.instance), release.address_text,
+                                            release.revision, services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, protocol, ctx.instance);
   if (names != service::RequestedScopeNames{}) requester.requested_names = names;
@@ -222,8 +227,8 @@ void record_instance_read(service::ServiceContext& services, const http::Request
     record_instance_read(services, request, ctx, *release, protocol, ConditionalReadMode::infer_from_header, names);
 }
 
-ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view config_address,
-                         std::string_view authorization, std::string_view protocol) {
+ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request,
+                         std::string_view config_address, std::string_view authorization, std::string_view protocol) {
   ReleasePtr release = services.view.find(config_address);
   if (!release || release->deleted) return nullptr;
   const Timestamp now = services.clock.wall_time();

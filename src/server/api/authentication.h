@@ -26,7 +26,7 @@ void audit_auth_failure(service::ServiceContext& services, const http::Request& 
 // Returns the session for `authorization`, creating it if necessary. Rejects anonymous reads whose Host header is not a
 // known name of this node (see server/identity/allowed_hosts.h).
 Result<service::SessionPtr> authenticate_session(service::ServiceContext& services, const http::Request& request,
-                                         std::string_view authorization, Timestamp now);
+                                                 std::string_view authorization, Timestamp now);
 
 // Selects who sets RequestContext::fingerprint for a write. The handler must do so if the raw body does not identify
 // the request.
@@ -34,9 +34,9 @@ enum class RequestFingerprintSource : unsigned char { request, handler };
 
 // Authenticates a request and returns its context. Authentication failures are audited. Fails with exhausted if the
 // caller is over its rate limit, so call it only once per request.
-Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
-                                             std::string_view authorization,
-                                             RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
+Result<service::RequestContext> authenticate(
+    service::ServiceContext& services, const http::Request& request, std::string_view authorization,
+    RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
 // Returns a context whose caller and session are null.
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
                                                      const http::Request& request);
@@ -78,7 +78,8 @@ enum class ConditionalReadMode : unsigned char {
 // Records that the instance in `ctx` has read `release`. Very cheap if the same read was recorded recently.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
-                          ConditionalReadMode kind = ConditionalReadMode::infer_from_header, const service::RequestedScopeNames& names = {});
+                          ConditionalReadMode kind = ConditionalReadMode::infer_from_header,
+                          const service::RequestedScopeNames& names = {});
 // Records a read of every config in a merged response.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
@@ -91,13 +92,13 @@ bool requests_encrypted_values(const http::Request& request);
 
 // The fast path for reads. Returns the release without copying it if the config exists and the caller may read it.
 // Otherwise returns null, and the handler must take the slow path, which reports the error.
-ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request, std::string_view config_address,
-                         std::string_view authorization, std::string_view protocol);
+ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request,
+                         std::string_view config_address, std::string_view authorization, std::string_view protocol);
 
 // Sets X-Config-Stale if the data of this node may be older than what other nodes have acknowledged.
 void mark_response_if_stale(const service::ServiceContext& services, http::Response& response);
-// Implements http::Server::Options::on_error_response. Calls mark_response_if_stale() for statuses up to 404, because a stale
-// node may simply not know the credential, permission or object yet.
+// Implements http::Server::Options::on_error_response. Calls mark_response_if_stale() for statuses up to 404, because a
+// stale node may simply not know the credential, permission or object yet.
 void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response);
 
 // Wraps a response in a task that completes immediately.

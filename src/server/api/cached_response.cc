@@ -19,7 +19,8 @@ http::ContentEncoding select_coding(const http::Request& request, const service:
 void set_encoded_body(const service::ServiceContext& services, const http::Request& request,
                       const service::ResponseCacheKey& key, http::Response& response,
                       service::CachedResponsePtr cached) {
-  // The body may have checksums or names of secrets. If a secret access was recorded, filter_secret_response() adds the header.
+  // The body may have checksums or names of secrets. If a secret access was recorded, filter_secret_response() adds the
+  // header.
   if (key.has_secrets() && !request.secret_access_log.has_value()) response.add_header("Cache-Control", "no-transform");
   if (cached->compressed)
     response.add_header("Vary", "Accept-Encoding")
@@ -90,8 +91,8 @@ Task<> compress_response(service::ServiceContext& services, const http::Request&
     const std::uint64_t cost = response.body().size() * kCompressionCostFactor;
     // The caller is unknown here. A published release is compressed only once, so its application is charged. History
     // reads are unbounded, so they must not evict the application's responses or fill its queue.
-    const identity::QuotaOwner owner =
-        is_from_history ? identity::QuotaOwner::from_ip(request.remote_address) : application_quota_owner(release.address);
+    const identity::QuotaOwner owner = is_from_history ? identity::QuotaOwner::from_ip(request.remote_address)
+                                                       : application_quota_owner(release.address);
     cached = (co_await service::get_or_build_response(services, owner, key, cost, build)).value_or(nullptr);
   }
   if (!cached || !cached->compressed) co_return;

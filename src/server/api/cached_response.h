@@ -17,7 +17,7 @@ namespace cc::api {
 // Describes a cacheable body. The result of `build_body` must depend only on what `cache_key` covers.
 struct CachedBodySpec {
   service::ResponseCacheKey cache_key;
-  identity::QuotaOwner quota_owner;              // see service::get_or_build_response()
+  identity::QuotaOwner quota_owner;   // see service::get_or_build_response()
   std::uint64_t estimated_bytes = 0;  // before compression
   std::function<Result<std::string>()> build_body;
 };
@@ -42,8 +42,8 @@ bool try_set_cached_body(service::ServiceContext& services, const http::Request&
 void set_cached_body(const service::ServiceContext& services, http::Response& response,
                      service::CachedResponsePtr cached);
 
-// Implements http::Server::Options::compress_release_response. Leaves the response uncompressed if it has secrets, or on any
-// error.
+// Implements http::Server::Options::compress_release_response. Leaves the response uncompressed if it has secrets, or
+// on any error.
 Task<> compress_response(service::ServiceContext& services, const http::Request& request, http::Response& response);
 
 }  // namespace cc::api

@@ -107,7 +107,8 @@ Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const
                                             routes.resource_usage.request_memory.large_transfer_limit_bytes()))
     co_return http::Response::error(errors::NoMemoryForRequests{}, request.request_id);
   http::Response response = co_await (*handler)(request);
-  if (http::needs_secret_response_filter(request, response)) co_await filter_secret_response(services, request, response);
+  if (http::needs_secret_response_filter(request, response))
+    co_await filter_secret_response(services, request, response);
   co_return response;
 }
 

@@ -17,6 +17,6 @@ std::uint64_t compute_request_fingerprint(const http::Request& request, std::str
 
 // Sets one fingerprint per accepted secret, so that retries are recognized while security.jwt_secret is being rotated.
 void set_request_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
-                      const http::Request& request);
+                              const http::Request& request);
 
 }  // namespace cc::api

@@ -5,7 +5,8 @@
 
 namespace cc::api {
 
-Task<> filter_secret_response(service::ServiceContext& services, const http::Request& request, http::Response& response) {
+Task<> filter_secret_response(service::ServiceContext& services, const http::Request& request,
+                              http::Response& response) {
   const bool is_invalid = response.status == 400 || response.status == 413;
   const Result<> closed = co_await service::finalize_reveal_audit(
       services, make_unauthenticated_context(services, request), response.body_release(), is_invalid);

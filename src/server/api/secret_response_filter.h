@@ -8,9 +8,10 @@
 
 namespace cc::api {
 
-// Implements http::Server::Options::secret_response_filter. Waits for the audit records, and forbids caches to store or compress
-// the response. A response that must not be sent is replaced by an error. That error uses the /v1 format in all
-// protocols, because their clients check only the status.
-Task<> filter_secret_response(service::ServiceContext& services, const http::Request& request, http::Response& response);
+// Implements http::Server::Options::secret_response_filter. Waits for the audit records, and forbids caches to store or
+// compress the response. A response that must not be sent is replaced by an error. That error uses the /v1 format in
+// all protocols, because their clients check only the status.
+Task<> filter_secret_response(service::ServiceContext& services, const http::Request& request,
+                              http::Response& response);
 
 }  // namespace cc::api

@@ -51,8 +51,8 @@ struct Archive::Impl {
   // What the last check of the servers has found in the state of this node.
   struct LagMeasurement {
     std::string cluster_id;
-    state::FeedPosition
-        min_position;  // a server must have it to be queried: this node may have deleted everything up to it
+    // A server must have it to be queried: this node may have deleted everything up to it.
+    state::FeedPosition min_position;
     std::chrono::milliseconds lag{0};
     bool stalled = false;
 
@@ -354,7 +354,7 @@ Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Qu
   const auto result =
       impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<Value> {
         return query_gray_content_infos(connection, {address, first_release}, first_release_number, last_release_number,
-                                   kLimit);
+                                        kLimit);
       });
   if (result) found.insert(found.end(), result->value.begin(), result->value.end());
   // The node has the newer status.
@@ -379,8 +379,9 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
     std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete_up_to.release_id; });
     std::erase_if(local.audit_records, [&](const auto& entry) { return entry.id > position->complete_up_to.audit_id; });
     VerifyResult result{
-        .batch_end_position = {.release_id = std::min(local.end_position.release_id, position->complete_up_to.release_id),
-                         .audit_id = std::min(local.end_position.audit_id, position->complete_up_to.audit_id)},
+        .batch_end_position = {.release_id =
+                                   std::min(local.end_position.release_id, position->complete_up_to.release_id),
+                               .audit_id = std::min(local.end_position.audit_id, position->complete_up_to.audit_id)},
         .archive_position = position->complete_up_to,
         .release_count = local.releases.size(),
         .audit_record_count = local.audit_records.size(),
@@ -407,8 +408,8 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
   });
 }
 
-Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_caught_up,
-                                          const Deadline& deadline) {
+Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor,
+                                          bool require_caught_up, const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   state::FeedHead local;
   {

@@ -124,8 +124,8 @@ Result<> ArchiveWriter::write_loop(const std::stop_token& stop) {
       checked_at = clock_.now();
     }
     const SteadyTime next = throttle.schedule_next_batch(started_at, latest_release_id_);
-    const bool notified =
-        step == BatchResult::has_more || commit_notifier_.wait_for_notification(seen_commits, kIdlePollInterval, stop) != seen_commits;
+    const bool notified = step == BatchResult::has_more ||
+                          commit_notifier_.wait_for_notification(seen_commits, kIdlePollInterval, stop) != seen_commits;
     if (notified) interruptible_sleep(std::chrono::ceil<milliseconds>(next - clock_.now()), stop);
     if (stop.stop_requested() || (notified && clock_.now() - checked_at < kMaxCheckInterval)) continue;
     TRY(const bool unchanged, is_archive_unchanged(server_index, position, stop));

@@ -43,7 +43,9 @@ template <>
 struct SqlTraits<ConfigFormat> {
   static constexpr std::string_view kSqlType = "text";
   static std::string to_sql(ConfigFormat value) { return std::string(to_string(value)); }
-  static ConfigFormat from_sql(const pqxx::field& field) { return parse_format(field.c_str()).value_or(ConfigFormat::text); }
+  static ConfigFormat from_sql(const pqxx::field& field) {
+    return parse_format(field.c_str()).value_or(ConfigFormat::text);
+  }
 };
 // Milliseconds, which the statements convert from and to timestamptz.
 template <>

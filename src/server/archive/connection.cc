@@ -227,8 +227,8 @@ Error exception_to_error(const std::exception& exception, const std::string& ser
     if (state == "53100") return make_error(Code::unavailable, errors::DatabaseDiskAdvice{});
     if (state == "25006") return make_error(Code::unavailable, errors::DatabaseReplicaAdvice{});
     if (state == "57014" || state == "55P03") return make_error(Code::timeout);
-    constexpr std::array<std::string_view, 4> kTransientClasses{"08", "40", "53",
-                                                                "57"};  // classes: connection, rollback, …
+    // Classes: connection, rollback, ….
+    constexpr std::array<std::string_view, 4> kTransientClasses{"08", "40", "53", "57"};
     if (std::ranges::any_of(kTransientClasses, [&](std::string_view prefix) { return state.starts_with(prefix); }))
       return make_error(Code::unavailable);
   }

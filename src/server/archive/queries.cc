@@ -181,8 +181,8 @@ void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
 }
 
 std::vector<GrayContentInfo> query_gray_content_infos(Connection& connection, const ArchivedConfigRef& config,
-                                                 ReleaseNumber first_release_number, ReleaseNumber last_release_number,
-                                                 std::size_t limit) {
+                                                      ReleaseNumber first_release_number,
+                                                      ReleaseNumber last_release_number, std::size_t limit) {
   const std::string select = fmt::format(
       "SELECT {}, name, status FROM gray_content WHERE key = $1 AND base_version BETWEEN $2 AND $3 "
       "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $5 ORDER BY id LIMIT 1) "

@@ -46,8 +46,8 @@ ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& c
 // The latest `limit` contents of gray releases that are based on the releases `first_release_number` to
 // `last_release_number`, latest first.
 std::vector<GrayContentInfo> query_gray_content_infos(Connection& connection, const ArchivedConfigRef& config,
-                                                 ReleaseNumber first_release_number, ReleaseNumber last_release_number,
-                                                 std::size_t limit);
+                                                      ReleaseNumber first_release_number,
+                                                      ReleaseNumber last_release_number, std::size_t limit);
 
 // These return the rows with IDs in (after_id, last_id], ordered by ID.
 std::vector<state::FeedRelease> query_release_range(Connection& connection, std::uint64_t after_id,

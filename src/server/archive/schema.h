@@ -26,8 +26,8 @@ std::uint64_t latest_schema_version();
 // Fails with unavailable if `version` is newer than latest_schema_version().
 Result<> check_schema_supported(std::uint64_t version);
 
-// The steps of apply_schema_migrations(), for the open transaction. Tables are those of the first schema of its search_path.
-// Waits until no other transaction creates or replaces the archive, and keeps them waiting.
+// The steps of apply_schema_migrations(), for the open transaction. Tables are those of the first schema of its
+// search_path. Waits until no other transaction creates or replaces the archive, and keeps them waiting.
 void lock_schema(Connection& connection);
 // Creates the schema config_center unless it exists.
 void create_schema(Connection& connection);

@@ -19,7 +19,7 @@ struct ServerState {
   bool reachable = false;
   bool is_primary = false;
   std::optional<ArchivePosition> position;  // nullopt if it has no archive
-  std::string error;  // why it is unreachable; empty before the first check
+  std::string error;                        // why it is unreachable; empty before the first check
 };
 
 // Thread-safe.
@@ -31,8 +31,8 @@ class ServerMonitor {
 
   std::vector<ServerState> server_states() const;
 
-  // Returns the position last reported by the primary or passed to record_primary_position(), or nullopt if there was none yet.
-  // A primary without an archive reports an empty position.
+  // Returns the position last reported by the primary or passed to record_primary_position(), or nullopt if there was
+  // none yet. A primary without an archive reports an empty position.
   std::optional<ArchivePosition> last_known_primary_position() const;
   void record_primary_position(const ArchivePosition& position);
 

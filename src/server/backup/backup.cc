@@ -261,8 +261,9 @@ Result<> discard_chunk(std::string_view) {
 }
 
 // Reads the whole file, and passes each chunk of the state and of the dump, if any, to the callbacks.
-Result<Manifest> read_all(const StorageFileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk,
-                          const ChunkCallback& on_dump_chunk, const ProgressCallback& on_progress) {
+Result<Manifest> read_all(const StorageFileRef& file, std::string_view encryption_key,
+                          const ChunkCallback& on_state_chunk, const ChunkCallback& on_dump_chunk,
+                          const ProgressCallback& on_progress) {
   TRY(const auto tar, open_tar(file, encryption_key));
   TRY(Manifest manifest, read_manifest_entry(*tar));
   std::uint64_t done = 0;
@@ -371,8 +372,8 @@ Result<Manifest> extract_backup(const StorageFileRef& file, std::string_view enc
   return manifest;
 }
 
-Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key, const Path& dump_file,
-                                      const ProgressCallback& on_progress) {
+Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key,
+                                      const Path& dump_file, const ProgressCallback& on_progress) {
   TRY(FileWriter out, FileWriter::create(dump_file, 0600));
   TRY(Manifest manifest,
       read_all(

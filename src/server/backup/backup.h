@@ -34,8 +34,7 @@ struct CreateBackupOptions {
   // included. `state_copy` is the state being backed up. An error aborts create_backup().
   std::function<Result<ArchiveSummary>(const Path& state_copy, const Path& dump)> write_archive_dump = {};
   // A stop request makes create_backup() fail with unavailable and leave no file behind.
-  std::stop_token stop =
-      {};
+  std::stop_token stop = {};
 };
 struct CreateBackupResult {
   Manifest manifest;
@@ -58,14 +57,15 @@ Result<CreateBackupResult> create_backup(const CreateBackupOptions& options,
 Result<Manifest> read_manifest(const StorageFileRef& file, std::string_view encryption_key);
 
 // Extracts the state into the new file `state_file`. Reads the whole backup, and deletes the file if a checksum does
-// not match. If `archive_dump_file` is set, also extracts the archive dump there, or fails with not_found if there is none.
+// not match. If `archive_dump_file` is set, also extracts the archive dump there, or fails with not_found if there is
+// none.
 Result<Manifest> extract_backup(const StorageFileRef& file, std::string_view encryption_key, const Path& state_file,
                                 const ProgressCallback& on_progress = {}, const Path& archive_dump_file = {});
 // Fails with not_found unless the backup includes an archive dump. `backup_name` is used in the message.
 Result<> require_archive_dump(const Manifest& manifest, const std::string& backup_name);
 // Extracts only the dump of the archive.
-Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key, const Path& dump_file,
-                                      const ProgressCallback& on_progress = {});
+Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key,
+                                      const Path& dump_file, const ProgressCallback& on_progress = {});
 
 // Returns the decrypted configs under a prefix such as "dev/shop/", or with exactly that address, ordered by address.
 // Fails with not_found if there are none.

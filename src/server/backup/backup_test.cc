@@ -68,8 +68,9 @@ class BackupTest : public testing::Test {
       if (!dump.empty()) TRYV(write_file(to, dump));
       return history;
     };
-    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .write_archive_dump = callback},
-                         file_, key, Timestamp());
+    return create_backup(
+        {.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .write_archive_dump = callback}, file_, key,
+        Timestamp());
   }
   // Packs a tar with these names and adds the checksum of an unencrypted backup.
   void pack_by_hand(const std::vector<std::string>& names) {
@@ -261,7 +262,8 @@ TEST_F(BackupTest, RecordsWhereTheArchiveIsAndItsPosition) {
 }
 
 TEST_F(BackupTest, RecordsWhyThePositionOfTheArchiveIsUnknown) {
-  ASSERT_TRUE(backed_up_with({.hosts = "db1", .database = "history", .port = 5432, .position_read_error = "does not answer"}));
+  ASSERT_TRUE(
+      backed_up_with({.hosts = "db1", .database = "history", .port = 5432, .position_read_error = "does not answer"}));
   EXPECT_EQ(verified(file_).value().archive->position_read_error, "does not answer");
 }
 
@@ -269,8 +271,8 @@ TEST_F(BackupTest, FailsIfItsArchiveCannotBeDumped) {
   const auto callback = [](const Path&, const Path&) {
     return Result<ArchiveSummary>(fail(Code::unavailable, "no database"));
   };
-  const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .write_archive_dump = callback},
-                                     file_, kKey, Timestamp());
+  const auto created = create_backup(
+      {.state_file = state_file_, .scratch_dir = scratch_, .write_archive_dump = callback}, file_, kKey, Timestamp());
   EXPECT_THAT(created.error().message, HasSubstr("no database"));
   EXPECT_THAT(files(), IsEmpty());
   EXPECT_FALSE(std::filesystem::exists(scratch_));

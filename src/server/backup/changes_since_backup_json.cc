@@ -31,10 +31,10 @@ std::set<state::AccessControlSnapshot::RoleGrant> read_role_grants(const json::a
   for (const json::value& item : items) {
     const json::object& grant = item.as_object();
     grants.insert(state::AccessControlSnapshot::RoleGrant{.grantee = string_member(grant, "user"),
-                                                   .role = string_member(grant, "role"),
-                                                   .environment = string_member(grant, "environment"),
-                                                   .application = string_member(grant, "application"),
-                                                   .team = string_member(grant, "team")});
+                                                          .role = string_member(grant, "role"),
+                                                          .environment = string_member(grant, "environment"),
+                                                          .application = string_member(grant, "application"),
+                                                          .team = string_member(grant, "team")});
   }
   return grants;
 }
@@ -70,10 +70,11 @@ state::AccessControlSnapshot read_access(const json::object& object) {
     access.owner_team_by_resource.emplace(std::string(item.key()), string_member(owners, item.key()));
   for (const json::value& item : object.at("team_members").as_array()) {
     const json::object& member = item.as_object();
-    access.team_members.insert(state::AccessControlSnapshot::TeamMembership{.team = string_member(member, "team"),
-                                                                     .is_group = member.at("is_group").as_bool(),
-                                                                     .member_name = string_member(member, "name"),
-                                                                     .is_admin = member.at("admin").as_bool()});
+    access.team_members.insert(
+        state::AccessControlSnapshot::TeamMembership{.team = string_member(member, "team"),
+                                                     .is_group = member.at("is_group").as_bool(),
+                                                     .member_name = string_member(member, "name"),
+                                                     .is_admin = member.at("admin").as_bool()});
   }
   for (const json::value& item : object.at("keys").as_array()) {
     const json::object& key = item.as_object();
@@ -106,8 +107,10 @@ json::object access_to_json(const state::AccessControlSnapshot& access) {
                                  {"sealed", to_base64(user.password_hash)}});
   }
   for (const auto& member : access.team_members) {
-    members.push_back(json::object{
-        {"team", member.team}, {"is_group", member.is_group}, {"name", member.member_name}, {"admin", member.is_admin}});
+    members.push_back(json::object{{"team", member.team},
+                                   {"is_group", member.is_group},
+                                   {"name", member.member_name},
+                                   {"admin", member.is_admin}});
   }
   for (const auto& [id, key] : access.access_keys_by_id)
     keys.push_back(
@@ -124,8 +127,10 @@ json::object access_to_json(const state::AccessControlSnapshot& access) {
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscription_hashes.begin(), access.subscription_hashes.end());
   out["anonymous_read"] = json::array(access.anonymous_read_scopes.begin(), access.anonymous_read_scopes.end());
-  out["withdrawn"] = json::array(access.withdrawn_change_request_numbers.begin(), access.withdrawn_change_request_numbers.end());
-  out["sent_back"] = json::array(access.sent_back_change_request_numbers.begin(), access.sent_back_change_request_numbers.end());
+  out["withdrawn"] =
+      json::array(access.withdrawn_change_request_numbers.begin(), access.withdrawn_change_request_numbers.end());
+  out["sent_back"] =
+      json::array(access.sent_back_change_request_numbers.begin(), access.sent_back_change_request_numbers.end());
   out["keyring"] = to_base64(access.wrapped_keyring);
   return out;
 }

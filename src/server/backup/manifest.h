@@ -22,8 +22,8 @@ inline constexpr std::int64_t kFormatVersion = 3;
 struct ArchiveSummary {
   std::string hosts, database;  // as in the settings of the node
   std::uint16_t port = 0;
-  std::string position_read_error;      // why its position could not be read; then the position is unknown
-  Revision revision = 0;  // the archive was complete up to this revision
+  std::string position_read_error;  // why its position could not be read; then the position is unknown
+  Revision revision = 0;            // the archive was complete up to this revision
   std::uint64_t last_release_id = 0, last_audit_id = 0;  // of the latest rows
   std::uint64_t dump_bytes = 0;
   std::string dump_sha256;  // hex, of archive.dump; empty if the backup refers to the history without including it

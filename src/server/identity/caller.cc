@@ -278,12 +278,13 @@ Caller merge_access_key_callers(std::vector<CallerPtr> key_callers) {
 }
 
 void narrow_to_authorized_access_keys(CallerPtr& caller, Permission permission, std::string_view environment,
-                               std::string_view application) {
+                                      std::string_view application) {
   if (caller->access_key_callers.size() < 2 || !is_write_permission(permission)) return;
   const auto is_denied = [&](const CallerPtr& key) {
     return !key->has_permission(permission, environment, application);
   };
-  if (std::ranges::none_of(caller->access_key_callers, is_denied) || std::ranges::all_of(caller->access_key_callers, is_denied))
+  if (std::ranges::none_of(caller->access_key_callers, is_denied) ||
+      std::ranges::all_of(caller->access_key_callers, is_denied))
     return;
   Caller narrowed = *caller;
   std::erase_if(narrowed.access_key_callers, is_denied);

@@ -30,20 +30,20 @@ struct Caller {
   std::vector<Grant> grants;
   std::string token_id;            // id of the JWT, for revoking it
   Timestamp expires_at{};          // expiry of the credential; the caller must not be used after it
-  Timestamp renewable_until{};  // tokens only; see TokenClaims
+  Timestamp renewable_until{};     // tokens only; see TokenClaims
   std::string token_public_key{};  // tokens only; the key that verified the token
   std::shared_ptr<const TeamByApplication> application_teams;
-  bool allow_anonymous_read = false;   // setting security.anonymous_read; not for secret configs
-  bool can_read_secrets = false;  // for access keys; a delegated key has `secrets` grants instead
-  std::string workload_description{};  // workloads only; see WorkloadIdentity::description
-  std::string shared_application{};    // setting security.shared_application
-  std::string workload_source{};  // workloads only; see WorkloadIdentity::release_source
+  bool allow_anonymous_read = false;                   // setting security.anonymous_read; not for secret configs
+  bool can_read_secrets = false;                       // for access keys; a delegated key has `secrets` grants instead
+  std::string workload_description{};                  // workloads only; see WorkloadIdentity::description
+  std::string shared_application{};                    // setting security.shared_application
+  std::string workload_source{};                       // workloads only; see WorkloadIdentity::release_source
   std::optional<QuotaOwner> access_key_quota_owner{};  // access keys only; see QuotaOwner::from_access_key()
   // If a workload matches several access keys, this holds the caller for each, by priority. The merged caller has the
   // name of the first and the grants of all.
   std::vector<std::shared_ptr<const Caller>> access_key_callers{};
-  std::shared_ptr<const Caller> original_caller{};  // the original, set by narrow_to_authorized_access_keys()
-  std::vector<std::string> access_key_names{};  // every key that a workload matches, even redundant ones
+  std::shared_ptr<const Caller> original_caller{};         // the original, set by narrow_to_authorized_access_keys()
+  std::vector<std::string> access_key_names{};             // every key that a workload matches, even redundant ones
   std::shared_ptr<const TeamByConfigName> config_teams{};  // users only; teams owning shared configs, or null
   std::shared_ptr<const PublicEnvironmentsByApplication> public_applications{};  // may be null
 
@@ -94,6 +94,6 @@ Caller merge_access_key_callers(std::vector<CallerPtr> key_callers);
 // actor, who must be allowed all of it. The other keys still grant reads. Does nothing for other callers, for read-only
 // permissions, or if no key has the permission. The new caller keeps the old one alive, so references to it stay valid.
 void narrow_to_authorized_access_keys(CallerPtr& caller, Permission permission, std::string_view environment,
-                               std::string_view application);
+                                      std::string_view application);
 
 }  // namespace cc::identity

@@ -32,7 +32,7 @@ class LoginLockout {
     unsigned max_failures = 5;         // failures of an account in one network before it must wait there
     unsigned max_total_failures = 50;  // failures of an account in all networks, and of a network with all accounts
     milliseconds max_lock_duration{std::chrono::minutes(10)};
-    std::size_t max_entries = 10'000;                          // counters, and the same number of known logins
+    std::size_t max_entries = 10'000;  // counters, and the same number of known logins
   };
   explicit LoginLockout(const Clock& clock) : LoginLockout(clock, Options{}) {}
   LoginLockout(const Clock& clock, Options options) : clock_(clock), options_(options) {}

@@ -19,7 +19,8 @@ std::string sign_request_target(std::string_view key, std::string_view timestamp
   return to_base64(std::string_view(reinterpret_cast<const char*>(digest.data()), size));
 }
 
-const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> access_keys, Timestamp now) {
+const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> access_keys,
+                                  Timestamp now) {
   const auto sent_ms = parse_uint(request.timestamp, "Timestamp");
   constexpr std::uint64_t kMaxTimestampMs = 1ull << 53;
   if (!sent_ms || *sent_ms > kMaxTimestampMs) return nullptr;

@@ -24,6 +24,7 @@ constexpr std::chrono::seconds kMaxSignatureSkew{60};
 std::string sign_request_target(std::string_view key, std::string_view timestamp, std::string_view target);
 
 // The key among `access_keys` that has signed one of the targets; null if there is none or the timestamp is too old.
-const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> access_keys, Timestamp now);
+const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> access_keys,
+                                  Timestamp now);
 
 }  // namespace cc::identity

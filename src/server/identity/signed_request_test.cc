@@ -16,7 +16,8 @@ class SignedRequestTest : public testing::Test {
  protected:
   const AccessKey* signer(const std::string& signature, Timestamp now = kSigned,
                           std::string_view timestamp = kTimestamp) {
-    return find_signing_key({.timestamp = timestamp, .signature = signature, .candidate_request_targets = targets}, keys, now);
+    return find_signing_key({.timestamp = timestamp, .signature = signature, .candidate_request_targets = targets},
+                            keys, now);
   }
 
   GeneratedAccessKey generated = generate_access_key();

@@ -119,7 +119,7 @@ bool key_id_matches_secret(std::string_view unsigned_token, std::string_view sec
 }
 
 Result<std::string> compute_challenge_response(std::string_view unsigned_token, std::string_view secret,
-                                         std::string_view challenge) {
+                                               std::string_view challenge) {
   const std::size_t dot = unsigned_token.find('.');
   if (secret.empty() || unsigned_token.size() > kMaxTokenBytes || dot == std::string_view::npos ||
       !decode_json_segment(unsigned_token.substr(0, dot)) || !decode_json_segment(unsigned_token.substr(dot + 1))) {

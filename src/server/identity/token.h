@@ -28,7 +28,7 @@ struct TokenClaims {
   Revision token_epoch = 0;  // User::token_epoch when the token was issued
   Timestamp issued_at{};
   Timestamp expires_at{};
-  Timestamp renewable_until{};  // the end of the login: no renewed token expires later
+  Timestamp renewable_until{};         // the end of the login: no renewed token expires later
   std::string verifying_public_key{};  // the key that verified the token; not a claim
 };
 
@@ -43,7 +43,7 @@ Result<TokenClaims> verify_token(std::string_view token, std::span<const std::st
 // its part. `unsigned_token`: the token without its signature. The client compares the result with
 // expected_challenge_response(). Each proof is valid for one `challenge` only.
 Result<std::string> compute_challenge_response(std::string_view unsigned_token, std::string_view secret,
-                                         std::string_view challenge);
+                                               std::string_view challenge);
 std::string expected_challenge_response(std::string_view token, std::string_view challenge);
 std::string_view strip_signature(std::string_view token);
 // Returns true if the token claims to be signed with `secret`. The claim is not verified.

@@ -170,13 +170,14 @@ Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, st
 }
 
 Result<VerifiedCredential> UserDirectory::verify_credential(std::string_view authorization, std::string_view client_ip,
-                                                   Timestamp now) const {
+                                                            Timestamp now) const {
   if (authorization.empty()) return VerifiedCredential{};
   if (authorization.size() > kMaxAuthorizationBytes || !is_bearer(authorization)) return unauthenticated_error();
   std::string_view bearer = authorization.substr(authorization.find(' ') + 1);
   while (bearer.starts_with(' '))
     bearer.remove_prefix(1);
-  if (bearer.starts_with("ck_")) return VerifiedCredential{.token_claims = {}, .access_key_hash = hash_access_key(bearer)};
+  if (bearer.starts_with("ck_"))
+    return VerifiedCredential{.token_claims = {}, .access_key_hash = hash_access_key(bearer)};
   auto claims = verify_token(bearer, policy_.token_public_keys, policy_.token_lifetime, now);
   if (claims) return VerifiedCredential{.token_claims = *std::move(claims), .access_key_hash = {}};
   if (policy_.workload_verifier == nullptr) return unauthenticated_error();
@@ -185,8 +186,8 @@ Result<VerifiedCredential> UserDirectory::verify_credential(std::string_view aut
   return VerifiedCredential{.token_claims = {}, .access_key_hash = {}, .workload = std::move(workload)};
 }
 
-Result<CallerPtr> UserDirectory::resolve_caller(const VerifiedCredential& credential, std::string_view client_ip, Timestamp now,
-                                                const RevokedTokens& recently_revoked) const {
+Result<CallerPtr> UserDirectory::resolve_caller(const VerifiedCredential& credential, std::string_view client_ip,
+                                                Timestamp now, const RevokedTokens& recently_revoked) const {
   if (credential.workload) return resolve_workload(*credential.workload, client_ip, now);
   if (!credential.token_claims && credential.access_key_hash.empty()) return anonymous_;
   CallerPtr caller = credential.token_claims ? resolve_token(*credential.token_claims, now, recently_revoked)

@@ -47,7 +47,7 @@ struct ConfigPublishRules {
 // up again.
 struct VerifiedCredential {
   std::optional<TokenClaims> token_claims;
-  std::string access_key_hash;                 // of an access key
+  std::string access_key_hash;                         // of an access key
   std::shared_ptr<const WorkloadIdentity> workload{};  // with none of the three, the caller is anonymous
 };
 
@@ -70,9 +70,9 @@ class UserDirectory {
     RevokedTokens revoked_tokens;
     std::shared_ptr<const TeamByApplication> application_teams = std::make_shared<const TeamByApplication>();
     ConfigPublishRules publish_rules{};
-    std::vector<Team> teams{};                                        // ordered by name
-    std::shared_ptr<const TeamByConfigName> config_teams{};           // of the shared application; null if it has none
-    std::vector<std::string> applications{};                          // without those that a publish has created since
+    std::vector<Team> teams{};                               // ordered by name
+    std::shared_ptr<const TeamByConfigName> config_teams{};  // of the shared application; null if it has none
+    std::vector<std::string> applications{};                 // without those that a publish has created since
     std::shared_ptr<const PublicEnvironmentsByApplication> public_applications{};  // may be null
   };
   // Reuses the parsed workload rules of `previous`, the directory being replaced.
@@ -94,7 +94,8 @@ class UserDirectory {
   // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
   // unauthenticated, here and below, and do not reveal which part was wrong; for tokens of workloads, see
   // WorkloadVerifier::verify() and WorkloadRules::find_matching_access_keys().
-  Result<VerifiedCredential> verify_credential(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
+  Result<VerifiedCredential> verify_credential(std::string_view authorization, std::string_view client_ip,
+                                               Timestamp now) const;
   // `client_ip`: the client's, for keys that are limited to addresses. `recently_revoked`: tokens that were revoked
   // after this directory was created.
   Result<CallerPtr> resolve_caller(const VerifiedCredential& credential, std::string_view client_ip, Timestamp now,
@@ -159,7 +160,7 @@ class UserDirectory {
   std::shared_ptr<const RevokedTokens> revoked_tokens_;
   std::shared_ptr<const NameIndex> applications_ = std::make_shared<const NameIndex>();
   std::shared_ptr<const WorkloadRules> workload_rules_;
-  AccessKeys workload_keys_;  // the copy of keys_ that workload_rules_ indexes into
+  AccessKeys workload_keys_;        // the copy of keys_ that workload_rules_ indexes into
   std::uint64_t update_count_ = 0;  // since organization_ was made
   std::set<std::string, std::less<>> updated_users_, updated_keys_;  // by the last Update
   CallerPtr anonymous_;

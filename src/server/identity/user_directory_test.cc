@@ -110,7 +110,8 @@ TEST_F(DirectoryTest, RejectsTokensAfterExpiryDeletionOfTheUserOrANewEpoch) {
 TEST_F(DirectoryTest, ChecksVerifiedTokensWithTheCurrentDirectoryAndTime) {
   add_key();
   const VerifiedCredential token_credential = directory().verify_credential(token("ann"), "", kRequestTime).value();
-  const VerifiedCredential key_credential = directory().verify_credential("Bearer " + key.plaintext, "", kRequestTime).value();
+  const VerifiedCredential key_credential =
+      directory().verify_credential("Bearer " + key.plaintext, "", kRequestTime).value();
   EXPECT_TRUE(directory().resolve_caller(token_credential, "", kRequestTime));
   EXPECT_FALSE(directory().resolve_caller(token_credential, "", kRequestTime + 1h)) << "expired";
   content.access_keys[0].allowed_ips = {"10.0.0.0/8"};

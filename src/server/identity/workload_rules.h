@@ -32,11 +32,11 @@ class WorkloadRules {
   // this object.
   explicit WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* previous = nullptr);
 
-  // Returns the indexes of the matching keys that pass `is_key_usable`, oldest first and delegated keys last. Fails with
-  // unauthenticated if there are none. The error names a mismatched claim only if the rule is for this workload's
+  // Returns the indexes of the matching keys that pass `is_key_usable`, oldest first and delegated keys last. Fails
+  // with unauthenticated if there are none. The error names a mismatched claim only if the rule is for this workload's
   // owner, and never reveals a rule's values.
-  Result<std::vector<std::size_t>> find_matching_access_keys(const WorkloadIdentity& workload,
-                                                      const std::function<bool(std::size_t)>& is_key_usable) const;
+  Result<std::vector<std::size_t>> find_matching_access_keys(
+      const WorkloadIdentity& workload, const std::function<bool(std::size_t)>& is_key_usable) const;
 
  private:
   struct ParsedRule;

@@ -48,7 +48,7 @@ TEST(WorkloadRules, FollowTheKeysWhenTheyReuseParsedRules) {
   const WorkloadRules after(pointers_to(keys), before.get());
   before.reset();
   const auto found = after.find_matching_access_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}},
-                                              [](std::size_t) { return true; });
+                                                     [](std::size_t) { return true; });
   EXPECT_EQ(found.value(), std::vector<std::size_t>{1});
 }
 

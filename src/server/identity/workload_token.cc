@@ -76,12 +76,12 @@ std::string ci_job_source(const WorkloadClaims& claims) {
   }
   const std::string repository = site + "/" + claim(is_gitlab ? "project_path" : "repository");
   const std::string run = claim(is_gitlab ? "job_id" : "run_id");
-  return serialize_provenance(sanitize_provenance(
-      {.repository = repository,
-       .commit = claim("sha"),
-       .run_url = run.empty() ? "" : repository + (is_gitlab ? "/-/jobs/" : "/actions/runs/") + run,
-       .user = claim(is_gitlab ? "user_login" : "actor"),
-       .verified = true}));
+  return serialize_provenance(
+      sanitize_provenance({.repository = repository,
+                           .commit = claim("sha"),
+                           .run_url = run.empty() ? "" : repository + (is_gitlab ? "/-/jobs/" : "/actions/runs/") + run,
+                           .user = claim(is_gitlab ? "user_login" : "actor"),
+                           .verified = true}));
 }
 
 // Returns nullopt if the claim is missing.
@@ -101,11 +101,12 @@ Result<> check_audience(const WorkloadClaims& claims, const std::vector<std::str
 }
 
 Result<WorkloadIdentityPtr> parse_workload(const json::object& claims, const WorkloadVerifier::Issuer& issuer,
-                                   std::shared_ptr<const IssuerKey> key, const std::vector<std::string>& audiences) {
+                                           std::shared_ptr<const IssuerKey> key,
+                                           const std::vector<std::string>& audiences) {
   WorkloadIdentity workload{.issuer = issuer.name,
-                    .owner_claim = issuer.owner_claim,
-                    .max_token_lifetime = issuer.max_token_lifetime,
-                    .signing_key = std::move(key)};
+                            .owner_claim = issuer.owner_claim,
+                            .max_token_lifetime = issuer.max_token_lifetime,
+                            .signing_key = std::move(key)};
   for (const auto& claim : claims)
     flatten_claim(std::string(claim.key()), claim.value(), workload.claims);
   TRYV(check_audience(workload.claims, audiences));
@@ -148,7 +149,8 @@ WorkloadVerifier::WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std:
       key_sets_(issuers_.size()),
       token_cache_(kTokenCacheBytes) {}
 
-Result<WorkloadIdentityPtr> WorkloadVerifier::verify(std::string_view token, std::string_view client_ip, Timestamp now) {
+Result<WorkloadIdentityPtr> WorkloadVerifier::verify(std::string_view token, std::string_view client_ip,
+                                                     Timestamp now) {
   const std::string hash = sha256(token);
   {
     const MutexLock lock(mutex_);
@@ -174,7 +176,8 @@ Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_v
 
   // Networks share counters. Hashing the time changes every second which of them collide.
   const std::int64_t second = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
-  const std::size_t slot = hash128(fmt::format("{} {}", second, client_network_prefix(client_ip))).low % kFailureCounters;
+  const std::size_t slot =
+      hash128(fmt::format("{} {}", second, client_network_prefix(client_ip))).low % kFailureCounters;
   {
     const MutexLock lock(mutex_);
     FailureCounter& failures = signature_failures_[slot];

@@ -56,7 +56,7 @@ class WorkloadVerifier {
  public:
   struct Issuer {
     std::string name;
-    std::string url;  // the `iss` claim; Kubernetes clusters often share it and differ only in their keys
+    std::string url;          // the `iss` claim; Kubernetes clusters often share it and differ only in their keys
     std::string owner_claim;  // optional; identifies a workload's owner, like the well-known claims
     std::chrono::milliseconds max_token_lifetime;
   };
@@ -84,8 +84,8 @@ class WorkloadVerifier {
   struct IssuerKeySet {
     std::vector<std::shared_ptr<IssuerKey>> keys;
     std::uint64_t fetches_started = 0, fetches_done = 0;
-    std::map<std::string, std::uint64_t>
-        unknown_key_ids;  // hash of a key's id → fetches_started when a token first named it
+    // Hash of a key's id → fetches_started when a token first named it.
+    std::map<std::string, std::uint64_t> unknown_key_ids;
   };
   struct Signer {
     std::size_t issuer_index;
@@ -105,8 +105,8 @@ class WorkloadVerifier {
   const std::vector<Issuer> issuers_;
   const std::vector<std::string> audiences_;
   const std::function<void(std::size_t)> request_key_refresh_;
-  Mutex mutex_;                                                   // not held while a signature is verified
-  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);  // parallel to issuers_
+  Mutex mutex_;                                                           // not held while a signature is verified
+  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);                 // parallel to issuers_
   LruCache<Result<WorkloadIdentityPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
   std::array<FailureCounter, kFailureCounters> signature_failures_ GUARDED_BY(mutex_){};  // by the hash of the network
 };

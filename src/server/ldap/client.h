@@ -76,8 +76,7 @@ class Client {
   const std::string hmac_key_;  // keys the digests in rejected_passwords_
   Mutex mutex_;
   std::vector<Server> ordered_servers_ GUARDED_BY(mutex_);
-  std::map<std::string, SteadyTime> rejected_passwords_
-      GUARDED_BY(mutex_);  // password digest → expiry
+  std::map<std::string, SteadyTime> rejected_passwords_ GUARDED_BY(mutex_);  // password digest → expiry
 };
 
 }  // namespace cc::ldap

@@ -23,7 +23,7 @@ struct ldap;  // LDAP of libldap
 namespace cc::ldap {
 
 struct Timeouts {
-  Deadline deadline;  // for the connection's whole lifetime
+  Deadline deadline;                            // for the connection's whole lifetime
   std::chrono::milliseconds operation_timeout;  // for the connect, the handshake, each bind and each search
 };
 
@@ -41,7 +41,7 @@ class Connection {
   // anonymous bind.
   Result<> bind(const std::string& dn, std::string_view password);
   Result<std::vector<Entry>> search(const SearchRequest& query);  // implements SearchFunction
-  std::optional<CertificateInfo> server_certificate() const;  // nullopt without TLS
+  std::optional<CertificateInfo> server_certificate() const;      // nullopt without TLS
 
  private:
   Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts);

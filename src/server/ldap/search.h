@@ -20,8 +20,8 @@ struct SearchRequest {
 
 struct Entry {
   std::string dn;
-  std::map<std::string, std::vector<std::string>, std::less<>>
-      attributes{};  // by the names in SearchRequest::attributes
+  // By the names in SearchRequest::attributes.
+  std::map<std::string, std::vector<std::string>, std::less<>> attributes{};
 
   // Returns "" if the attribute has no value.
   std::string first_value(std::string_view attribute) const {

@@ -12,7 +12,7 @@
 namespace cc::node {
 
 struct BackendCheckResult {
-  std::string backend_name;              // "PostgreSQL" or "Redis"
+  std::string backend_name;      // "PostgreSQL" or "Redis"
   std::string primary_endpoint;  // host:port
   std::optional<LocalizedMessage> warning;
 };

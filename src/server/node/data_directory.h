@@ -17,8 +17,8 @@ Result<> check_data_directory_version(const Path& path);
 // Holds the lock until destroyed. Must outlive everything that uses the directory.
 class DataDirectory {
  public:
-  // Locks the directory, creating it with mode 0700 if necessary. Blocks for up to `lock_timeout` while another process,
-  // such as one that was just killed, holds the lock, and then fails with conflict, naming its PID. Fails with
+  // Locks the directory, creating it with mode 0700 if necessary. Blocks for up to `lock_timeout` while another
+  // process, such as one that was just killed, holds the lock, and then fails with conflict, naming its PID. Fails with
   // unavailable if the directory cannot be created or written.
   static Result<DataDirectory> open(const Path& path, std::chrono::milliseconds lock_timeout = {});
   ~DataDirectory();

@@ -46,8 +46,8 @@ std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& red
                                                 const Path& state_file, EventNotifier& commit_notifier,
                                                 consensus::Log& log, const Clock& clock) {
   const redis::EdgeCopyWriter::Dependencies source{.state_file = state_file,
-                                                  .commit_notifier = commit_notifier,
-                                                  .wait_until_caught_up = [&log] { return catch_up(log); }};
+                                                   .commit_notifier = commit_notifier,
+                                                   .wait_until_caught_up = [&log] { return catch_up(log); }};
   return std::make_unique<redis::EdgeCopy>(redis, settings.cache.key_prefix, source, clock);
 }
 

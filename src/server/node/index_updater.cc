@@ -22,8 +22,8 @@ constexpr double kRebuildPauseFactor = 1;
 
 }  // namespace
 
-void run_search_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& search_index_lag,
-                       const std::stop_token& stop) {
+void run_search_index_updater(const Settings& settings, EventNotifier& commit_notifier,
+                              std::atomic<std::uint64_t>& search_index_lag, const std::stop_token& stop) {
   using std::chrono::steady_clock;
   using Seconds = std::chrono::duration<double>;
   state::SearchIndexWriter writer(settings.state_file());

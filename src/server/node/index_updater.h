@@ -13,7 +13,7 @@ namespace cc::node {
 
 // Runs until `stop` is requested. `commit_notifier` must be notified after each commit to the state. `search_index_lag`
 // receives SearchIndexWriter::Progress::pending_entry_count.
-void run_search_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& search_index_lag,
-                       const std::stop_token& stop);
+void run_search_index_updater(const Settings& settings, EventNotifier& commit_notifier,
+                              std::atomic<std::uint64_t>& search_index_lag, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -18,11 +18,11 @@
 #include "server/api/console/documentation.h"
 #include "server/api/console/routes.h"
 #include "server/api/forwarding.h"
-#include "server/api/secret_response_filter.h"
 #include "server/api/nacos/routes.h"
 #include "server/api/native/routes.h"
 #include "server/api/probe/routes.h"
 #include "server/api/protocol.h"
+#include "server/api/secret_response_filter.h"
 #include "server/api/spring/routes.h"
 #include "server/api/sso/routes.h"
 #include "server/identity/ip_address.h"
@@ -108,9 +108,9 @@ IoThread::IoThread(const IoThreadDependencies& dependencies)
   api::native::add_all_routes(router_, services_);
   api::probe::add_routes(router_, services_);
   api::probe::add_proxy_probe_routes(router_, services_, dependencies.health_check_tracker,
-                              {.max_body_bytes = dependencies.settings.server.max_body,
-                               .max_long_poll_wait = dependencies.settings.server.max_wait,
-                               .serves_nacos = dependencies.settings.protocols.nacos});
+                                     {.max_body_bytes = dependencies.settings.server.max_body,
+                                      .max_long_poll_wait = dependencies.settings.server.max_wait,
+                                      .serves_nacos = dependencies.settings.protocols.nacos});
   const api::ProtocolOptions options{.consul_allow_empty = dependencies.settings.protocols.consul_allow_empty};
   for (const api::Protocol* protocol : api::protocols()) {
     if (is_enabled(*protocol, dependencies.settings)) protocol->add_routes(router_, services_, options);
@@ -173,8 +173,10 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
           [this](const http::Request& request, http::Response& response) {
             return api::compress_response(services_, request, response);
           },
-      .secret_response_filter = [this](const http::Request& request,
-                             http::Response& response) { return api::filter_secret_response(services_, request, response); },
+      .secret_response_filter =
+          [this](const http::Request& request, http::Response& response) {
+            return api::filter_secret_response(services_, request, response);
+          },
       .tls = dependencies_.tls,
       .admit_large_body = [this](const http::Request& request) { return admit_request(request); },
       .on_response =

@@ -32,7 +32,6 @@
 #include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/control_socket.h"
 #include "server/node/disk_reserve.h"
-#include "server/node/redis_limit_sync.h"
 #include "server/node/edge_copy_factory.h"
 #include "server/node/errors.h"
 #include "server/node/index_updater.h"
@@ -49,12 +48,13 @@
 #include "server/node/monitoring/metrics.h"
 #include "server/node/monitoring/metrics_sampler.h"
 #include "server/node/not_ready.h"
-#include "server/node/thread_preemption_policy.h"
 #include "server/node/quorum_recovery.h"
+#include "server/node/redis_limit_sync.h"
 #include "server/node/settings/initial_mappings.h"
 #include "server/node/settings/ldap_options.h"
 #include "server/node/settings/peers.h"
 #include "server/node/state_machine.h"
+#include "server/node/thread_preemption_policy.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/cluster/fan_out.h"
@@ -198,7 +198,7 @@ struct Node::Impl {
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupCatalog> backup_list;
   std::unique_ptr<api::sso::SsoContext> sso;  // null without single sign-on
-  std::unique_ptr<ldap::Client> ldap;  // null without LDAP
+  std::unique_ptr<ldap::Client> ldap;         // null without LDAP
   service::ResponseCache response_cache;
   service::WorkerPools workers;
   asio::thread_pool metrics_worker{1};
@@ -211,9 +211,9 @@ struct Node::Impl {
   std::optional<IoThreadDependencies> dependencies;
   // The background threads come first: they get each message before a thread can send them a request that expects it.
   std::vector<std::unique_ptr<IoThread>> threads;
-  std::unique_ptr<RedisLimitSync> shared_limits;  // null without Redis
-  std::optional<MaintenanceScheduler> maintenance;   // nothing if scheduled maintenance is disabled
-  std::unique_ptr<AlertSender> alert_sender;         // null without alert rules
+  std::unique_ptr<RedisLimitSync> shared_limits;    // null without Redis
+  std::optional<MaintenanceScheduler> maintenance;  // nothing if scheduled maintenance is disabled
+  std::unique_ptr<AlertSender> alert_sender;        // null without alert rules
   std::uint16_t port = 0, metrics_port = 0, nacos_port = 0;
   Mutex cluster_mutex;
   std::string current_cluster_id GUARDED_BY(cluster_mutex);  // its id, after the I/O threads have received it
@@ -523,13 +523,13 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
 // A job of the leader.
 void Node::Impl::run_create_cluster_job(const std::stop_token& stop) {
   const BootstrapClusterOptions options{.log = *log,
-                                     .data_dir = data_dir.path(),
-                                     .clock = clock,
-                                     .admin_password = settings.admin_password,
-                                     .get_cluster_id = [this] { return cluster_id(); },
-                                     .encryption_keys = encryption_keys(settings),
-                                     .mappings = make_initial_mappings(settings),
-                                     .token_public_keys = token_public_keys(settings)};
+                                        .data_dir = data_dir.path(),
+                                        .clock = clock,
+                                        .admin_password = settings.admin_password,
+                                        .get_cluster_id = [this] { return cluster_id(); },
+                                        .encryption_keys = encryption_keys(settings),
+                                        .mappings = make_initial_mappings(settings),
+                                        .token_public_keys = token_public_keys(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
     const auto created = bootstrap_cluster(options, stop);
     if (created || stop.stop_requested()) return;

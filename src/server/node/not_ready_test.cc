@@ -79,7 +79,8 @@ http::Response send_request(const http::Router& router, http::Method method, std
 
 TEST(WaitingRoutes, ReportALiveProcessThatIsNotReady) {
   http::Router router;
-  add_not_ready_routes(router, [] { return not_ready_reason({.node_id = 1, .bootstrap_wait_reason = "node 2"}, false); });
+  add_not_ready_routes(router,
+                       [] { return not_ready_reason({.node_id = 1, .bootstrap_wait_reason = "node 2"}, false); });
   EXPECT_EQ(send_request(router, http::Method::get, "/livez").status, 200u);
   const auto ready = send_request(router, http::Method::get, "/readyz?for=writes");
   EXPECT_EQ(ready.status, 503u);

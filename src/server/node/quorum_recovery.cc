@@ -19,7 +19,9 @@ Result<DataDirectory> open_existing_data_dir(const Settings& settings) {
 }
 
 consensus::Options make_recovery_options(const Settings& settings, const DataDirectory& directory) {
-  return {.directory = directory.path() / "raft", .node_id = settings.raft.node_id, .advertise_address = settings.raft.address};
+  return {.directory = directory.path() / "raft",
+          .node_id = settings.raft.node_id,
+          .advertise_address = settings.raft.address};
 }
 
 }  // namespace

@@ -23,8 +23,8 @@ std::string failure_counter_key(const std::string& subject) {
 }  // namespace
 
 RedisLimitSync::RedisLimitSync(const redis::ConnectOptions& redis, const Settings& settings,
-                                     identity::LoginLockout& lockout, service::RateLimiterRegistry& rate_limiters,
-                                     std::function<void(const identity::RevokedTokens&)> on_revoked, const Clock& clock)
+                               identity::LoginLockout& lockout, service::RateLimiterRegistry& rate_limiters,
+                               std::function<void(const identity::RevokedTokens&)> on_revoked, const Clock& clock)
     : lockout_(lockout),
       rate_limiters_(rate_limiters),
       on_revoked_(std::move(on_revoked)),
@@ -41,8 +41,7 @@ RedisLimitSync::RedisLimitSync(const redis::ConnectOptions& redis, const Setting
        .on_reset = [this](const std::string& subject) { counters_.reset_counter(failure_counter_key(subject)); },
        .on_lock =
            [this](const std::string& subject, milliseconds remaining) {
-             counters_.broadcast(
-                 {.topic = kLocked, .subject = subject, .expires_at = clock_.wall_time() + remaining});
+             counters_.broadcast({.topic = kLocked, .subject = subject, .expires_at = clock_.wall_time() + remaining});
            }});
 }
 
@@ -53,7 +52,7 @@ void RedisLimitSync::broadcast_revocations(const identity::RevokedTokens& revoke
 
 void RedisLimitSync::on_login_failed(const std::string& subject, milliseconds ttl, bool fixed_window) {
   counters_.increment_counter(failure_counter_key(subject), 1, ttl, fixed_window,
-                      [this, subject](std::uint64_t total) { lockout_.set_failure_count(subject, total); });
+                              [this, subject](std::uint64_t total) { lockout_.set_failure_count(subject, total); });
 }
 
 void RedisLimitSync::sync_request_counts() {
@@ -66,16 +65,16 @@ void RedisLimitSync::sync_request_counts() {
 void RedisLimitSync::sync_request_count(const std::string& limiter_name, service::RateLimiter& limiter) {
   const std::uint64_t admitted = limiter.take_admitted_count();
   if (admitted == 0) return;
-  counters_.increment_counter("requests:" + sha256_hex(limiter_name), admitted, kRequestCounterTtl, false,
-                      [this, limiter_name, admitted](std::uint64_t total) {
-                        const SteadyTime now = clock_.now();
-                        const auto [it, is_new] =
-                            last_samples_.try_emplace(limiter_name, CounterSample{.total = total, .sampled_at = now});
-                        const CounterSample before = std::exchange(it->second, {.total = total, .sampled_at = now});
-                        if (is_new || total < before.total + admitted) return;
-                        rate_limiters_.add_remote_requests(limiter_name, total - before.total - admitted,
-                                                           before.sampled_at);
-                      });
+  counters_.increment_counter(
+      "requests:" + sha256_hex(limiter_name), admitted, kRequestCounterTtl, false,
+      [this, limiter_name, admitted](std::uint64_t total) {
+        const SteadyTime now = clock_.now();
+        const auto [it, is_new] =
+            last_samples_.try_emplace(limiter_name, CounterSample{.total = total, .sampled_at = now});
+        const CounterSample before = std::exchange(it->second, {.total = total, .sampled_at = now});
+        if (is_new || total < before.total + admitted) return;
+        rate_limiters_.add_remote_requests(limiter_name, total - before.total - admitted, before.sampled_at);
+      });
 }
 
 void RedisLimitSync::on_redis_notice(const redis::Broadcast& notice) {

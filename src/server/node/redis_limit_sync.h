@@ -20,8 +20,8 @@ class RedisLimitSync {
   // `on_revoked` is called for tokens that any node has revoked, on any thread. Arguments passed by reference must
   // outlive this object.
   RedisLimitSync(const redis::ConnectOptions& redis, const Settings& settings, identity::LoginLockout& lockout,
-                    service::RateLimiterRegistry& rate_limiters,
-                    std::function<void(const identity::RevokedTokens&)> on_revoked, const Clock& clock);
+                 service::RateLimiterRegistry& rate_limiters,
+                 std::function<void(const identity::RevokedTokens&)> on_revoked, const Clock& clock);
 
   void broadcast_revocations(const identity::RevokedTokens& revoked);  // thread-safe; does not block
 

@@ -98,7 +98,8 @@ void warn_if_even_cluster_size(const Settings& settings) {
 void print_startup_banner(const Node& node, const Settings& settings) {
   const std::vector<ConfiguredCertificate> certificates = node.certificates();
   const bool has_tls = !settings.server.tls_certificate_file.empty();
-  const auto [url, options] = make_cli_login_hint(settings, node.port(), has_tls ? &certificates.front().info : nullptr);
+  const auto [url, options] =
+      make_cli_login_hint(settings, node.port(), has_tls ? &certificates.front().info : nullptr);
   const auto password = read_initial_admin_password(settings.data_dir);
   const bool on_terminal = ::isatty(STDOUT_FILENO) == 1;
   const std::string file = std::filesystem::absolute(settings.data_dir / "admin-password").lexically_normal().string();

@@ -1,8 +1,8 @@
 // Applies committed log entries to the state, and passes the changes on to the I/O threads. Except for keyring(), it is
 // used only on the log thread.
 //
-// deliver_to_readers() posts a batch's changes to every I/O thread, and proposers get their results only after the last thread has
-// applied them. So a client reads its own write on any thread of the node.
+// deliver_to_readers() posts a batch's changes to every I/O thread, and proposers get their results only after the last
+// thread has applied them. So a client reads its own write on any thread of the node.
 #pragma once
 
 #include <functional>
@@ -30,24 +30,22 @@ namespace cc::node {
 // A batch of changes, delivered in order to every I/O thread. Contents are decrypted. Immutable, and shared between the
 // threads.
 struct StateUpdate {
-  std::vector<view::PackedReleasePtr> releases;  // the changed releases and tombstones, or all releases
-  bool full_reload = false;                      // replaces the whole view by `releases`
-  std::shared_ptr<view::ShardLoader>
-      shard_loader;  // replaces `releases` in a full reload; first update only
+  std::vector<view::PackedReleasePtr> releases;     // the changed releases and tombstones, or all releases
+  bool full_reload = false;                         // replaces the whole view by `releases`
+  std::shared_ptr<view::ShardLoader> shard_loader;  // replaces `releases` in a full reload; first update only
   std::vector<state::PurgedConfig> purged_configs;  // their tombstones are removed after applying `releases`
   std::optional<Revision> purged_revision;          // PurgeWatermark::revision, if it has changed
-  std::shared_ptr<const ChangedResourceSet>
-      changed_resources;  // since the previous update; null in a full reload
-  identity::UserDirectoryPtr user_directory;        // set if it has changed
-  encryption::KeyringPtr keyring;                   // set if it has changed
-  std::shared_ptr<const state::SchemaSet> schemas;  // set if they have changed
-  std::shared_ptr<const NameMappings> mappings;     // set if they have changed
-  identity::RevokedTokens revoked_tokens;  // revoked since the latest user directory
-  std::vector<state::LoginRecord> logins;           // see state::ChangeSet, here and below
+  std::shared_ptr<const ChangedResourceSet> changed_resources;  // since the previous update; null in a full reload
+  identity::UserDirectoryPtr user_directory;                    // set if it has changed
+  encryption::KeyringPtr keyring;                               // set if it has changed
+  std::shared_ptr<const state::SchemaSet> schemas;              // set if they have changed
+  std::shared_ptr<const NameMappings> mappings;                 // set if they have changed
+  identity::RevokedTokens revoked_tokens;                       // revoked since the latest user directory
+  std::vector<state::LoginRecord> logins;                       // see state::ChangeSet, here and below
   std::vector<std::string> unlocked_users, deleted_environments;
   std::vector<std::string> probe_ids;
   Revision revision = 0;
-  std::uint32_t command_version = 0;  // the command version that the cluster may use
+  std::uint32_t command_version = 0;       // the command version that the cluster may use
   std::string cluster_id;                  // set when the state belongs to this cluster and may be served
   std::optional<std::string> timeline_id;  // State::timeline_id()
 };
@@ -122,14 +120,14 @@ class StateMachine final : public consensus::StateMachine {
   identity::AuthPolicy auth_policy_;
   std::vector<std::string> encryption_keys_;
   mutable Mutex keyring_mutex_;
-  encryption::KeyringPtr keyring_;  // may be null; only the log thread may read it without keyring_mutex_
-  StateUpdateBroadcaster broadcast_;     // empty until start_serving()
+  encryption::KeyringPtr keyring_;    // may be null; only the log thread may read it without keyring_mutex_
+  StateUpdateBroadcaster broadcast_;  // empty until start_serving()
   std::shared_ptr<const state::SchemaSet> schemas_;
   identity::UserDirectoryPtr user_directory_;
   encryption::KeyringPtr user_directory_keyring_;  // the keyring that decrypted user_directory_
   Revision delivered_revision_ = 0;
   bool needs_full_reload_ = false;  // the I/O threads missed changes, so the next update must be complete
-  bool cluster_id_sent_ = false;                   // the I/O threads have received the cluster id
+  bool cluster_id_sent_ = false;    // the I/O threads have received the cluster id
 };
 
 }  // namespace cc::node

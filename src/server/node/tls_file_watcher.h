@@ -31,7 +31,7 @@ class TlsFileWatcher {
 
   std::vector<Path> files_;
   std::string last_fingerprint_, reported_fingerprint_;
-  unsigned polls_until_retry_ = 0;                       // 0: the files in use are current
+  unsigned polls_until_retry_ = 0;  // 0: the files in use are current
 };
 
 }  // namespace cc::node

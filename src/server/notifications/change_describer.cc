@@ -144,7 +144,7 @@ Result<> ChangeDescriber::describe_change_request(ChangeEvent& change, const std
 }
 
 Result<> ChangeDescriber::populate_details(ChangeEvent& change, const Subscription& subscription,
-                                   const Deadline& deadline) const {
+                                           const Deadline& deadline) const {
   AuditRecord& record = change.record;
   change.emergency = parse_emergency_info(record);
   if (!covers_access_key_applications(subscription, record)) {

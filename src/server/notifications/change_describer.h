@@ -40,7 +40,7 @@ struct ChangeEvent {
   AuditRecord record{};
   // In chats and mails, one event represents all records with the same commit and action (see message_batch.h).
   std::size_t record_count = 1;
-  std::vector<std::string> other_targets{};  // the first few besides record.target
+  std::vector<std::string> other_targets{};                      // the first few besides record.target
   std::size_t targets_common_prefix_length = std::string::npos;  // in bytes, across all targets
 
   EmergencyInfo emergency{};

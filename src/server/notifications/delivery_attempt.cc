@@ -74,7 +74,7 @@ Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subs
 }
 
 std::string encrypt_receiver_endpoint(const encryption::Keyring& keyring, std::string_view subscription_name,
-                                     std::string_view receiver_endpoint) {
+                                      std::string_view receiver_endpoint) {
   return keyring.encrypt(receiver_encryption_context(subscription_name, "address"), receiver_endpoint);
 }
 

@@ -28,7 +28,7 @@ struct Receiver {
 Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription);
 // The encrypted form in the state. The same text of the same subscription always gives the same bytes.
 std::string encrypt_receiver_endpoint(const encryption::Keyring& keyring, std::string_view subscription_name,
-                                     std::string_view receiver_endpoint);
+                                      std::string_view receiver_endpoint);
 std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name,
                                     std::string_view secret);
 

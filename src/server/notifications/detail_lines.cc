@@ -39,8 +39,9 @@ std::string format_value(const json::value& value, NotificationLanguage language
   for (const json::value& item : value.get_array() | std::views::take(kMaxChangeTargetsPerList))
     text += (text.empty() ? "" : ", ") + format_value(item, language);
   const std::size_t size = value.get_array().size();
-  return size > kMaxChangeTargetsPerList ? fmt::format("{} {}", text, format_omitted_count(size - kMaxChangeTargetsPerList, language))
-                                  : text;
+  return size > kMaxChangeTargetsPerList
+             ? fmt::format("{} {}", text, format_omitted_count(size - kMaxChangeTargetsPerList, language))
+             : text;
 }
 
 // Audit records leave out members that are 0, false or empty. `other`: the value on the other side of the change.

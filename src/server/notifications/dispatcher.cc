@@ -15,9 +15,9 @@
 #include "base/async/backoff.h"
 #include "base/async/interruptible_sleep.h"
 #include "base/log.h"
+#include "server/notifications/delivery_job_limiter.h"
 #include "server/notifications/events.h"
 #include "server/notifications/outbound_client.h"
-#include "server/notifications/delivery_job_limiter.h"
 
 namespace cc::notifications {
 namespace {
@@ -250,8 +250,8 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   std::ranges::sort(due, {}, [](const Channel* item) { return item->next_run_at; });  // the longest wait first
   const auto to_run = [](const Channel& channel) {
     return DeliveryJobLimiter::Job{.receiver_origin = channel.receiver_server,
-                           .application = channel.subscription.application,
-                           .is_failing = channel.subscription.failure.attempt_count != 0};
+                                   .application = channel.subscription.application,
+                                   .is_failing = channel.subscription.failure.attempt_count != 0};
   };
   DeliveryJobLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
   for (const auto& [name, channel] : channels_) {
@@ -316,8 +316,8 @@ void Dispatcher::apply_run_result(Channel& channel, RunResult run) {
     channel.failing_delivery = std::move(run.failing_delivery);          // otherwise there was no attempt
   if (run.is_manual_retry && is_failing) channel.recorded_attempts = 0;  // the user gets the result soon
   channel.has_pending = !run.reached_end || subscription.last_processed_audit_id < read_position_;
-  channel.next_run_at =
-      clock_.now() + (channel.retry_requested ? 0ms : run.next_delay);  // a retry was requested in the meantime
+  // A retry was requested in the meantime.
+  channel.next_run_at = clock_.now() + (channel.retry_requested ? 0ms : run.next_delay);
   std::ranges::move(run.deliveries, std::back_inserter(channel.deliveries));
   trim_deliveries(channel);
 }

@@ -38,7 +38,7 @@ namespace cc::notifications {
 struct SubscriptionProgress {
   std::string subscription_name{};
   Revision create_revision = 0;
-  std::uint64_t last_processed_audit_id = 0;  // the ID of the last processed audit record
+  std::uint64_t last_processed_audit_id = 0;       // the ID of the last processed audit record
   std::vector<NotificationDelivery> deliveries{};  // since the last report; a currently failing one is `waiting`
   Subscription::FailureState failure{};
 };
@@ -94,7 +94,7 @@ class Dispatcher {
   struct Channel {
     Subscription subscription{};  // with the current position and failure
     Result<Receiver> receiver;
-    std::string receiver_server{};  // the origin of the receiver's URL
+    std::string receiver_server{};   // the origin of the receiver's URL
     bool has_pending = false;        // there can be records after its position
     bool retry_requested = false;    // a user has requested a retry
     SteadyTime next_run_at{};        // nothing is sent before this time

@@ -40,8 +40,8 @@ TEST(Events, AreSelectedByGroup) {
       matches_subscription(subscription_to({"publish"}), make_record("config.import", "prod/shop/default/a.yaml")));
   EXPECT_FALSE(matches_subscription(subscription_to({"delete", "draft"}), kPublished));
   EXPECT_TRUE(matches_subscription(subscription_to({"all"}), make_record("something.new", "x")));
-  EXPECT_FALSE(
-      matches_subscription(subscription_to(default_event_types()), make_record("draft.save", "prod/shop/default/a.yaml")));
+  EXPECT_FALSE(matches_subscription(subscription_to(default_event_types()),
+                                    make_record("draft.save", "prod/shop/default/a.yaml")));
 }
 
 TEST(Events, OfEachNewVersionBelongToPublish) {

@@ -34,7 +34,8 @@ bool MessageBatch::try_add(AuditRecord record) {
     messages_.emplace_back();
   }
   Message& message = messages_.back();
-  if (max_commits_per_message_ != 1 && (message.changes.empty() || message.changes.back().record.revision != record.revision)) {
+  if (max_commits_per_message_ != 1 &&
+      (message.changes.empty() || message.changes.back().record.revision != record.revision)) {
     if (commit_count_ == max_commits_per_message_) return false;
     ++commit_count_;
   }

@@ -131,7 +131,7 @@ TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
     EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), AllOf(is_inert, Not(HasSubstr("<!"))));
     EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english), is_inert_markdown);
     EXPECT_THAT(render_wecom_body(text, NotificationLanguage::english), is_inert_markdown);
-    EXPECT_THAT(render_ms_teams_body(text, NotificationLanguage::english), is_inert);            // plain text
+    EXPECT_THAT(render_ms_teams_body(text, NotificationLanguage::english), is_inert);         // plain text
     EXPECT_THAT(render_feishu_body(text, NotificationLanguage::english, nullptr), is_inert);  // likewise
     EXPECT_THAT(text.title, Not(HasSubstr("evil"))) << "the subject of a mail";
   }

@@ -17,8 +17,9 @@ std::string seconds_text(Timestamp now) {
 
 }  // namespace
 
-std::vector<std::pair<std::string, std::string>> make_webhook_signature_headers(std::string_view secret, std::string_view message_id,
-                                                              Timestamp now, std::string_view body) {
+std::vector<std::pair<std::string, std::string>> make_webhook_signature_headers(std::string_view secret,
+                                                                                std::string_view message_id,
+                                                                                Timestamp now, std::string_view body) {
   const std::string key = from_base64(secret.substr(kWebhookSecretPrefix.size())).value_or("");
   const std::string timestamp = seconds_text(now);
   const std::string signature = to_base64(hmac_sha256(key, fmt::format("{}.{}.{}", message_id, timestamp, body)));

@@ -13,8 +13,9 @@ namespace cc::notifications {
 
 // Standard Webhooks (standardwebhooks.com): webhook-id, webhook-timestamp and webhook-signature, HMAC-SHA256 over
 // "id.timestamp.body". requires: validate_webhook_secret()
-std::vector<std::pair<std::string, std::string>> make_webhook_signature_headers(std::string_view secret, std::string_view message_id,
-                                                              Timestamp now, std::string_view body);
+std::vector<std::pair<std::string, std::string>> make_webhook_signature_headers(std::string_view secret,
+                                                                                std::string_view message_id,
+                                                                                Timestamp now, std::string_view body);
 // A secret is "whsec_" followed by 24 to 64 bytes in Base64.
 std::string generate_webhook_secret();
 Result<> validate_webhook_secret(std::string_view secret);

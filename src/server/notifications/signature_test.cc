@@ -13,7 +13,7 @@ constexpr Timestamp kNow{std::chrono::milliseconds(1'767'225'600'000)};  // 2026
 // The example of the specification's libraries.
 TEST(Signature, FollowsStandardWebhooks) {
   EXPECT_THAT(make_webhook_signature_headers("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", "msg_p5jXN8AQM9LWM0D4loKWxJek",
-                           Timestamp(std::chrono::seconds(1'614'265'330)), R"({"test": 2432232314})"),
+                                             Timestamp(std::chrono::seconds(1'614'265'330)), R"({"test": 2432232314})"),
               ElementsAre(Pair("webhook-id", "msg_p5jXN8AQM9LWM0D4loKWxJek"), Pair("webhook-timestamp", "1614265330"),
                           Pair("webhook-signature", "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=")));
 }

@@ -69,7 +69,7 @@ struct Connection::Impl {
   std::unique_ptr<redisContext, ContextDeleter> context{};
   std::optional<RedisSocket> stream{};
   std::string output{};        // commands that were added and not sent
-  std::size_t pending = 0;  // queued commands without a reply yet
+  std::size_t pending = 0;     // queued commands without a reply yet
   bool out_of_memory = false;  // out of memory in hiredis
 
   std::unexpected<Error> make_error(const MessageArg& reason) const {

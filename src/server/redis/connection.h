@@ -57,8 +57,8 @@ class Connection {
   // Sends one command after the added ones, and returns its reply. An error from Redis is returned as an Error.
   Result<Reply> execute(std::initializer_list<std::string_view> command);
 
-  // To run a transaction, call begin_transaction(), queue its commands, and call try_commit_transaction(). That returns false
-  // without changing anything if another client modified a watched key, and fails if Redis rejected any command.
+  // To run a transaction, call begin_transaction(), queue its commands, and call try_commit_transaction(). That returns
+  // false without changing anything if another client modified a watched key, and fails if Redis rejected any command.
   void begin_transaction();
   Result<bool> try_commit_transaction();
 

@@ -16,8 +16,8 @@ class EdgeCopy {
  public:
   // Starts monitoring the copy on a background thread, which is all that non-leaders do. `clock` and the commit
   // notifier in `dependencies` must outlive this object.
-  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::Dependencies& dependencies,
-           const Clock& clock)
+  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix,
+           const EdgeCopyWriter::Dependencies& dependencies, const Clock& clock)
       : writer_(options, {key_prefix}, dependencies, status_tracker_, clock),
         monitor_(options, {key_prefix}, dependencies.state_file, status_tracker_, clock) {}
 

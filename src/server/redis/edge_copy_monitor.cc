@@ -62,7 +62,8 @@ Result<> EdgeCopyMonitor::poll(const std::stop_token& stop) {
   }
   TRY(const milliseconds lag, compute_lag(state, deadline));
   status_tracker_.record_poll(writes, last_position_.synced_revision,
-                              state.synced_revision - std::min(state.synced_revision, last_position_.synced_revision), lag);
+                              state.synced_revision - std::min(state.synced_revision, last_position_.synced_revision),
+                              lag);
   const bool stalled = stall_detector_.check_stalled(
       to_feed_position(last_position_),
       last_position_.cluster_id.empty() || last_position_.release_id < state.release_id, clock_.now());

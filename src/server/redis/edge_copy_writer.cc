@@ -144,7 +144,8 @@ Result<bool> EdgeCopyWriter::matches_local_history(const EdgeCopyPosition& store
     // A former leader may have written changes that this node's state does not have yet.
     if (!dependencies_.wait_until_caught_up()) return fail(errors::EdgeCopyNodeBehind{});
     TRY(state, read_local_position(feed_, deadline));
-    if (stored_position.release_id > state.release_id || stored_position.synced_revision > state.synced_revision) return false;
+    if (stored_position.release_id > state.release_id || stored_position.synced_revision > state.synced_revision)
+      return false;
   }
   TRY(const EdgeCopyPosition same, read_release_position(feed_, stored_position.release_id, deadline));
   return same.release_revision == 0 || same.release_revision == stored_position.release_revision;

@@ -37,8 +37,8 @@ class EdgeCopyWriter {
     // now.
     std::function<bool()> wait_until_caught_up;
   };
-  EdgeCopyWriter(ConnectOptions options, KeyBuilder key_builder, Dependencies dependencies, StatusTracker& status_tracker,
-                 const Clock& clock);
+  EdgeCopyWriter(ConnectOptions options, KeyBuilder key_builder, Dependencies dependencies,
+                 StatusTracker& status_tracker, const Clock& clock);
 
   // Runs until `stop` is requested, and returns soon after that. `raft_term` must be greater than in earlier calls.
   void run(const std::stop_token& stop, std::uint64_t raft_term);
@@ -48,8 +48,8 @@ class EdgeCopyWriter {
   Result<> write_loop(const std::stop_token& stop, std::uint64_t raft_term);
   Result<> wait_for_cluster_init(const std::stop_token& stop);
   Result<> refresh_position(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term);
-  Result<> reconcile_position(Connection& redis, const OptionalEdgeCopyPosition& stored_position, const std::stop_token& stop,
-                              std::uint64_t raft_term);
+  Result<> reconcile_position(Connection& redis, const OptionalEdgeCopyPosition& stored_position,
+                              const std::stop_token& stop, std::uint64_t raft_term);
   Result<bool> matches_local_history(const EdgeCopyPosition& stored_position, const Deadline& deadline);
   // Returns whether there was something to write; then position_ is the new position.
   Result<bool> write_next_batch(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term);

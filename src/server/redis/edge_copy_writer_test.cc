@@ -189,7 +189,8 @@ TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
 
 TEST_F(RedisCopyTest, KeepsTheCopyOfAnotherCluster) {
   publish(kKey, "a: 1\n");
-  queue_write_position(redis, keys, {.cluster_id = "another", .release_id = 1, .release_revision = 1, .synced_revision = 1});
+  queue_write_position(redis, keys,
+                       {.cluster_id = "another", .release_id = 1, .release_revision = 1, .synced_revision = 1});
   ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
   ASSERT_TRUE(eventually([&] { return !leader.status.snapshot().error.empty(); }));

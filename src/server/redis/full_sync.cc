@@ -35,7 +35,10 @@ std::string make_scan_pattern(std::string_view prefix) {
 class FullSync {
  public:
   FullSync(Connection& redis, const KeyBuilder& key_builder, std::uint64_t raft_term)
-      : redis_(redis), keys_(key_builder), term_(raft_term), lock_token_(fmt::format("{} {}", raft_term, random_id())) {}
+      : redis_(redis),
+        keys_(key_builder),
+        term_(raft_term),
+        lock_token_(fmt::format("{} {}", raft_term, random_id())) {}
 
   Result<> acquire_lock(const OptionalEdgeCopyPosition& expected) {
     redis_.queue_command({"WATCH", keys_.position_key(), keys_.sync_lock_key()});

@@ -20,7 +20,8 @@ void queue_read_position(Connection& redis, const KeyBuilder& key_builder) {
 
 Result<OptionalEdgeCopyPosition> decode_position(const Reply& reply, const KeyBuilder& key_builder) {
   if (reply.kind == Reply::Kind::error)
-    return fail(Code::unavailable, fmt::format("{}: {}", key_builder.position_key(), escape_unprintable(reply.text, 300)));
+    return fail(Code::unavailable,
+                fmt::format("{}: {}", key_builder.position_key(), escape_unprintable(reply.text, 300)));
   const auto& items = reply.elements;
   if (items.size() != 4) return fail(Code::internal, "unexpected reply from Redis");
   if (items[0].kind == Reply::Kind::nil) return std::nullopt;
@@ -44,7 +45,8 @@ Result<OptionalEdgeCopyPosition> read_position(Connection& redis, const KeyBuild
 void queue_write_position(Connection& redis, const KeyBuilder& key_builder, const EdgeCopyPosition& position) {
   redis.queue_command({"HSET", key_builder.position_key(), "cluster_id", position.cluster_id, "release",
                        std::to_string(position.release_id), "release_revision",
-                       std::to_string(position.release_revision), "revision", std::to_string(position.synced_revision)});
+                       std::to_string(position.release_revision), "revision",
+                       std::to_string(position.synced_revision)});
 }
 
 Result<EdgeCopyPosition> read_local_position(const state::ChangeFeed& feed, const Deadline& deadline) {
@@ -67,7 +69,8 @@ state::FeedPosition to_feed_position(const EdgeCopyPosition& position) {
   return {.release_id = position.release_id, .audit_id = kNoAudits};
 }
 
-Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& key_builder) {
+Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id,
+                          const KeyBuilder& key_builder) {
   if (position.cluster_id == cluster_id) return {};
   return fail(errors::EdgeCopyOfOtherCluster{
       .prefix = key_builder.prefix, .other = escape_unprintable(position.cluster_id, 100), .own = cluster_id});

@@ -17,9 +17,9 @@ namespace cc::redis {
 
 struct EdgeCopyPosition {
   std::string cluster_id;
-  std::uint64_t release_id = 0;  // the latest release in the copy
+  std::uint64_t release_id = 0;   // the latest release in the copy
   Revision release_revision = 0;  // its revision: differs in another history
-  Revision synced_revision = 0;          // the copy is complete up to this revision
+  Revision synced_revision = 0;   // the copy is complete up to this revision
   bool operator==(const EdgeCopyPosition&) const = default;
 };
 
@@ -43,6 +43,7 @@ Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, st
 state::FeedPosition to_feed_position(const EdgeCopyPosition& position);
 
 // Fails with permission_denied if the copy belongs to another cluster.
-Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id, const KeyBuilder& key_builder);
+Result<> check_cluster_id(const EdgeCopyPosition& position, const std::string& cluster_id,
+                          const KeyBuilder& key_builder);
 
 }  // namespace cc::redis

@@ -16,7 +16,8 @@ void queue_change_message(Connection& redis, const KeyBuilder& key_builder, cons
 }  // namespace
 
 void queue_release_write(Connection& redis, const KeyBuilder& key_builder, const Release& release) {
-  const std::string content = key_builder.content_key(release.address_text), meta = key_builder.meta_key(release.address_text);
+  const std::string content = key_builder.content_key(release.address_text),
+                    meta = key_builder.meta_key(release.address_text);
   redis.queue_command({"DEL", content, meta});  // including changes by other clients
   if (release.deleted) return;
   redis.queue_command({"HSET", meta, "version", std::to_string(release.number), "revision",

@@ -37,8 +37,8 @@ void pause(const std::stop_token& stop) {
 
 }  // namespace
 
-SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder key_builder, std::vector<BroadcastTopicOptions> topics,
-                               Callbacks callbacks, const Clock& clock)
+SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder key_builder,
+                               std::vector<BroadcastTopicOptions> topics, Callbacks callbacks, const Clock& clock)
     : options_(std::move(options)),
       key_builder_(std::move(key_builder)),
       topics_(std::move(topics)),
@@ -48,8 +48,8 @@ SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder key_builder, s
 
 SharedCounters::~SharedCounters() = default;
 
-void SharedCounters::increment_counter(const std::string& name, std::uint64_t amount, milliseconds ttl, bool fixed_window,
-                               std::function<void(std::uint64_t)> on_total) {
+void SharedCounters::increment_counter(const std::string& name, std::uint64_t amount, milliseconds ttl,
+                                       bool fixed_window, std::function<void(std::uint64_t)> on_total) {
   const MutexLock lock(mutex_);
   if (pending_updates_.size() >= kMaxPending) return;
   pending_updates_.push_back(
@@ -104,8 +104,8 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
   for (const Broadcast& message : notices)
     queue_commands(*redis_, message);
   for (const BroadcastTopicOptions& list : topics_)
-    redis_->queue_command(
-        {"ZRANGEBYSCORE", key_builder_.broadcast_topic_key(list.name), cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
+    redis_->queue_command({"ZRANGEBYSCORE", key_builder_.broadcast_topic_key(list.name),
+                           cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
   TRY(const auto replies, redis_->execute_pipeline());
   for (const Reply& reply : replies) {
     if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, escape_unprintable(reply.text, 300));
@@ -113,7 +113,7 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
   {
     const MutexLock lock(mutex_);
     pending_broadcasts_.erase(pending_broadcasts_.begin(),
-                           pending_broadcasts_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
+                              pending_broadcasts_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
   }
   for (std::size_t i = 0; i < updates.size(); ++i) {
     if (updates[i].on_total)
@@ -165,8 +165,8 @@ void SharedCounters::dispatch_broadcasts(const BroadcastTopicOptions& list, cons
     const auto expires_at = parse_uint(std::string_view(member).substr(space + 1), "until");
     if (space == std::string::npos || !expires_at) continue;
     callbacks_.on_broadcast({.topic = list.name,
-                          .subject = member.substr(0, space),
-                          .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
+                             .subject = member.substr(0, space),
+                             .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
   }
   cursor.members = std::move(now);
   if (members.elements.empty()) return;

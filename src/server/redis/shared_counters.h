@@ -38,7 +38,7 @@ class SharedCounters {
   };
   // All callbacks run on the sync thread.
   struct Callbacks {
-    std::function<void()> on_before_sync;  // lets the caller add counts that it collects elsewhere
+    std::function<void()> on_before_sync;                // lets the caller add counts that it collects elsewhere
     std::function<void(const Broadcast&)> on_broadcast;  // from any node, including this one; usually once
   };
 
@@ -50,8 +50,8 @@ class SharedCounters {
   // Adds `amount` to a counter; an amount of 0 resets it. The counter expires `ttl` after the last increment or, with
   // `fixed_window`, after the first. If the sync succeeds, `on_total` receives the total across all nodes, on the sync
   // thread.
-  void increment_counter(const std::string& name, std::uint64_t amount, std::chrono::milliseconds ttl, bool fixed_window,
-                 std::function<void(std::uint64_t total)> on_total);
+  void increment_counter(const std::string& name, std::uint64_t amount, std::chrono::milliseconds ttl,
+                         bool fixed_window, std::function<void(std::uint64_t total)> on_total);
   // Resets the counter at the next sync. Increments by other nodes in the meantime may be lost.
   void reset_counter(const std::string& name);
   // Sends the notice to all nodes. Its list must be one of those passed to the constructor.

@@ -84,7 +84,7 @@ Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permissi
 }
 
 Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
-                            AuditAction action, std::string_view environment, std::string_view application) {
+                                AuditAction action, std::string_view environment, std::string_view application) {
   if (ctx.caller->has_permission_anywhere(permission, environment, application)) return {};
   return authorize(services, ctx, permission, action, environment, environment, application);
 }

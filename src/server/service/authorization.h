@@ -10,8 +10,8 @@
 
 namespace cc::service {
 
-// Fails unless the caller has `permission`. A denial is audited under `action` and `audit_target`, even in a dry run. May
-// replace ctx.caller; see identity::narrow_to_authorized_access_keys().
+// Fails unless the caller has `permission`. A denial is audited under `action` and `audit_target`, even in a dry run.
+// May replace ctx.caller; see identity::narrow_to_authorized_access_keys().
 Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                    std::string_view audit_target, std::string_view environment = {}, std::string_view application = {});
 Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
@@ -19,7 +19,8 @@ Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permissi
 // Like authorize(), but succeeds if the caller has `permission` in any part of the scope. Used for lists, which must
 // then filter their items.
 Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
-                            AuditAction action, std::string_view environment = {}, std::string_view application = {});
+                                AuditAction action, std::string_view environment = {},
+                                std::string_view application = {});
 // Replaces a denial with `not_found_error`. Use it when an object's scope is only known after looking it up: the denial
 // would reveal that the object exists, and name its application.
 Result<> mask_denial_as_not_found(const Result<>& auth_result, Error not_found_error);

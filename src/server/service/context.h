@@ -30,9 +30,9 @@
 #include "server/service/instances/instance_registry.h"
 #include "server/service/reads/flat_config_cache.h"
 #include "server/service/recent_commits.h"
+#include "server/service/release_selection_cache.h"
 #include "server/service/response_cache.h"
 #include "server/service/response_queue.h"
-#include "server/service/release_selection_cache.h"
 #include "server/service/watch_memory.h"
 #include "server/service/worker_pools.h"
 #include "store/consensus/log.h"
@@ -79,38 +79,40 @@ struct RequestContext {
   std::string client_ip;
   std::string request_id;  // identifies the request in logs and audit records
   SteadyTime deadline{};
-  SessionPtr session;             // the session of `caller`; set for requests that may wait
+  SessionPtr session;           // the session of `caller`; set for requests that may wait
   std::string idempotency_key;  // changes with the same key and actor are applied only once; may be empty
   // Distinguishes a retry from a different request with the same key (see server/api/request_fingerprint.h).
   std::uint64_t request_fingerprint = 0;
-  std::uint64_t previous_request_fingerprint = 0;  // computed with ServiceSettings::previous_jwt_secret, or 0 without one
+  // Computed with ServiceSettings::previous_jwt_secret, or 0 without one.
+  std::uint64_t previous_request_fingerprint = 0;
   // The reason for publishing despite missing approvals or a freeze. Empty unless this is an emergency.
-  std::string
-      emergency_reason{};
-  InstanceIdentity instance{};  // determines which gray release a read returns
-  bool dry_run = false;  // changes are checked but not applied; see propose()
-  std::string forwarded_by{};  // the observer that forwarded the request, if any
-  std::optional<FreshnessProof> freshness{};  // required by propose()
+  std::string emergency_reason{};
+  InstanceIdentity instance{};                     // determines which gray release a read returns
+  bool dry_run = false;                            // changes are checked but not applied; see propose()
+  std::string forwarded_by{};                      // the observer that forwarded the request, if any
+  std::optional<FreshnessProof> freshness{};       // required by propose()
   std::optional<CiPipelineRun> ci_pipeline_run{};  // set if the contents come from files; see configs/pipeline_check.h
   // Records the secrets that the request reveals (see secrets/secret_access.h). Not owned. Null for background jobs.
   std::any* secret_accesses = nullptr;
 
   // Returns the owner whose quotas the request counts against.
-  identity::QuotaOwner quota_owner() const { return caller ? caller->quota_owner(client_ip) : identity::QuotaOwner::from_ip(client_ip); }
+  identity::QuotaOwner quota_owner() const {
+    return caller ? caller->quota_owner(client_ip) : identity::QuotaOwner::from_ip(client_ip);
+  }
 };
 
 // The settings that services need. They do not change while the node runs.
 struct ServiceSettings {
   SizeLimits limits{};
   std::string jwt_secret;                             // empty on a node that can only be an observer
-  std::string previous_jwt_secret{};  // its signatures are still accepted; may be empty
+  std::string previous_jwt_secret{};                  // its signatures are still accepted; may be empty
   std::string encryption_key{};                       // the setting security.encryption_key, which decrypts the keyring
   std::chrono::milliseconds request_timeout{30'000};  // does not apply to long polls
   std::chrono::milliseconds token_lifetime{std::chrono::hours(24)};
   std::string node_version{};
   std::vector<std::string> node_public_keys{};  // the public keys of raft.secret and of its previous value, for probes
   std::string sso_url{};                        // the setting sso.url
-  std::string sso_name{};  // display name of the single sign-on provider, if any
+  std::string sso_name{};                       // display name of the single sign-on provider, if any
   bool has_ldap = false;                        // ldap.servers is set; also on an observer, which forwards logins
   bool allow_local_passwords = true;            // the setting security.allow_local_passwords
   bool is_development = false;                  // the setting app_env
@@ -127,15 +129,15 @@ struct SharedDependencies {
   identity::PasswordChecker& password_checker;
   LoginQueue& login_queue;
   AuditWriter& audit_writer;
-  archive::Archive* archive = nullptr;  // null if this node has no archive
-  const redis::EdgeCopy* edge_copy = nullptr;  // null if this node has no Redis
-  InstanceRegistry* instances = nullptr;  // null if instances are not tracked
-  const RecentMetrics* recent_metrics = nullptr;  // null if no metrics are kept
-  BackupCatalog* backups = nullptr;  // null if this node has no backups
+  archive::Archive* archive = nullptr;                           // null if this node has no archive
+  const redis::EdgeCopy* edge_copy = nullptr;                    // null if this node has no Redis
+  InstanceRegistry* instances = nullptr;                         // null if instances are not tracked
+  const RecentMetrics* recent_metrics = nullptr;                 // null if no metrics are kept
+  BackupCatalog* backups = nullptr;                              // null if this node has no backups
   const notifications::Options* notification_options = nullptr;  // null if this node sends no notifications
   // Returns true if this node's files may still contain keys that the keyring has retired. If unset, they do not.
   std::function<bool()> has_retired_encryption_keys{};
-  ldap::Client* ldap = nullptr;  // null if this node does not query an LDAP directory
+  ldap::Client* ldap = nullptr;            // null if this node does not query an LDAP directory
   LoginQueue* ldap_login_queue = nullptr;  // set together with `ldap`; runs on the WorkKind::ldap pool
 };
 
@@ -152,7 +154,7 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   std::shared_ptr<const state::SchemaSet> schemas = std::make_shared<const state::SchemaSet>();
   std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
   std::string cluster_id{};
-  std::string timeline_id{};        // state::Timeline::id
+  std::string timeline_id{};     // state::Timeline::id
   Revision purged_revision = 0;  // tombstones up to this revision may be gone; see store/state/purge_watermark.h
   std::uint32_t command_version = state::kLatestCommandVersion;  // the highest version that may be proposed
   PropagationQueue pending_propagations{};

@@ -24,7 +24,8 @@ class DryRun : public testing::Test {
 
   DryRun() {
     for (const char* content : {"a: 1\n", "a: 2\n"})
-      EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(), {.address = kChecked, .content = content})));
+      EXPECT_TRUE(
+          node.run(publish_config(node.services(), node.admin_context(), {.address = kChecked, .content = content})));
   }
   RequestContext dry(const std::string& emergency = "") {
     RequestContext ctx = node.admin_context();

@@ -27,8 +27,8 @@ bool is_known_fresh(const RaftCluster& cluster) {
 
 bool has_valid_credentials(ServiceContext& services, const ClientCredentials& credentials) {
   return !credentials.authorization_header.empty() &&
-         services.sessions.get_or_create(services.user_directory, credentials.authorization_header, credentials.client_ip,
-                                         services.clock.wall_time());
+         services.sessions.get_or_create(services.user_directory, credentials.authorization_header,
+                                         credentials.client_ip, services.clock.wall_time());
 }
 
 Error mark_not_applied(Error error) {
@@ -66,7 +66,8 @@ Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& servi
 }
 
 Error mask_auth_error_if_stale(const ServiceContext& services, Error error) {
-  if (error.code != Code::unauthenticated || services.raft_cluster->is_single_node() || !services.raft_cluster->is_local_node_stale())
+  if (error.code != Code::unauthenticated || services.raft_cluster->is_single_node() ||
+      !services.raft_cluster->is_local_node_stale())
     return error;
   return mark_not_applied(errors::NodeMayBeBehind{});
 }

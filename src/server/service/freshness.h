@@ -48,8 +48,8 @@ class FreshnessProof {
 };
 
 // Returns immediately if this node knows that it is up to date. Otherwise contacts the leader and waits to catch up,
-// even through an election, until `deadline_override` (by default, the request timeout). A node that has been left behind
-// waits only one second.
+// even through an election, until `deadline_override` (by default, the request timeout). A node that has been left
+// behind waits only one second.
 //
 // Fails with unavailable, marked as not applied. The detailed cause can contain paths and a value for raft.recover, so
 // it is only returned if `credentials` are valid.

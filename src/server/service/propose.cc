@@ -138,7 +138,8 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   if (!ctx.dry_run && !revokes_access(ctx, command) && ctx.caller->kind != identity::Caller::Kind::system)
     CO_TRYV(services.audit_writer.check_rate_limit(budget));
   if (ctx.ci_pipeline_run || !ctx.caller->workload_source.empty()) command.set_source(release_source_json(ctx));
-  if (needs_ci_pipeline_check(services, ctx, command)) CO_TRYV(co_await check_ci_pipeline_conflicts(services, ctx, command));
+  if (needs_ci_pipeline_check(services, ctx, command))
+    CO_TRYV(co_await check_ci_pipeline_conflicts(services, ctx, command));
   if (ctx.emergency_reason.empty() && !services.user_directory->publish_rules().rollout_teams_by_environment.empty())
     co_await add_rollout_hints(services, ctx, command);
   record_gray_secret_access(services, ctx, command);
@@ -177,7 +178,8 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
                                                   services.log.propose(std::move(bytes), timeout, std::move(response));
                                                 }),
                     key);
-  if (outcome && !outcome->is_duplicate()) services.audit_writer.charge_rate_limit(budget, outcome->retained_audit_records());
+  if (outcome && !outcome->is_duplicate())
+    services.audit_writer.charge_rate_limit(budget, outcome->retained_audit_records());
   co_return outcome;
 }
 

@@ -42,7 +42,7 @@ struct ResponseCache::Entry {
   const ResponseCacheKey key;
   const Result<CachedResponse> response;
   const std::size_t bytes;
-  const ByteCounter total;  // counts all live entries, including evicted ones
+  const ByteCounter total;         // counts all live entries, including evicted ones
   std::atomic<bool> used = false;  // the reference bit of CLOCK
 };
 
@@ -237,8 +237,8 @@ class ResponseCache::Impl {
   Shares shares_ GUARDED_BY(mutex_);
   std::set<std::pair<std::size_t, std::string_view>> by_size_ GUARDED_BY(mutex_);  // of shares_
   Index index_ GUARDED_BY(mutex_);
-  std::map<const ResponseCacheKey*, WaitingThreads, KeyOrder> in_progress_
-      GUARDED_BY(mutex_);  // the keys are those of the claims
+  // The keys are those of the claims.
+  std::map<const ResponseCacheKey*, WaitingThreads, KeyOrder> in_progress_ GUARDED_BY(mutex_);
   std::list<ThreadCache> thread_caches_ GUARDED_BY(mutex_);
   std::size_t bytes_ GUARDED_BY(mutex_) = 0;
   std::uint64_t misses_ GUARDED_BY(mutex_) = 0;

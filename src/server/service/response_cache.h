@@ -38,8 +38,8 @@ using CachedResponsePtr = std::shared_ptr<const CachedResponse>;
 using ResponseBuilder = std::function<Result<CachedResponse>()>;
 
 // Returns the response for `key`. On a miss, one request calls `builder` while all others with this key, on any thread,
-// wait for it. The builder runs on a worker if `estimated_bytes` is at least kLargeResponseThresholdBytes. Work and memory are
-// charged to `owner`. Fails with timeout if the owner's earlier jobs take longer than the request timeout.
+// wait for it. The builder runs on a worker if `estimated_bytes` is at least kLargeResponseThresholdBytes. Work and
+// memory are charged to `owner`. Fails with timeout if the owner's earlier jobs take longer than the request timeout.
 Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::QuotaOwner& owner,
                                                       const ResponseCacheKey& key, std::uint64_t estimated_bytes,
                                                       const ResponseBuilder& builder);

@@ -113,17 +113,19 @@ TEST_F(ResponseCacheTest, KeepsTheErrorOfAnAnswerThatCannotBeMade) {
 }
 
 TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
-  const auto first = node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
+  const auto first =
+      node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until([&] { return builds == 1; });
-  const auto second = node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
+  const auto second =
+      node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until_idle();
 
   asio::io_context io;
   const ServiceSettings& settings = node.services();
   const SharedDependencies& parts = node.services();
   ServiceContext other{settings, parts, io, node.view(), node.services().user_directory};
-  auto third =
-      asio::co_spawn(io, fetch(other, "cat", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()), asio::use_future);
+  auto third = asio::co_spawn(io, fetch(other, "cat", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()),
+                              asio::use_future);
   io.poll();  // returns although the request waits
   EXPECT_FALSE(second->done());
   finish.set_value();
@@ -135,13 +137,14 @@ TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
 }
 
 TEST_F(ResponseCacheTest, AnotherRequestMakesTheAnswerWhenItsMakerFails) {
-  const auto first =
-      node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseThresholdBytes, [&]() -> CachedResponse {
+  const auto first = node.start(
+      fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseThresholdBytes, [&]() -> CachedResponse {
         (void)slowly()();
         throw std::bad_alloc();
       }));
   node.run_until([&] { return builds == 1; });
-  const auto second = node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
+  const auto second =
+      node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until_idle();
   finish.set_value();
   EXPECT_FALSE(first->wait_for_result());
@@ -152,7 +155,8 @@ TEST_F(ResponseCacheTest, ARequestInTheQueueOfOneCallerDelaysNoOtherCaller) {
   const auto running =
       node.start(fetch(node.services(), "eve", ResponseCacheKey("other"), kLargeResponseThresholdBytes, slowly()));
   node.run_until([&] { return builds == 1; });
-  const auto queued = node.start(fetch(node.services(), "eve", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
+  const auto queued =
+      node.start(fetch(node.services(), "eve", ResponseCacheKey("a"), kLargeResponseThresholdBytes, slowly()));
   node.run_until_idle();
   const CachedResponsePtr response = get("ann", ResponseCacheKey("a"));
   finish.set_value();

@@ -17,7 +17,8 @@ namespace cc::service {
 ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::QuotaOwner& owner)
     : ResponseQueueTicket(services, owner, services.response_queues) {}
 
-ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::QuotaOwner& owner, ResponseWaitersByOwner& queues)
+ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::QuotaOwner& owner,
+                                         ResponseWaitersByOwner& queues)
     : services_(services),
       queues_(queues),
       queue_(queues.try_emplace(owner).first),
@@ -61,7 +62,8 @@ Task<Result<>> ResponseQueueTicket::await_turn_and_run(std::function<void()> job
   co_return result;
 }
 
-void CpuBudget::run_and_charge(const Clock& clock, const identity::QuotaOwner& owner, const std::function<void()>& job) {
+void CpuBudget::run_and_charge(const Clock& clock, const identity::QuotaOwner& owner,
+                               const std::function<void()>& job) {
   constexpr int kCostFactor = 200;
   constexpr std::size_t kMinSweepThreshold = 1024;
   constexpr std::chrono::minutes kMaxDebt{1};

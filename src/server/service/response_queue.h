@@ -45,7 +45,8 @@ class ResponseQueueTicket {
   // Like await_turn(), but then yields so that the thread can serve other connections. Use it before short jobs on this
   // thread.
   Task<Result<>> await_turn_and_yield(SteadyTime deadline);
-  // Runs `job` on a worker. It may refer to the caller's variables, but not to the view. await_turn() must have succeeded.
+  // Runs `job` on a worker. It may refer to the caller's variables, but not to the view. await_turn() must have
+  // succeeded.
   Task<Result<>> await_turn_and_run(std::function<void()> job);
 
  private:

@@ -107,10 +107,10 @@ TEST_F(RunOnWorkerTest, EndsAWaitingRequestAtItsDeadline) {
 TEST_F(RunOnWorkerTest, GivesAllKeysOfAnOwnerOneShare) {
   std::vector<RequestContext> by_keys(2, ctx);
   for (RequestContext& owner_ctx : by_keys) {
-    owner_ctx.caller =
-        std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::access_key,
-                                                                  .name = "key:" + std::to_string(occupants.size()),
-                                                                  .access_key_quota_owner = identity::QuotaOwner::from_user("ann")});
+    owner_ctx.caller = std::make_shared<const identity::Caller>(
+        identity::Caller{.kind = identity::Caller::Kind::access_key,
+                         .name = "key:" + std::to_string(occupants.size()),
+                         .access_key_quota_owner = identity::QuotaOwner::from_user("ann")});
     occupants.push_back(
         node.start(run_on_worker(node.services(), owner_ctx, WorkKind::parse, [this](const Deadline&) -> Result<int> {
           held.wait();
@@ -128,8 +128,8 @@ TEST_F(RunOnWorkerTest, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
         identity::Caller{.kind = identity::Caller::Kind::access_key,
                          .name = "key:1",
                          .access_key_quota_owner = identity::QuotaOwner::from_user(std::to_string(occupants.size()))});
-    occupants.push_back(
-        node.start(run_on_worker(node.services(), owner_ctx, WorkKind::config_read, [this](const Deadline&) -> Result<int> {
+    occupants.push_back(node.start(
+        run_on_worker(node.services(), owner_ctx, WorkKind::config_read, [this](const Deadline&) -> Result<int> {
           held.wait();
           return 0;
         })));
@@ -185,12 +185,13 @@ TEST_F(RunOnWorkerTest, StopsARunningJobAtItsDeadline) {
 
 TEST_F(RunOnWorkerTest, StopsASlowSearch) {
   for (int i = 0; i < 200; ++i) {  // longer than SQLite runs between two checks of the time limit
-    ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                                 {.address = ConfigAddress::parse("dev/shop/default/" + std::to_string(i)).value(),
-                                  .content = "x",
-                                  .format = ConfigFormat::text,
-                                  .comment = {},
-                                  .expected_revision = {}})));
+    ASSERT_TRUE(
+        node.run(publish_config(node.services(), node.admin_context(),
+                                {.address = ConfigAddress::parse("dev/shop/default/" + std::to_string(i)).value(),
+                                 .content = "x",
+                                 .format = ConfigFormat::text,
+                                 .comment = {},
+                                 .expected_revision = {}})));
   }
   const auto slow = node.run(query_state(node.services(), ctx, WorkKind::scan, [&](const state::Queries& queries) {
     const auto visible = [&](const ConfigAddress&) {
@@ -212,11 +213,11 @@ TEST_F(RunOnWorkerTest, RunsOtherRequestsDuringSlowSearches) {
   node.clock().advance(1ms);
   EXPECT_TRUE(node.run(log_in(node.services(), nobody, "ann", "password of ann")));
   EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                               {.address = ConfigAddress::parse("dev/shop/default/large.txt").value(),
-                                .content = std::string(100'000, 'x'),
-                                .format = ConfigFormat::text,
-                                .comment = {},
-                                .expected_revision = {}})));
+                                      {.address = ConfigAddress::parse("dev/shop/default/large.txt").value(),
+                                       .content = std::string(100'000, 'x'),
+                                       .format = ConfigFormat::text,
+                                       .comment = {},
+                                       .expected_revision = {}})));
   EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1))
                 .error()
                 .code,

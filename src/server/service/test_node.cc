@@ -108,7 +108,8 @@ void FakeRaftCluster::change_membership(consensus::MembershipChange change, cons
 
 TestNode::TestNode() {
   set_log_level(LogLevel::warn);
-  state_ = state::State::open(directory_.path() / "state.db", {.supported_command_version = state::kUpgradeTestCommandVersion})
+  state_ = state::State::open(directory_.path() / "state.db",
+                              {.supported_command_version = state::kUpgradeTestCommandVersion})
                .value();
   state_machine_ = std::make_unique<TestStateMachine>(*state_, io_);
   log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, *state_machine_).value();
@@ -140,8 +141,9 @@ TestNode::TestNode() {
     if (mappings) replace_mappings_if_changed(*services_, std::make_shared<const NameMappings>(*std::move(mappings)));
     if (schemas) services_->schemas = std::make_shared<const state::SchemaSet>(*std::move(schemas));
     if (identity) {
-      replace_user_directory(*services_, make_user_directory(*std::move(identity), services_->user_directory->auth_policy(),
-                                                             services_->user_directory));
+      replace_user_directory(*services_,
+                             make_user_directory(*std::move(identity), services_->user_directory->auth_policy(),
+                                                 services_->user_directory));
     } else if (!changes.revoked_tokens.empty()) {
       revoke_tokens(*services_, to_revoked_tokens(changes.revoked_tokens));
     }

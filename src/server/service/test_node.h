@@ -92,14 +92,16 @@ class FakeRaftCluster final : public RaftCluster {
     return fail(Code::unavailable, "no answer");
   };
 
-  bool is_local_node_stale() const noexcept override { return leaderless || lease_expired || delegate_->is_local_node_stale(); }
+  bool is_local_node_stale() const noexcept override {
+    return leaderless || lease_expired || delegate_->is_local_node_stale();
+  }
   bool is_single_node() const noexcept override { return !multi_node && delegate_->is_single_node(); }
   consensus::Status status() const override;
   void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
   void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout,
                          consensus::Log::DoneCallback on_done) override;
   void query_peer(consensus::PeerQuery request, consensus::Log::Timeout,
-                 consensus::Log::ResponseCallback on_response) override {
+                  consensus::Log::ResponseCallback on_response) override {
     on_response(peer_handler(request));
   }
 
@@ -203,7 +205,8 @@ class TestNode {
   view::ConfigView view_;
   identity::LoginLockout lockout_{clock_};
   identity::PasswordChecker password_checker_{lockout_, clock_};
-  LoginQueue login_queue_{lockout_, workers_.pool(WorkKind::password_hash).get_executor(), WorkerPools::kPasswordHashThreads};
+  LoginQueue login_queue_{lockout_, workers_.pool(WorkKind::password_hash).get_executor(),
+                          WorkerPools::kPasswordHashThreads};
   std::unique_ptr<state::State> state_;
   std::unique_ptr<TestStateMachine> state_machine_;
   std::unique_ptr<consensus::Log> log_;

@@ -122,8 +122,7 @@ bool Watch::register_wait(SteadyTime deadline) {
   services_.view.remove_waiter(waiter_);
   release_memory();
   if (!reauthorize() || services_.stopping) return false;
-  advance_to(
-      waiter_.synced_revision());  // the search need not look at the changes of other configs during the wait
+  advance_to(waiter_.synced_revision());  // the search need not look at the changes of other configs during the wait
   const auto found = services_.view.find_oldest_change(watch_keys_, visibility_filter(), instance_);
   if (found.found) {
     advance_to(found.revision - 1);  // skips hidden configs at the next call

@@ -5,8 +5,8 @@
 //   while (watch.arm_if_unchanged(until)) co_await watch.async_wait();
 //   // Check error() and is_server_stopping(), then call collect_changes().
 //
-// No change can be missed, because arm_if_unchanged() checks the view and registers in one step, on the thread that also
-// updates the view. A waiting client costs a few hundred bytes here.
+// No change can be missed, because arm_if_unchanged() checks the view and registers in one step, on the thread that
+// also updates the view. A waiting client costs a few hundred bytes here.
 #pragma once
 
 #include <chrono>
@@ -68,7 +68,7 @@ class Watch {
 
   struct Changes {
     std::vector<ReleasePtr> releases;  // oldest first; changes of one revision are never split
-    Revision resume_revision = 0;             // the revision from which the next call continues
+    Revision resume_revision = 0;      // the revision from which the next call continues
   };
   // Returns the oldest `limit` changes (all if 0) after the revisions in the watch keys. Includes only those that the
   // caller may see, passed through redact_for_listing(). The cost depends only on the number of changes.

@@ -38,7 +38,8 @@ struct WatchMemoryBudget {
 
     // Fails with unavailable if the reservation may not grow by `extra_bytes`.
     Result<> check_capacity(const identity::QuotaOwner& owner, std::size_t extra_bytes) const {
-      if (bytes_ + extra_bytes <= kGuaranteedBytesPerClient || budget_.used_bytes + extra_bytes <= budget_.max_bytes) return {};
+      if (bytes_ + extra_bytes <= kGuaranteedBytesPerClient || budget_.used_bytes + extra_bytes <= budget_.max_bytes)
+        return {};
       const auto it = budget_.bytes_by_owner.find(owner);
       const bool is_light_user =
           (it == budget_.bytes_by_owner.end() ? 0 : it->second) + extra_bytes <= budget_.max_bytes / 8;

@@ -23,17 +23,17 @@
 namespace cc::service {
 
 enum class WorkKind : unsigned char {
-  sql_query,  // SQL queries whose cost is bounded by their result or by one application
-  scan,           // work that grows with the installation, at a low priority: searches, comparisons, exports
-  parse,          // parsing and comparing documents: up to 100 MiB of memory each
-  password_hash,       // hashing passwords: 19 MiB and some tens of milliseconds each
-  archive_query,  // queries to PostgreSQL, which may be slow
-  sso,            // requests to the single sign-on provider, which may be slow
-  outbound_request,       // requests to servers whose addresses users have configured, which may be slow
-  fan_out,  // queries to other nodes, which may be slow: up to 100 MiB of memory each
-  validate,       // checking one small document: usually a few milliseconds
-  config_read,           // parsing configs and building responses for applications: server/service/response_queue.h
-  ldap,           // requests to the LDAP directory, which may be slow
+  sql_query,         // SQL queries whose cost is bounded by their result or by one application
+  scan,              // work that grows with the installation, at a low priority: searches, comparisons, exports
+  parse,             // parsing and comparing documents: up to 100 MiB of memory each
+  password_hash,     // hashing passwords: 19 MiB and some tens of milliseconds each
+  archive_query,     // queries to PostgreSQL, which may be slow
+  sso,               // requests to the single sign-on provider, which may be slow
+  outbound_request,  // requests to servers whose addresses users have configured, which may be slow
+  fan_out,           // queries to other nodes, which may be slow: up to 100 MiB of memory each
+  validate,          // checking one small document: usually a few milliseconds
+  config_read,       // parsing configs and building responses for applications: server/service/response_queue.h
+  ldap,              // requests to the LDAP directory, which may be slow
 };
 inline constexpr std::size_t kWorkKindCount = 11;
 

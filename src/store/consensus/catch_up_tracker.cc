@@ -56,7 +56,8 @@ void CatchUpTracker::request_read_index(SteadyTime now) {
 bool CatchUpTracker::should_divert_clients(bool is_behind_site_peers, SteadyTime now) const {
   // The first lease comes a moment later. A node that is too far from the leader for one serves all the same.
   if (is_caught_up())
-    return !had_clients_ && !connectivity_.has_read_lease && leader_found_at_ && now - *leader_found_at_ < election_timeout_;
+    return !had_clients_ && !connectivity_.has_read_lease && leader_found_at_ &&
+           now - *leader_found_at_ < election_timeout_;
   // The observers of a site lose and find the voters together, so their clients have no better node.
   if (is_observer_ && had_clients_) return false;
   if (is_observer_ && !connectivity_.can_reach_voter && !leader_found_at_)

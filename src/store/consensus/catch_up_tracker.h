@@ -21,7 +21,7 @@ class CatchUpTracker {
 
   struct Connectivity {
     bool can_reach_voter = false, can_reach_quorum = false;  // Counts voters; the quorum includes this node.
-    bool has_read_lease = false;  // ReadLease::is_up_to_date()
+    bool has_read_lease = false;                             // ReadLease::is_up_to_date()
   };
   // Call in every poll while the log is open. Starts a read barrier when the node finds a leader, or regains contact
   // after an election timeout or more.
@@ -44,7 +44,7 @@ class CatchUpTracker {
   std::shared_ptr<std::atomic<std::uint64_t>> caught_up_epoch_ = std::make_shared<std::atomic<std::uint64_t>>(0);
   std::uint64_t requested_epoch_ = 0;  // The epoch of the last read barrier.
   SteadyTime retry_at_{};
-  SteadyTime last_contact_{};  // The leader's last message, or our last update() as leader.
+  SteadyTime last_contact_{};             // The leader's last message, or our last update() as leader.
   std::optional<SteadyTime> updated_at_;  // Unset while the log is empty: a new node has nothing to serve.
   SteadyTime::duration leader_search_duration_{};
   std::optional<SteadyTime> leader_found_at_;

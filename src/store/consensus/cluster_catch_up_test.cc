@@ -66,8 +66,8 @@ TEST_F(CatchUpTest, ReturningNodeThatAppliesSlowlyDoesNotServeAsIfThereWereNoLea
   });
   EXPECT_TRUE(eventually([&] { return *applying == 1; }));
   EXPECT_TRUE(propose_async(log(wait_for_leader()), "missed too").get());
-  std::this_thread::sleep_for(6 *
-                              nodes[back].options.election_timeout);  // the fault: longer than it looks for a leader
+  // The fault: longer than it looks for a leader.
+  std::this_thread::sleep_for(6 * nodes[back].options.election_timeout);
   can_apply_first.set_value();
   EXPECT_TRUE(eventually([&] { return *applying == 2; }));
   EXPECT_TRUE(log(back).status().catching_up);

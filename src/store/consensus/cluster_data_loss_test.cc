@@ -22,7 +22,8 @@ TEST_F(ClusterTest, NodeThatLostItsFolderJoinsAgain) {
   stop(lost);
   wipe_data(lost);
   start(lost);
-  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_local_read_stale(); }));
+  EXPECT_TRUE(
+      eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_local_read_stale(); }));
   expect_replicas_converge();
 }
 
@@ -38,7 +39,8 @@ TEST_F(ClusterTest, OneOfTwoNodesThatLostItsFolderJoinsAgain) {
     EXPECT_TRUE(eventually([&] { return leader() == 0; })) << "one of two is no majority";
     wipe_data(lost);
     start(lost);
-    EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_local_read_stale(); }));
+    EXPECT_TRUE(
+        eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_local_read_stale(); }));
     expect_replicas_converge();
   }
 }
@@ -197,8 +199,8 @@ TEST_F(ClusterTest, OneOfTwoNodesContinuesAloneAlsoDuringAMembershipChange) {
   wipe_data(lost);
   start(lost);
   EXPECT_TRUE(eventually([&] { return leader() == leader_id; }));
-  EXPECT_TRUE(
-      propose_until_accepted(log(leader_id), "alone"));  // it opens its log again, and rejects commands meanwhile
+  // It opens its log again, and rejects commands meanwhile.
+  EXPECT_TRUE(propose_until_accepted(log(leader_id), "alone"));
 }
 
 // The node has never had the first segment of the log.

@@ -119,7 +119,8 @@ class ClusterTest : public LogFixture {
     }
     for (auto& [id, node] : nodes) {
       if (!node.log) continue;
-      EXPECT_EQ(node.state_machine->committed_commands(), nodes[leader_id].state_machine->committed_commands()) << "node " << id;
+      EXPECT_EQ(node.state_machine->committed_commands(), nodes[leader_id].state_machine->committed_commands())
+          << "node " << id;
     }
   }
 

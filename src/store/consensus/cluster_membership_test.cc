@@ -205,8 +205,8 @@ TEST_F(ClusterTest, SingleNodeMovesAndOthersAreAdded) {
   Options& second = configure_node(2, reserve_loopback_endpoint());
   second.join_existing = true;
   start(2);
-  ASSERT_TRUE(
-      change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = second.advertise_address}));
+  ASSERT_TRUE(change_membership(
+      1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = second.advertise_address}));
   EXPECT_TRUE(eventually([&] { return membership(1, 2) == MemberType::voter; }));
   expect_replicas_converge();
 }

@@ -51,8 +51,8 @@ class ClusterTrustTest : public ClusterTest {
       node.options.tls_ca_file = authority_.ca_file();
     }
     start_all();
-    ASSERT_TRUE(
-        change_membership(wait_for_leader(), {MembershipChange::Kind::add_observer, 4, nodes[4].options.advertise_address}));
+    ASSERT_TRUE(change_membership(wait_for_leader(),
+                                  {MembershipChange::Kind::add_observer, 4, nodes[4].options.advertise_address}));
     expect_all_to_follow();
   }
 

@@ -269,8 +269,8 @@ Result<> CommitPipeline::apply_and_deliver() {
   // Must precede the responses: a caller that has its response may propose again, or read its own change.
   proposals_.release_capacity(start_times.size(), bytes);
   delivered_index_.store(applied_index_, std::memory_order_release);
-  auto delivered =
-      record_if_failed(state_machine_.deliver_to_readers([delivery, deliveries = delivery_tracker_, last_index = applied_index_] {
+  auto delivered = record_if_failed(
+      state_machine_.deliver_to_readers([delivery, deliveries = delivery_tracker_, last_index = applied_index_] {
         deliveries->mark_finished(last_index);
         for (AppliedProposal& item : delivery->proposals)
           item.proposal.on_response(std::move(item.result), item.index);

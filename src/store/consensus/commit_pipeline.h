@@ -39,8 +39,7 @@ class CommitPipeline {
 
   // --- in flight ---
   // Takes ownership of proposals that were appended to the log at consecutive indexes, starting at `first_index`.
-  void track_in_flight(std::vector<Proposal> batch,
-                       Index first_index);
+  void track_in_flight(std::vector<Proposal> batch, Index first_index);
   // Gives up the proposals in flight, whose outcome is unknown, for example after losing leadership. Returns the local
   // ones so that they can be proposed again, and fails those of other nodes with `error_for_peers`.
   std::vector<Proposal> abort_in_flight(const Error& error_for_peers);
@@ -54,7 +53,8 @@ class CommitPipeline {
   Result<> enqueue_committed(Index index, std::string_view command);
   // Returns true if so many entries are queued that commit_transaction() should not wait for the end of the poll.
   bool is_full() const;
-  // Restores the state machine from the snapshot if that is newer. Blocks. Verifies the file first, unless `checksum_verified`.
+  // Restores the state machine from the snapshot if that is newer. Blocks. Verifies the file first, unless
+  // `checksum_verified`.
   Result<> restore(const SnapshotReference& reference, bool checksum_verified);
   // Commits the open transaction and captures the resulting state.
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot();
@@ -65,10 +65,11 @@ class CommitPipeline {
   // --- the state machine ---
   // Applies the committed commands and delivers them.
   Result<> apply_and_deliver();
-  // Like apply_and_deliver(), but also commits the transaction. After an error, both fail until roll_back_and_reject_proposals().
+  // Like apply_and_deliver(), but also commits the transaction. After an error, both fail until
+  // roll_back_and_reject_proposals().
   Result<> commit_transaction();
-  // Returns when to call commit_transaction(): after a short idle period, or once the transaction is large or old. Returns
-  // SteadyTime::max() if no transaction is open.
+  // Returns when to call commit_transaction(): after a short idle period, or once the transaction is large or old.
+  // Returns SteadyTime::max() if no transaction is open.
   SteadyTime transaction_commit_deadline() const;
   Index applied_index() const { return applied_index_; }
   // Returns the latest entry, command or not, whose delivery has finished. Valid after apply_and_deliver().
@@ -134,7 +135,7 @@ class CommitPipeline {
   std::vector<AppliedProposal> applied_proposals_;  // applied, not delivered
   std::vector<DeliveryWaiter> delivery_waiters_;
   const std::shared_ptr<DeliveryTracker> delivery_tracker_;
-  Index last_delivery_index_ = 0;  // The last command of the last successful deliver().
+  Index last_delivery_index_ = 0;      // The last command of the last successful deliver().
   std::size_t applied_in_batch_ = 0;   // number of commands
   std::size_t uncommitted_count_ = 0;  // commands in the machine's open transaction
   std::size_t uncommitted_bytes_ = 0, last_batch_bytes_ = 0;
@@ -142,7 +143,7 @@ class CommitPipeline {
   Index applied_index_ = 0;    // last index in the machine's state, including its open transaction
   Index processed_index_ = 0;  // like applied_index_, but includes entries that are not commands
   StateMachine::AppliedPosition recovered_position_;  // The state machine's position at the last reset().
-  bool failed_ = false;                               // the machine failed: only roll_back_and_reject_proposals() is allowed
+  bool failed_ = false;            // the machine failed: only roll_back_and_reject_proposals() is allowed
   bool delivery_pending_ = false;  // apply_and_deliver() is needed after a failure, even without new commands
   Index failed_index_ = 0;         // the entry that the machine could not apply
   bool log_matches_ = false;       // the entry that the machine applied last was found in the log

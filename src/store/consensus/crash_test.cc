@@ -57,7 +57,7 @@ TEST(KillTest, DISABLED_Victim) {
                        state_machine);
   ASSERT_TRUE(log) << log.error().message;
   std::uint64_t next = round * 1'000'000;  // guarded by mutex, so that numbers are proposed in their order
-  RecursiveMutex mutex;  // a callback may run within propose()
+  RecursiveMutex mutex;                    // a callback may run within propose()
   std::function<void()> propose = [&] {
     const RecursiveMutexLock lock(mutex);
     const std::uint64_t id = ++next;

@@ -4,8 +4,8 @@
 
 namespace cc::consensus {
 
-EarlyElectionTimer::EarlyElectionTimer(const MemberList& members, MemberId self, MemberId leader, const Options& options,
-                             SteadyTime now)
+EarlyElectionTimer::EarlyElectionTimer(const MemberList& members, MemberId self, MemberId leader,
+                                       const Options& options, SteadyTime now)
     : started_at_(now), deadline_(now + options.election_timeout), turn_duration_(options.heartbeat_interval) {
   if (!members.is_voter(self)) return;
   for (const Member& member : members.items) {

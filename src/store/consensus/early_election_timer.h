@@ -29,9 +29,8 @@ class EarlyElectionTimer {
   SteadyTime started_at_, deadline_;
   SteadyTime::duration turn_duration_;
   // This node's position among the remaining voters, and their number. Both are 0 on a non-voter.
-  std::int64_t rank_ = 0,
-               voter_count_ = 0;
-  std::int64_t last_turn_ = -1;   // the last turn in which it campaigned
+  std::int64_t rank_ = 0, voter_count_ = 0;
+  std::int64_t last_turn_ = -1;  // the last turn in which it campaigned
 };
 
 }  // namespace cc::consensus

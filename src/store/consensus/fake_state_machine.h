@@ -195,7 +195,7 @@ class FakeStateMachine final : public StateMachine {
 
   const Path file_;
   std::vector<IndexedCommand> pending_;  // The commands in the open transaction.
-  std::size_t delivered_count_ = 0;  // number of delivered commands among them
+  std::size_t delivered_count_ = 0;      // number of delivered commands among them
   bool failed_ = false;
   mutable Mutex mutex_;
   std::vector<IndexedCommand> committed_ GUARDED_BY(mutex_);

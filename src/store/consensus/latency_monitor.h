@@ -95,7 +95,7 @@ class LatencyMonitor {
   std::atomic<bool> applying_ = false;
   std::atomic<SteadyTime> uncommitted_since_ = SteadyTime::max();
   Index commit_index_ = 0, appending_index_ = 0;  // The latter is the last entry of the pending append.
-  Index uncommitted_index_ = 0;  // The entry that has waited since uncommitted_since_.
+  Index uncommitted_index_ = 0;                   // The entry that has waited since uncommitted_since_.
 
   RecentSamples write_latencies_, transaction_latencies_;
   SteadyTime last_write_at_{}, last_transaction_at_{};

@@ -16,8 +16,8 @@ class LeaderlessTimer {
   explicit LeaderlessTimer(std::chrono::milliseconds election_timeout)
       : timeout_(std::max(election_timeout, kMinTimeout)) {}
 
-  // Call in every poll. `last_quorum_contact` is RaftNode::last_quorum_contact(). `can_reach_quorum` means that an election could
-  // succeed.
+  // Call in every poll. `last_quorum_contact` is RaftNode::last_quorum_contact(). `can_reach_quorum` means that an
+  // election could succeed.
   void update(SteadyTime last_quorum_contact, bool can_reach_quorum, SteadyTime now) {
     // Cap the elapsed time: a stalled thread reads no messages, which is no evidence of a missing leader.
     const SteadyTime::duration elapsed =

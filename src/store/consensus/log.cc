@@ -56,7 +56,8 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_mach
     return fail(errors::RaftHeartbeatTooLong{.interval = format_duration(options.heartbeat_interval),
                                              .timeout = format_duration(options.election_timeout)});
   }
-  if (!options.initial_peers.empty() && std::ranges::find(options.initial_peers, options.node_id, &Peer::id) == options.initial_peers.end()) {
+  if (!options.initial_peers.empty() &&
+      std::ranges::find(options.initial_peers, options.node_id, &Peer::id) == options.initial_peers.end()) {
     return fail(errors::RaftPeersMissingThisNode{.node = options.node_id.text()});
   }
   cc_raft_set_panic_hook([](const char* message) { kLog.error("raft-rs failed", {{"reason", message}}); });

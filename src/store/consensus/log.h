@@ -46,8 +46,8 @@ class StateMachine {
   // clusters reject each other.
   virtual std::string cluster_id() const = 0;
 
-  // `max_supported` is the latest command version that this program understands, and `active` the latest that the cluster
-  // may use. Peers reject a node that does not support the active version.
+  // `max_supported` is the latest command version that this program understands, and `active` the latest that the
+  // cluster may use. Peers reject a node that does not support the active version.
   struct CommandVersions {
     std::uint64_t max_supported = 0, active = 0;
     friend bool operator==(const CommandVersions&, const CommandVersions&) = default;
@@ -85,9 +85,9 @@ class StateMachine {
     return std::string(command);
   }
 
-  // Makes everything applied since the last call visible to readers, then runs `on_visible` exactly once, on any thread.
-  // The commands need not be in the state machine's file yet, because they are durable in the log. On error, `on_visible`
-  // must never run, and roll_back() follows.
+  // Makes everything applied since the last call visible to readers, then runs `on_visible` exactly once, on any
+  // thread. The commands need not be in the state machine's file yet, because they are durable in the log. On error,
+  // `on_visible` must never run, and roll_back() follows.
   virtual Result<> deliver_to_readers(std::move_only_function<void()> on_visible) = 0;
   // Commits the open transaction, which may span many delivered batches, and advances last_applied().
   virtual Result<> commit() = 0;
@@ -126,14 +126,14 @@ struct Options {
   Path directory;  // Created if missing. No other process may use it.
   NodeId node_id = 1;
   std::string advertise_address = "127.0.0.1:7848";  // The host:port at which other nodes reach this one.
-  std::string site{};  // The site where this node runs; empty for the default site.
+  std::string site{};                                // The site where this node runs; empty for the default site.
   std::vector<Peer> initial_peers;  // The initial members, including this node; empty for a cluster of one.
-  bool join_existing = false;  // A node without a log waits to be added instead of forming a cluster.
+  bool join_existing = false;       // A node without a log waits to be added instead of forming a cluster.
   // If set, a node without a log requests to be added as a voter or an observer (Status::join_requests).
   std::optional<MemberType> join_as{};
   bool observer_only = false;  // This node lacks the voters' secrets, so it never gets a vote.
-  // Starts a new cluster from a backup instead of empty (LogCallbacks::on_ready_to_restore_backup). Must be the same on all
-  // `initial_peers`.
+  // Starts a new cluster from a backup instead of empty (LogCallbacks::on_ready_to_restore_backup). Must be the same on
+  // all `initial_peers`.
   bool restore_from_backup = false;
   // If the state machine is empty, fetches the state from another node instead of trusting the local snapshot. A sole
   // voter then fails to open with `corruption`.
@@ -141,8 +141,8 @@ struct Options {
   std::string listen_address;  // The host:port to listen on for peers. Defaults to `address`.
   // The shared secret with which nodes authenticate each other. Required if there are peers.
   std::string cluster_secret;
-  std::string previous_cluster_secret{};  // If set, also accepted on incoming connections.
-  std::string encryption_public_key{};  // Announced to peers; see Status::MemberStatus.
+  std::string previous_cluster_secret{};                 // If set, also accepted on incoming connections.
+  std::string encryption_public_key{};                   // Announced to peers; see Status::MemberStatus.
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // For peer connections. Set all three or none.
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds heartbeat_interval{100};
@@ -192,8 +192,8 @@ struct MembershipChange {
 // An operation that this node has started but not finished.
 struct PendingWork {
   enum class Kind {
-    write,  // Writing to the local log.
-    apply,  // Applying committed commands to the state.
+    write,   // Writing to the local log.
+    apply,   // Applying committed commands to the state.
     commit,  // Waiting for a majority to store an entry of the local log.
   };
   Kind kind = Kind::write;
@@ -209,32 +209,32 @@ struct Status {
   std::string leader_address;
   Term term = 0;
   Index first_index = 0, last_index = 0, commit_index = 0, applied_index = 0;
-  Term last_term = 0;  // The term of the entry at `last_index`.
+  Term last_term = 0;           // The term of the entry at `last_index`.
   Index snapshot_index = 0;     // index of the last snapshot
   std::uint64_t log_bytes = 0;  // on disk
   std::uint64_t snapshot_bytes = 0;
   std::uint64_t election_count = 0, snapshots_taken = 0, proposal_count = 0, failed_proposal_count = 0;
   std::uint64_t pending_proposal_count = 0;
-  std::string error;  // Why the log is unavailable; otherwise empty.
+  std::string error;                  // Why the log is unavailable; otherwise empty.
   std::string bootstrap_wait_reason;  // Describes what a node without a log is waiting for.
   struct MemberStatus {
     NodeId id;
     std::string address;
     MemberType type;
-    std::string site{};  // Stored in the log, so it is known even while the member is disconnected.
+    std::string site{};                   // Stored in the log, so it is known even while the member is disconnected.
     std::string encryption_public_key{};  // From the member's Options; empty while it is disconnected.
     // The member's own Status flags, or false without a recent report. The leader gets reports from all members, and
     // other nodes from the voters and their own site.
     bool slow = false, stalled = false, left_behind = false;
     // Only the leader knows the following about other members.
     bool reachable = false;
-    Index match_index = 0;   // last index on the disk of this member
+    Index match_index = 0;  // last index on the disk of this member
   };
   std::vector<MemberStatus> members;
   StateMachine::CommandVersions command_versions;  // This node's versions.
-  std::uint64_t max_common_command_version = 0;  // The latest that all members support; 0 if any is disconnected.
-  std::vector<NodeId> diverged_members;  // Members whose running hash differs from ours at the same index.
-  std::vector<ClockSkew> clock_skews;    // members whose clocks differ from those of the others
+  std::uint64_t max_common_command_version = 0;    // The latest that all members support; 0 if any is disconnected.
+  std::vector<NodeId> diverged_members;            // Members whose running hash differs from ours at the same index.
+  std::vector<ClockSkew> clock_skews;              // members whose clocks differ from those of the others
   // True if local reads may miss changes that other nodes have acknowledged: there is no leader, it has been silent for
   // an election timeout, or this node still lacks entries that were committed when it found the leader. Always false on
   // a sole voter.
@@ -246,8 +246,8 @@ struct Status {
   // An observer that reaches no voter searches for only one election timeout, and never diverts clients once it has
   // served them.
   bool catching_up = false;
-  // True if Log::is_local_read_stale() has held for ten leases while another node of the site is up to date. Clients should use
-  // other nodes.
+  // True if Log::is_local_read_stale() has held for ten leases while another node of the site is up to date. Clients
+  // should use other nodes.
   bool left_behind = false;
   std::optional<PendingWork> oldest_pending_work{};
   // True if `oldest_pending_work` is older than two election timeouts (at least two seconds). Changes cannot complete
@@ -302,7 +302,7 @@ struct PeerQuery {
   NodeId target_node;
   std::string payload;
   std::size_t max_response_bytes = 0;  // A larger response makes the query fail.
-  NodeId origin_node{};  // Set by the receiver.
+  NodeId origin_node{};                // Set by the receiver.
 };
 
 class LogThread;
@@ -423,8 +423,8 @@ class Log {
   // Returns a code that identifies a stopped node, its directory and its last entry. Any new entry changes it, as does
   // force_new_cluster(), so it is valid only once. Fails like read_last_entry_id().
   static Result<std::string> read_quorum_recovery_code(const Options& options);
-  // Creates a log for a stopped node that starts with a snapshot at `last_entry`. `snapshot_file` is a file written by the
-  // state machine, and is moved into the directory. Fails with `already_exists` if there is a log.
+  // Creates a log for a stopped node that starts with a snapshot at `last_entry`. `snapshot_file` is a file written by
+  // the state machine, and is moved into the directory. Fails with `already_exists` if there is a log.
   //
   // All initial members must do this with the same backup. With Options::restore_from_backup only this node does, and
   // it is the sole voter until the others have caught up.

@@ -46,8 +46,8 @@ void LogThread::wake() {
 void LogThread::run(std::promise<Result<>> opened) {
   sigset_t all_signals;
   sigfillset(&all_signals);
-  pthread_sigmask(SIG_BLOCK, &all_signals,
-                  nullptr);  // signals are for the main thread; the threads of the disk inherit this
+  // Signals are for the main thread; the threads of the disk inherit this.
+  pthread_sigmask(SIG_BLOCK, &all_signals, nullptr);
   pthread_setname_np(pthread_self(), "cc-log");
 
   const auto work = boost::asio::make_work_guard(io_);
@@ -66,19 +66,19 @@ Result<> LogThread::open() {
   TRYV(replica_.open());
   const Options& options = replica_.options();
   if (options.cluster_secret.empty()) return {};
-  TRY(network_,
-      make_tcp_network({.listen_address = options.listen_address.empty() ? options.advertise_address : options.listen_address,
-                        .cluster_secret = options.cluster_secret,
-                        .previous_cluster_secret = options.previous_cluster_secret,
-                        .tls_certificate_file = options.tls_certificate_file,
-                        .tls_key_file = options.tls_key_file,
-                        .tls_ca_file = options.tls_ca_file,
-                        .snapshot_dir = snapshots_.directory(),
-                        .timeout = options.election_timeout,
-                        .clock = options.clock,
-                        .address_cache_file = directory_.path() / "addresses",
-                        .allow_wildcard_bind_fallback = options.listen_address.empty()},
-                       replica_.node_info(), replica_));
+  TRY(network_, make_tcp_network({.listen_address = options.listen_address.empty() ? options.advertise_address
+                                                                                   : options.listen_address,
+                                  .cluster_secret = options.cluster_secret,
+                                  .previous_cluster_secret = options.previous_cluster_secret,
+                                  .tls_certificate_file = options.tls_certificate_file,
+                                  .tls_key_file = options.tls_key_file,
+                                  .tls_ca_file = options.tls_ca_file,
+                                  .snapshot_dir = snapshots_.directory(),
+                                  .timeout = options.election_timeout,
+                                  .clock = options.clock,
+                                  .address_cache_file = directory_.path() / "addresses",
+                                  .allow_wildcard_bind_fallback = options.listen_address.empty()},
+                                 replica_.node_info(), replica_));
   replica_.attach_network(*network_);
   return {};
 }

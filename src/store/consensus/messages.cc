@@ -101,11 +101,11 @@ Result<MessageContent> decode_query_request(const peer::CallRequest& in, std::st
     TRY(origin_node, NodeId::parse(in.origin_node(), "a node"));
   }
   return PeerQueryRequest{.request_id = in.id(),
-                      .timeout = Log::Timeout(in.timeout_ms()),
-                      .query = {.target_node = std::move(to),
-                                .payload = std::string(payload),
-                                .max_response_bytes = in.max_response_bytes(),
-                                .origin_node = std::move(origin_node)}};
+                          .timeout = Log::Timeout(in.timeout_ms()),
+                          .query = {.target_node = std::move(to),
+                                    .payload = std::string(payload),
+                                    .max_response_bytes = in.max_response_bytes(),
+                                    .origin_node = std::move(origin_node)}};
 }
 
 Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {

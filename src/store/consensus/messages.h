@@ -24,14 +24,14 @@ struct LeaderRequest {
   Kind kind = Kind::propose;
   std::uint64_t request_id = 0;  // chosen by the requesting node
   Log::Timeout timeout{};
-  std::string_view payload;  // Not owned. The command to propose, or the client request to forward.
+  std::string_view payload;            // Not owned. The command to propose, or the client request to forward.
   MembershipChange membership_change;  // for Kind::change_membership
 };
 
 struct LeaderResponse {
   std::uint64_t request_id = 0;
   Result<std::string> result;  // For a proposal, the result of StateMachine::apply().
-  Index barrier_index = 0;  // The requester delivers this entry before responding to its client.
+  Index barrier_index = 0;     // The requester delivers this entry before responding to its client.
 };
 
 // See peer_rpc.h.
@@ -61,8 +61,8 @@ struct RaftMessage {
 
 struct DecodedMessage {
   std::shared_ptr<const std::string> buffer;  // `content` refers to these bytes
-  std::variant<RaftMessage, LeaderRequest, LeaderResponse, StateHashReport, VoterList, PeerQueryRequest, PeerQueryResponse,
-               ProgressReport>
+  std::variant<RaftMessage, LeaderRequest, LeaderResponse, StateHashReport, VoterList, PeerQueryRequest,
+               PeerQueryResponse, ProgressReport>
       content;
 };
 // Ignores unknown fields, but fails with `corruption` for an unknown kind. The body of a Raft message is left to

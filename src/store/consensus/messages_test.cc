@@ -55,8 +55,8 @@ TEST_P(MessagesTest, CarrySnapshotOffers) {
 }
 
 TEST_P(MessagesTest, CarryRequests) {
-  const auto proposal =
-      round_trip<LeaderRequest>(encode(LeaderRequest{.request_id = ~0ull, .timeout = Log::Timeout(5), .payload = "\xff"}));
+  const auto proposal = round_trip<LeaderRequest>(
+      encode(LeaderRequest{.request_id = ~0ull, .timeout = Log::Timeout(5), .payload = "\xff"}));
   EXPECT_EQ(proposal.kind, LeaderRequest::Kind::propose);
   EXPECT_EQ(proposal.request_id, ~0ull);
   EXPECT_EQ(proposal.timeout.count(), 5);
@@ -74,7 +74,8 @@ TEST_P(MessagesTest, CarryRequests) {
 }
 
 TEST_P(MessagesTest, CarryReplies) {
-  const auto done = round_trip<LeaderResponse>(encode(LeaderResponse{.request_id = 3, .result = "outcome", .barrier_index = 4}));
+  const auto done =
+      round_trip<LeaderResponse>(encode(LeaderResponse{.request_id = 3, .result = "outcome", .barrier_index = 4}));
   EXPECT_EQ(done.request_id, 3u);
   EXPECT_EQ(done.result.value(), "outcome");
   EXPECT_EQ(done.barrier_index, 4u);
@@ -90,7 +91,8 @@ TEST_P(MessagesTest, CarryReplies) {
 
 TEST_P(MessagesTest, CarryReports) {
   using std::chrono::nanoseconds;
-  const StateHashReport hashes{.last_applied = {.index = 1, .hash = 2}, .quorum_confirmed = {.index = 3, .hash = ~0ull}};
+  const StateHashReport hashes{.last_applied = {.index = 1, .hash = 2},
+                               .quorum_confirmed = {.index = 3, .hash = ~0ull}};
   EXPECT_EQ(round_trip<StateHashReport>(encode(hashes)), hashes);
   const auto voters = round_trip<VoterList>(encode(VoterList{.membership_log_index = 5, .nodes = {1, 2}}));
   EXPECT_EQ(voters.membership_log_index, 5u);
@@ -109,8 +111,10 @@ TEST_P(MessagesTest, CarryReports) {
 }
 
 TEST_P(MessagesTest, CarryCalls) {
-  const auto call = round_trip<PeerQueryRequest>(encode(PeerQueryRequest{
-      .request_id = 1, .timeout = Log::Timeout(2), .query = {.target_node = 3, .payload = "?", .max_response_bytes = 4}}));
+  const auto call = round_trip<PeerQueryRequest>(
+      encode(PeerQueryRequest{.request_id = 1,
+                              .timeout = Log::Timeout(2),
+                              .query = {.target_node = 3, .payload = "?", .max_response_bytes = 4}}));
   EXPECT_EQ(call.request_id, 1u);
   EXPECT_EQ(call.timeout.count(), 2);
   EXPECT_EQ(call.query.target_node, 3);

@@ -91,8 +91,8 @@ void PeerRpc::process_calls(const NodeId& leader, SteadyTime now) {
       call.sent_to = next;
       in_flight_bytes_[next] += call.reserved_bytes();
       send_(next, encode(PeerQueryRequest{.request_id = it->first,
-                                      .timeout = std::chrono::ceil<Log::Timeout>(call.deadline - now),
-                                      .query = call.query}));
+                                          .timeout = std::chrono::ceil<Log::Timeout>(call.deadline - now),
+                                          .query = call.query}));
     }
     ++it;
   }

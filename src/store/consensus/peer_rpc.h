@@ -31,8 +31,7 @@ namespace cc::consensus {
 class PeerRpc {
  public:
   // The limit per connection, counting each query and its maximum response.
-  static constexpr std::size_t kMaxInFlightBytes =
-      2u << 20;
+  static constexpr std::size_t kMaxInFlightBytes = 2u << 20;
   static constexpr std::size_t kMaxPendingCalls = 1024;  // Applies separately to outgoing and incoming calls.
 
   using SendFunction = std::function<void(const NodeId& to, std::string bytes)>;  // Must be thread-safe.
@@ -61,7 +60,7 @@ class PeerRpc {
     SteadyTime deadline;
     Log::ResponseCallback on_response;
     bool relayed = false;  // Made on behalf of another node, so it is not relayed again.
-    NodeId sent_to{};  // Empty until sent.
+    NodeId sent_to{};      // Empty until sent.
     std::size_t reserved_bytes() const { return query.payload.size() + query.max_response_bytes; }
   };
   using CallMap = std::map<std::uint64_t, Call>;  // by id, so the oldest comes first
@@ -83,8 +82,8 @@ class PeerRpc {
   CallMap calls_;
   std::uint64_t next_request_id_;
   std::map<NodeId, SteadyTime> last_contact_;
-  std::map<NodeId, std::size_t> in_flight_bytes_;  // The sum of Call::reserved_bytes() per next hop.
-  std::atomic<std::size_t> pending_query_count_ = 0;  // Incoming queries that are queued or running.
+  std::map<NodeId, std::size_t> in_flight_bytes_;           // The sum of Call::reserved_bytes() per next hop.
+  std::atomic<std::size_t> pending_query_count_ = 0;        // Incoming queries that are queued or running.
   std::unique_ptr<boost::asio::thread_pool> handler_pool_;  // Created for the first incoming query.
 };
 

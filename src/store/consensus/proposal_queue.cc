@@ -34,8 +34,8 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
                             Proposal::ResponseCallback on_response) {
   std::optional<Error> rejection;
   if (command.size() > kMaxCommandBytes) {
-    rejection =
-        Error(errors::CommandTooLarge{.size = format_byte_size(command.size()), .limit = format_byte_size(kMaxCommandBytes)});
+    rejection = Error(
+        errors::CommandTooLarge{.size = format_byte_size(command.size()), .limit = format_byte_size(kMaxCommandBytes)});
   } else {
     Entry entry = make_framed_entry(command);  // not under the lock
     const bool essential = full_disk_mode_ && is_allowed_on_full_disk_(command);
@@ -113,7 +113,8 @@ void ProposalQueue::open() {
 
 void ProposalQueue::release_capacity(std::size_t proposal_count, std::uint64_t bytes) {
   const MutexLock lock(mutex_);
-  CHECK(proposal_count <= stats_.pending_count && bytes <= pending_bytes_, proposal_count, stats_.pending_count, bytes, pending_bytes_);
+  CHECK(proposal_count <= stats_.pending_count && bytes <= pending_bytes_, proposal_count, stats_.pending_count, bytes,
+        pending_bytes_);
   stats_.pending_count -= proposal_count;
   pending_bytes_ -= bytes;
 }

@@ -27,9 +27,9 @@ struct Proposal {
   ResponseCallback on_response;
   SteadyTime proposed_at{};
   SteadyTime deadline{};
-  bool from_peer = false;  // Sent by another node, which retries it if we lose leadership.
+  bool from_peer = false;             // Sent by another node, which retries it if we lose leadership.
   bool allowed_on_full_disk = false;  // StateMachine::is_allowed_on_full_disk(); set only in full-disk mode.
-  bool outcome_unknown = false;  // It was appended or sent to another node, so it may be committed.
+  bool outcome_unknown = false;       // It was appended or sent to another node, so it may be committed.
 };
 
 // Replaces the details of `error`, so that is_definitely_not_applied() returns `!outcome_unknown`.
@@ -65,7 +65,8 @@ class ProposalQueue {
   void enter_full_disk_mode(const Error& error);
   void open();
 
-  void release_capacity(std::size_t proposal_count, std::uint64_t bytes);  // Call when taken proposals have been applied.
+  // Call when taken proposals have been applied.
+  void release_capacity(std::size_t proposal_count, std::uint64_t bytes);
   void record_failures(std::uint64_t count);
   // Fails taken proposals with `error` and releases their capacity. The error is_definitely_not_applied() unless the
   // proposal's outcome is unknown.

@@ -46,7 +46,8 @@ Result<Log::EntryId> Log::force_new_cluster(const Options& options, PeerRecovery
   OfflineStorage storage(directory);
   TRY(const auto loaded, (*storage).load());
   MemberList new_members;
-  new_members.items.push_back({.member_id = directory.member_id(), .address = options.advertise_address, .node_id = options.node_id});
+  new_members.items.push_back(
+      {.member_id = directory.member_id(), .address = options.advertise_address, .node_id = options.node_id});
   if (peer_mode == PeerRecoveryMode::rejoin) {
     TRY(InitialRaftState latest,
         compute_initial_state(loaded.state, directory.member_id(), last_entry_id(loaded.state).index));

@@ -83,10 +83,14 @@ std::vector<cc_conf_change> diff_members(const MemberList& from, const MemberLis
 
 Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& persistent_state, MemberId self,
                                                Index commit_index) {
-  InitialRaftState out{
-      .term = persistent_state.snapshot.term, .members = persistent_state.snapshot.members, .membership_log_index = persistent_state.snapshot.membership_log_index};
-  const Index last = persistent_state.entries.empty() ? persistent_state.snapshot.index : persistent_state.first_index + persistent_state.entries.size() - 1;
-  std::vector<std::pair<Index, MemberList>> lists{{persistent_state.snapshot.membership_log_index, persistent_state.snapshot.members}};
+  InitialRaftState out{.term = persistent_state.snapshot.term,
+                       .members = persistent_state.snapshot.members,
+                       .membership_log_index = persistent_state.snapshot.membership_log_index};
+  const Index last = persistent_state.entries.empty()
+                         ? persistent_state.snapshot.index
+                         : persistent_state.first_index + persistent_state.entries.size() - 1;
+  std::vector<std::pair<Index, MemberList>> lists{
+      {persistent_state.snapshot.membership_log_index, persistent_state.snapshot.members}};
   for (Index index = persistent_state.first_index; const Entry& entry : persistent_state.entries) {
     if (entry.kind == EntryKind::membership) {
       // Committed, but not a change that raft-rs knows. Nodes that lack this entry get a snapshot.
@@ -102,8 +106,10 @@ Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState
   }
   const MemberList& latest = lists.back().second;
   if (latest.voter_count() == 1 && latest.is_voter(self)) commit_index = last;
-  out.commit_index = std::clamp(commit_index, persistent_state.snapshot.index, std::max(last, persistent_state.snapshot.index));
-  if (out.commit_index > persistent_state.snapshot.index) out.term = persistent_state.entries[out.commit_index - persistent_state.first_index].term;
+  out.commit_index =
+      std::clamp(commit_index, persistent_state.snapshot.index, std::max(last, persistent_state.snapshot.index));
+  if (out.commit_index > persistent_state.snapshot.index)
+    out.term = persistent_state.entries[out.commit_index - persistent_state.first_index].term;
   for (auto& [index, members] : lists) {
     if (index > out.commit_index) break;
     out.members = std::move(members);

@@ -36,8 +36,8 @@ std::vector<cc_conf_change> diff_members(const MemberList& from, const MemberLis
 // The state of a log on disk, for cc_raft_new().
 struct InitialRaftState {
   Index commit_index = 0;  // everything up to here is known to be committed
-  Term term = 0;  // The term of the entry at `commit_index`.
-  MemberList members;  // As of `commit_index`.
+  Term term = 0;           // The term of the entry at `commit_index`.
+  MemberList members;      // As of `commit_index`.
   Index membership_log_index = 0;
   std::vector<cc_entry> entries;  // Includes committed entries. Points into the PersistentState.
 };

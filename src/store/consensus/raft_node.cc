@@ -64,7 +64,8 @@ Result<> RaftNode::load(Index applied_index) {
   // The snapshot may have the same fault as the state. As one without a file, it is neither restored nor offered to
   // others.
   if (options_.fetch_state_from_peers && applied_index == 0)
-    loaded.encoded_snapshot_reference = SnapshotReference{.last_applied = {.index = 1}, .uses_live_state_file = true}.encode();
+    loaded.encoded_snapshot_reference =
+        SnapshotReference{.last_applied = {.index = 1}, .uses_live_state_file = true}.encode();
   if (!loaded.encoded_snapshot_reference.empty()) {
     TRY(reference, SnapshotReference::decode(loaded.encoded_snapshot_reference));
     missing_state_ = reference.uses_live_state_file && applied_index < reference.last_applied.index;
@@ -124,7 +125,8 @@ Result<> RaftNode::load(Index applied_index) {
   // For nodes that lack the beginning of the log: until the first snapshot, this is the list of the initial members.
   if (metadata.index == 0 && loaded.state.first_index == 1 && !loaded.state.entries.empty()) {
     TRY(auto initial_members, decode_membership_entry(loaded.state.entries.front()));
-    if (initial_members) metadata = {.index = 1, .term = 1, .members = *std::move(initial_members), .membership_log_index = 1};
+    if (initial_members)
+      metadata = {.index = 1, .term = 1, .members = *std::move(initial_members), .membership_log_index = 1};
   }
   snapshotter_.on_loaded(metadata, reference);
   if (metadata.index > 0) compact(reference, 0);
@@ -230,7 +232,8 @@ void RaftNode::on_peer_exited(MemberId member) {
   if (!is_running() || member == 0 || status_.leader != member || role() == Role::leader) return;
   kLog.info("the leader closed its connections; a new leader will be elected",
             {{"leader", find_node_id(member).text()}, {"term", term()}});
-  if (!latency_monitor_.is_slower_than_peers()) early_election_.emplace(members_, self_, member, options_, clock_.now());
+  if (!latency_monitor_.is_slower_than_peers())
+    early_election_.emplace(members_, self_, member, options_, clock_.now());
   fail_on_error(cc_raft_forget_leader(raft_.get(), member));
   process_ready();
   campaign_early();
@@ -526,9 +529,9 @@ void RaftNode::fill_status(Status& status) const {
     cc_progress progress{};
     server.site = self ? options_.site : members_.items[i].site;
     server.reachable = self || (is_leader && is_recently_active(id));
-    server.match_index = self                                                      ? status_.written
+    server.match_index = self                                                        ? status_.written
                          : is_leader && cc_raft_progress(raft_.get(), id, &progress) ? progress.match
-                                                                                   : 0;
+                                                                                     : 0;
   }
 }
 

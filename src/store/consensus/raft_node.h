@@ -59,7 +59,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
     // Both use the peer's last NodeInfo, and return 0 or an empty ID if there is none.
     virtual MemberId find_member_id(const NodeId& node) const = 0;
     virtual NodeId find_node_id(MemberId member) const = 0;
-    virtual bool can_vote(const NodeId& node) const = 0;  // False if the node is NodeInfo::observer_only.
+    virtual bool can_vote(const NodeId& node) const = 0;      // False if the node is NodeInfo::observer_only.
     virtual bool is_peer_slow(const NodeId& node) const = 0;  // True if the peer has reported Status::slow.
     // Returns the first index of the member's log if it has reported a missing state, and otherwise nullopt.
     virtual std::optional<Index> first_index_if_needs_snapshot(MemberId member) const = 0;
@@ -122,15 +122,15 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   Result<Index> propose_site_change(const NodeId& node, const std::string& site);
   // Returns the other voters that are reachable, have a state and are not slow, longest log first.
   std::vector<NodeId> leadership_transfer_candidates() const;
-  // Starts a transfer to `to` or, if that is empty, to the first of leadership_transfer_candidates(). Fails with `unavailable`
-  // while the target has no state, and with `conflict` if it is slow.
+  // Starts a transfer to `to` or, if that is empty, to the first of leadership_transfer_candidates(). Fails with
+  // `unavailable` while the target has no state, and with `conflict` if it is slow.
   Result<> transfer_leadership(const NodeId& to);
   bool is_transferring_leadership() const { return status_.transferee != 0; }
 
   // --- linearizable reads, on any node ---
   // Starts a ReadIndex request (section 6.4 of Ongaro's thesis). take_read_states() later returns the index that must
-  // be applied before the read is served. `request_id` must be unique across all nodes. The response can be lost silently;
-  // retry with a new context.
+  // be applied before the read is served. `request_id` must be unique across all nodes. The response can be lost
+  // silently; retry with a new context.
   void request_read_index(std::uint64_t request_id);
   std::vector<cc_read_state> take_read_states() { return std::exchange(read_states_, {}); }
 
@@ -163,9 +163,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // may be outdated (section 8 of the Raft paper).
   bool has_committed_in_current_term() const { return role() == Role::leader && status_.has_committed_in_term; }
   Index applied_index() const { return missing_state_ ? 0 : applied_.index; }  // Passed to the delegate so far.
-  Index snapshot_index() const {
-    return snapshotter_.has_snapshot() ? snapshotter_.latest().index : 0;
-  }
+  Index snapshot_index() const { return snapshotter_.has_snapshot() ? snapshotter_.latest().index : 0; }
   const MemberList& members() const { return members_; }
   Index membership_log_index() const { return membership_log_index_; }
   bool has_pending_membership_change() const;
@@ -255,7 +253,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
     Term term = 0;
   } applied_;
   MemberList members_;                 // after the last applied entry
-  Index membership_log_index_ = 0;            // the entry with this list
+  Index membership_log_index_ = 0;     // the entry with this list
   Index pending_change_index_ = 0;     // the latest membership change in the log of this leader
   std::set<Index> unapplied_changes_;  // membership changes on disk that are not applied
   std::map<MemberId, SteadyTime> last_contacts_;

@@ -47,7 +47,8 @@ MemberId RaftNode::choose_successor() {
   Index first = status_.first;
   for (const Member& member : members_.items) {
     cc_progress progress{};
-    const bool can_lead = member.type == MemberType::voter && member.member_id != self_ && is_recently_active(member.member_id) &&
+    const bool can_lead = member.type == MemberType::voter && member.member_id != self_ &&
+                          is_recently_active(member.member_id) &&
                           cc_raft_progress(raft_.get(), member.member_id, &progress) && progress.match == status_.last;
     if (!can_lead) continue;
     const std::optional<Index> log_start = delegate_.first_index_if_needs_snapshot(member.member_id);

@@ -31,8 +31,11 @@ bool RaftNode::try_start_snapshot() {
 void RaftNode::take_snapshot_if_due(bool force) {
   if (is_writing_snapshot() || snapshot_receiver_.is_busy() || failure_ || closing_ || missing_state_) return;
   if (applied_.index < membership_log_index_ || !snapshotter_.is_due(applied_.index, members_, force)) return;
-  snapshotter_.start(
-      {.index = applied_.index, .term = applied_.term, .members = members_, .membership_log_index = membership_log_index_}, force);
+  snapshotter_.start({.index = applied_.index,
+                      .term = applied_.term,
+                      .members = members_,
+                      .membership_log_index = membership_log_index_},
+                     force);
 }
 
 bool RaftNode::has_member_behind(Index index) const {
@@ -68,7 +71,8 @@ void RaftNode::compact(const SnapshotReference& reference, Index compact_index) 
   self_only.items.push_back({.member_id = self_, .type = MemberType::voter});
   const std::string members = encode_conf_state(reference.uses_live_state_file ? self_only : metadata.members);
   const std::string offer =
-      SnapshotMessage{.reference = reference, .members = metadata.members, .membership_log_index = metadata.membership_log_index}
+      SnapshotMessage{
+          .reference = reference, .members = metadata.members, .membership_log_index = metadata.membership_log_index}
           .encode();
   const cc_snapshot snapshot{
       .index = metadata.index, .term = metadata.term, .members = to_ffi_bytes(members), .data = to_ffi_bytes(offer)};
@@ -103,7 +107,8 @@ void RaftNode::handle_snapshot_offer(MemberId from, std::string message) {
   // raft-rs responds to the offer itself. The leader may not know which entries this node has.
   const bool is_redundant = missing_state_ ? snapshot.index < status_.commit : snapshot.index <= status_.commit;
   if (is_redundant || offer->reference.is_empty()) {
-    snapshot_receiver_.accept_metadata_only_offer({.sender = from, .raft_message = std::move(message)}, offer->reference);
+    snapshot_receiver_.accept_metadata_only_offer({.sender = from, .raft_message = std::move(message)},
+                                                  offer->reference);
     return step_fetched_snapshot();
   }
   const auto destination =

@@ -98,7 +98,8 @@ void ReadLease::on_report(const NodeId& from, const ProgressReport& report, Stea
   // A time in the future was meant for an earlier process, on another machine.
   if (report.receiver_clock_lower_bound > now) connection.last_received->receiver_clock_lower_bound = {};
   // The lease begins when the report was sent, not when it arrives: it may have been on its way for long.
-  if (link->second.is_voter && report.commit_index != 0 && connection.last_received->receiver_clock_lower_bound != SteadyTime{})
+  if (link->second.is_voter && report.commit_index != 0 &&
+      connection.last_received->receiver_clock_lower_bound != SteadyTime{})
     offered_leases_.push_back({.commit_index = report.commit_index, .starts_at = report.receiver_clock_lower_bound});
 }
 
@@ -210,7 +211,8 @@ void ReadLease::advance_propagated_index(Index delivered_index, SteadyTime now) 
 }
 
 void ReadLease::send_reports(const ReplicaState& state, Index commit_index, SteadyTime now) {
-  if (propagation_tracker_->test_and_clear_waiter_flag(now >= has_waiters_until_)) has_waiters_until_ = now + kWaiterFlagTtl;
+  if (propagation_tracker_->test_and_clear_waiter_flag(now >= has_waiters_until_))
+    has_waiters_until_ = now + kWaiterFlagTtl;
   const bool left_behind = is_persistently_stale(now);
   for (auto& [node, link] : peer_states_) {
     const bool follows = node == state.leader;
@@ -232,11 +234,11 @@ void ReadLease::send_reports(const ReplicaState& state, Index commit_index, Stea
       next.receiver_clock_lower_bound = last_received->sent_at + (now - received_at);
     const bool is_awaited =
         last_received && last_received->has_waiters && last_sent.delivered_index < next.delivered_index;
-    const bool has_changed = (next.has_waiters && !last_sent.has_waiters) ||
-                             next.is_up_to_date != last_sent.is_up_to_date ||
-                             (next.receiver_clock_lower_bound != SteadyTime{} && last_sent.receiver_clock_lower_bound == SteadyTime{}) ||
-                             (next.commit_index != 0 && last_sent.commit_index == 0) ||
-                             next.follower_term > last_sent.follower_term || next.slow != last_sent.slow;
+    const bool has_changed =
+        (next.has_waiters && !last_sent.has_waiters) || next.is_up_to_date != last_sent.is_up_to_date ||
+        (next.receiver_clock_lower_bound != SteadyTime{} && last_sent.receiver_clock_lower_bound == SteadyTime{}) ||
+        (next.commit_index != 0 && last_sent.commit_index == 0) || next.follower_term > last_sent.follower_term ||
+        next.slow != last_sent.slow;
     if (!is_awaited && !has_changed && now - last_sent.sent_at < report_interval()) continue;
     last_sent = next;
     send_(node, next);

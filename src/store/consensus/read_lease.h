@@ -34,7 +34,7 @@ struct ProgressReport {
   bool is_up_to_date = false;
   bool has_waiters = false;  // Clients are waiting on the sender, so it wants a report after each delivery.
   bool slow = false, stalled = false, persistently_stale = false;  // as in Status
-  Latencies latencies{};  // LatencyMonitor::max_latencies()
+  Latencies latencies{};                                           // LatencyMonitor::max_latencies()
   friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
 
   // False while the log of the sender is closed, or it has no state.
@@ -46,8 +46,8 @@ class PropagationTracker {
  public:
   static constexpr Index kAllPropagated = std::numeric_limits<Index>::max();  // there is no node to wait for
 
-  // `wake_event_loop` must schedule a ReadLease::update(). It is called with the lock held, and never while the index is
-  // kAllPropagated.
+  // `wake_event_loop` must schedule a ReadLease::update(). It is called with the lock held, and never while the index
+  // is kAllPropagated.
   explicit PropagationTracker(std::function<void()> wake_event_loop) : wake_(std::move(wake_event_loop)) {}
 
   Index site_propagated_index() const noexcept { return index_.load(std::memory_order_acquire); }
@@ -90,16 +90,14 @@ class ReadLease {
   // Returns the last report on the current connection, however old, or null if there is none.
   const ProgressReport* last_report(const NodeId& node) const;
   // Returns when last_report(node) arrived, which must not be null.
-  SteadyTime last_contact(const NodeId& node) const {
-    return peer_states_.at(node).connection.received_at;
-  }
+  SteadyTime last_contact(const NodeId& node) const { return peer_states_.at(node).connection.received_at; }
   // Like last_report(), but returns null once the node has been silent for somewhat longer than a lease.
   const ProgressReport* find_unexpired_report(const NodeId& node) const;
 
   struct ReplicaState {
     Index delivered_index = 0;  // Visible to requests that arrive from now on.
-    Index visible_index = 0;  // Visible to earlier requests too. Includes entries that are not commands.
-    NodeId leader{};  // Empty if there is no leader, or this node is the leader.
+    Index visible_index = 0;    // Visible to earlier requests too. Includes entries that are not commands.
+    NodeId leader{};            // Empty if there is no leader, or this node is the leader.
     bool is_leader = false, is_voter = false;
     Term term = 0;
     Index commit_index = 0;  // Nonzero only on a leader that has committed an entry of its own term.
@@ -163,13 +161,13 @@ class ReadLease {
 
   std::deque<Lease> offered_leases_;  // Leases whose entries are not visible here yet, oldest first.
   SteadyTime lease_expires_at_{};
-  SteadyTime resumes_at_{};  // Leases that start earlier do not make this node up to date.
+  SteadyTime resumes_at_{};     // Leases that start earlier do not make this node up to date.
   bool lease_yielded_ = false;  // This node gave up its lease because it is slow.
   std::atomic<SteadyTime> up_to_date_until_ = SteadyTime::max();
   std::atomic<SteadyTime> last_up_to_date_at_ = SteadyTime{};
 
   std::deque<Delivery> recent_deliveries_;  // this node's deliveries after `overdue_index_`, oldest first
-  Index overdue_index_ = 0;  // Delivered so long ago that we no longer wait for any peer.
+  Index overdue_index_ = 0;                 // Delivered so long ago that we no longer wait for any peer.
   SteadyTime has_waiters_until_{};          // ProgressReport::has_waiters
 
   mutable Mutex site_mutex_;  // also serializes changes of peers_

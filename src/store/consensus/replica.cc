@@ -185,7 +185,8 @@ void Replica::handle_requests(SteadyTime now) {
                     .has_read_lease = read_lease_.is_up_to_date(clock_)},
                    now);
   // Publish first, because callers that get a response from router_ expect the current status.
-  if (raft_->leader() != status_.leader_id || raft_->membership_log_index() != published_members_index_) publish_status();
+  if (raft_->leader() != status_.leader_id || raft_->membership_log_index() != published_members_index_)
+    publish_status();
   fail_fast_if_unavailable(now);
   // On a full disk, the queue holds only the commands that are still allowed.
   router_.process_requests(*raft_, !disk_full_ || full_disk_mode_, now);
@@ -283,7 +284,8 @@ Result<> Replica::open_raft() {
   raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshot_store(), options_, latency_monitor_, owner,
                                      engine_options_);
   TRYV(raft_->open(pipeline_.applied_index()));
-  if (raft_->is_log_empty() && options_.cluster_secret.empty() && !options_.join_existing && !options_.restore_from_backup) {
+  if (raft_->is_log_empty() && options_.cluster_secret.empty() && !options_.join_existing &&
+      !options_.restore_from_backup) {
     TRYV(raft_->bootstrap(evaluate_bootstrap(options_, disk_.member_id(), {}).members));
   }
   if (!raft_->is_log_empty())

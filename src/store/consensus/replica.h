@@ -54,7 +54,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
     const Clock& clock;
     Disk& disk;
     std::function<void()> wake_event_loop;  // Schedules a poll(). Must be thread-safe.
-    std::uint64_t first_request_id = 0;  // See RequestRouter's constructor.
+    std::uint64_t first_request_id = 0;     // See RequestRouter's constructor.
     RaftEngineOptions engine_options{};
   };
   Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks);
@@ -65,8 +65,8 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   NodeInfo node_info() { return discovery_.local_info(raft_.get()); }
   // `network` must have this object as its receiver, and live until is_stopped(). Without one, the node runs alone.
   void attach_network(Network& network);
-  // Runs one iteration of the event loop, and returns when the next is due. Call it earlier after Dependencies::wake_event_loop or
-  // a completed disk write.
+  // Runs one iteration of the event loop, and returns when the next is due. Call it earlier after
+  // Dependencies::wake_event_loop or a completed disk write.
   SteadyTime poll();
   // Returns true once shutdown has completed all requests. The replica may then be destroyed.
   bool is_stopped() const { return phase_ == Phase::stopped; }
@@ -235,9 +235,9 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   struct Progress {
     Index commit_index = 0, visible_index = 0;
   } last_progress_;                    // while the log was last open
-  bool sole_voter_ = false;  // As of when the log was last open.
+  bool sole_voter_ = false;            // As of when the log was last open.
   Index published_members_index_ = 0;  // log index of the members in status_
-  bool restoring_ = false;  // LogCallbacks::on_restore_allowed has been called.
+  bool restoring_ = false;             // LogCallbacks::on_restore_allowed has been called.
   std::uint64_t election_count_ = 0, snapshots_taken_ = 0;
   Disk::Usage disk_usage_;
 
@@ -253,19 +253,19 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   SteadyTime::duration previous_apply_time_{};  // LatencyMonitor::total_apply_time() after the last poll.
 
   bool disk_full_ = false;
-  bool rejecting_proposals_ = false;  // Proposals are rejected because the disk is full,
-  bool full_disk_mode_ = false;  // except those allowed on a full disk.
+  bool rejecting_proposals_ = false;    // Proposals are rejected because the disk is full,
+  bool full_disk_mode_ = false;         // except those allowed on a full disk.
   SteadyTime last_transfer_at_{};       // the last attempt to transfer leadership because of the full disk
   std::set<NodeId> tried_transferees_;  // nodes to which a transfer was tried in this minute
 
-  bool clock_skewed_ = false;  // This node's clock is skewed.
+  bool clock_skewed_ = false;         // This node's clock is skewed.
   StateHashReport last_hash_report_;  // The last report sent to peers.
   SteadyTime hash_reported_at_{};
   Index reported_voters_index_ = 0;  // the index of the last VoterList that was sent
   SteadyTime voters_reported_at_{};
   unsigned dropped_message_count_ = 0;  // messages of untrusted nodes since dropping_since_
   SteadyTime dropping_since_{};
-  std::map<NodeId, SteadyTime> last_seen_as_voter_at_;  // Current and recently demoted voters.
+  std::map<NodeId, SteadyTime> last_seen_as_voter_at_;        // Current and recently demoted voters.
   std::map<NodeId, SteadyTime> proposal_budget_refilled_at_;  // When each observer's rate limit is fully refilled.
 };
 

@@ -51,8 +51,8 @@ void Replica::compare_latencies() {
 // A transfer needs no write of this node: the successor has all entries, and the others elect it. One that fails holds
 // up proposals for an election timeout, so they get the same time before the next.
 void Replica::transfer_leadership_if_slow(SteadyTime now) {
-  if (!latency_monitor_.is_slower_than_peers() || raft_->role() != Role::leader || raft_->is_transferring_leadership() ||
-      now < transfer_attempts_.next_attempt_at)
+  if (!latency_monitor_.is_slower_than_peers() || raft_->role() != Role::leader ||
+      raft_->is_transferring_leadership() || now < transfer_attempts_.next_attempt_at)
     return;
   const std::vector<NodeId> candidates = raft_->leadership_transfer_candidates();
   if (candidates.empty()) return;
@@ -81,11 +81,13 @@ void Replica::record_long_apply() {
 void Replica::mark_busy_peers_alive(SteadyTime now) {
   for (const Member& member : raft_->members().items) {
     const ProgressReport* const report = read_lease_.last_report(member.node_id);
-    if (report == nullptr || !report->is_sender_available() || report->delivered_index >= long_apply_.index || report->slow)
+    if (report == nullptr || !report->is_sender_available() || report->delivered_index >= long_apply_.index ||
+        report->slow)
       continue;
     const SteadyTime followed_at =
         report->follower_term == raft_->term() ? read_lease_.last_contact(member.node_id) : SteadyTime{};
-    if (now - std::max(long_apply_.finished_at, followed_at) < long_apply_.grace_period) raft_->mark_alive(member.member_id);
+    if (now - std::max(long_apply_.finished_at, followed_at) < long_apply_.grace_period)
+      raft_->mark_alive(member.member_id);
   }
 }
 
@@ -99,7 +101,8 @@ std::optional<Error> Replica::hung_disk_error(SteadyTime now) const {
 void Replica::fail_fast_if_unavailable(SteadyTime now) {
   if (raft_->is_log_empty()) return;  // The cluster is still forming.
   const bool has_no_leader = raft_->has_lost_leader_contact();
-  leaderless_timer_.update(raft_->last_quorum_contact(), !has_no_leader || discovery_.can_reach_quorum(raft_->members()), now);
+  leaderless_timer_.update(raft_->last_quorum_contact(),
+                           !has_no_leader || discovery_.can_reach_quorum(raft_->members()), now);
   if (has_no_leader && leaderless_timer_.has_expired()) router_.expire_all(discovery_.last_quorum_loss_error());
   // Now, because this thread will hang as well when it writes its vote for the next leader.
   if (const auto error = hung_disk_error(now)) {
@@ -208,7 +211,8 @@ void Replica::publish_status() {
     status_.leader_address.clear();
     status_.stale = !sole_voter_;
   }
-  if (status_.bootstrap_wait_reason != discovery_.bootstrap_wait_reason()) status_.bootstrap_wait_reason = discovery_.bootstrap_wait_reason();
+  if (status_.bootstrap_wait_reason != discovery_.bootstrap_wait_reason())
+    status_.bootstrap_wait_reason = discovery_.bootstrap_wait_reason();
   status_.removed = discovery_.is_local_node_removed() && status_.stale;  // the node may have been added again
   status_.stale = status_.stale || (phase_ == Phase::open && !catch_up_.is_caught_up());
   status_.catching_up = catch_up_.should_divert_clients(read_lease_.is_behind_site_peers(now), now);
@@ -221,7 +225,8 @@ void Replica::publish_status() {
   status_.election_count = election_count_;
   status_.snapshots_taken = snapshots_taken_;
   status_.quorum_loss_error = discovery_.last_quorum_loss_error();
-  std::string_view error = error_.message.empty() && phase_ == Phase::open ? raft_->missing_state_message() : error_.message;
+  std::string_view error =
+      error_.message.empty() && phase_ == Phase::open ? raft_->missing_state_message() : error_.message;
   if (status_.quorum_loss_error) error = status_.quorum_loss_error->message;
   if (status_.error != error) status_.error = error;
 }

@@ -160,7 +160,8 @@ void Replica::handle_hello(const NodeInfo& info) {
 void Replica::bootstrap_or_join() {
   if (!raft_->is_log_empty()) return;
   if (auto outcome = discovery_.bootstrap_or_join(*raft_); !outcome) on_failure(std::move(outcome).error());
-  if (discovery_.is_ready_to_restore_backup() && !std::exchange(restoring_, true)) callbacks_.on_ready_to_restore_backup();
+  if (discovery_.is_ready_to_restore_backup() && !std::exchange(restoring_, true))
+    callbacks_.on_ready_to_restore_backup();
 }
 
 void Replica::fetch_snapshot(const Peer& from, const SnapshotReference& reference, const Path& destination) {

@@ -78,8 +78,8 @@ bool Replica::admit_message(const NodeId& from, DecodedMessage& decoded) {
   if (auto* request = std::get_if<LeaderRequest>(&decoded.content)) {
     const Result<> allowed = restrict_observer_request(from, *request, decoded.buffer);
     if (!allowed)
-      send(from,
-           encode(LeaderResponse{.request_id = request->request_id, .result = fail(annotate_proposal_error(allowed.error(), false))}));
+      send(from, encode(LeaderResponse{.request_id = request->request_id,
+                                       .result = fail(annotate_proposal_error(allowed.error(), false))}));
     return allowed.has_value();
   }
   // A confirmed hash can make this node discard its state, so only voters may report one.

@@ -47,9 +47,10 @@ void RequestForwarder::send_pending(const NodeId& leader, SteadyTime now) {
     waiting_.pop_front();
     request.sent_to = leader;
     in_flight_bytes_ += request.payload.size();
-    send_(leader,
-          encode(LeaderRequest{
-              .kind = LeaderRequest::Kind::forward_client_request, .request_id = id, .payload = request.payload, .membership_change = {}}));
+    send_(leader, encode(LeaderRequest{.kind = LeaderRequest::Kind::forward_client_request,
+                                       .request_id = id,
+                                       .payload = request.payload,
+                                       .membership_change = {}}));
   }
 }
 
@@ -97,7 +98,8 @@ void RequestForwarder::set_handler(Log::ForwardHandler handler) {
 
 void RequestForwarder::handle_request(const NodeId& from, const LeaderRequest& request) {
   const auto response = [this, from, id = request.request_id](Result<std::string> outcome) {
-    send_(from, encode(LeaderResponse{.request_id = id, .result = std::move(outcome), .barrier_index = pipeline_.delivered_index()}));
+    send_(from, encode(LeaderResponse{
+                    .request_id = id, .result = std::move(outcome), .barrier_index = pipeline_.delivered_index()}));
   };
   const MutexLock lock(mutex_);
   if (!handler_) return response(fail(annotate_proposal_error(errors::NoReachableLeader{}, false)));

@@ -270,8 +270,8 @@ void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
     if (!response.result) {
       proposals_.record_failures(1);
       const bool in_doubt = proposal->outcome_unknown || !is_definitely_not_applied(response.result.error());
-      return proposal->on_response(std::unexpected(annotate_proposal_error(std::move(response.result).error(), in_doubt)),
-                                   0);
+      return proposal->on_response(
+          std::unexpected(annotate_proposal_error(std::move(response.result).error(), in_doubt)), 0);
     }
     // Respond only after this node has delivered the entry, so that later local reads see it.
     pipeline_.notify_when_delivered(

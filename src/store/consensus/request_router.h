@@ -71,7 +71,7 @@ class RequestRouter {
     SteadyTime deadline;
     std::move_only_function<void(Result<Index>)> on_done;
     bool from_peer = false;
-    Index index = 0;  // Its log index once proposed; 1 for a started leadership transfer.
+    Index index = 0;                  // Its log index once proposed; 1 for a started leadership transfer.
     NodeId original_leader;           // leadership transfer: the leader at the time of the request
     int attempt_count = 0;            // leadership transfer: number of failed attempts
     std::optional<Error> last_error;  // the reason why it could not be proposed
@@ -104,8 +104,8 @@ class RequestRouter {
   std::vector<ReadBarrier> barriers_;                                // not sent yet
   std::map<std::uint64_t, std::vector<ReadBarrier>> pending_reads_;  // by the context of their first read request
   SteadyTime read_requested_at_{};                                   // the time of the last read request
-  std::uint64_t next_read_context_;  // Unique across nodes. A response also completes earlier reads.
-  std::vector<PendingMembershipChange> changes_;               // index == 0: not proposed yet
+  std::uint64_t next_read_context_;               // Unique across nodes. A response also completes earlier reads.
+  std::vector<PendingMembershipChange> changes_;  // index == 0: not proposed yet
   std::map<std::uint64_t, ForwardedRequest> in_flight_by_id_;  // requests to the leader, by id
   std::size_t in_flight_bytes_ = 0;                            // size of the commands among them
   NodeId current_leader_;

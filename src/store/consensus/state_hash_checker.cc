@@ -44,7 +44,8 @@ void StateHashChecker::check_peer(PeerState& peer) {
     peer.diverged = !*equal;
     if (*equal) peer.last_match = pending.last_applied;
   }
-  if (take_and_compare(peer.pending.quorum_confirmed) == std::optional(false)) diverged_index_ = pending.quorum_confirmed.index;
+  if (take_and_compare(peer.pending.quorum_confirmed) == std::optional(false))
+    diverged_index_ = pending.quorum_confirmed.index;
 }
 
 StateHashChecker::CheckResult StateHashChecker::compare_with_peers(const MemberList& members, MemberId self) {

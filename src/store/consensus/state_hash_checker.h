@@ -40,9 +40,9 @@ class StateHashChecker {
   void on_report(MemberId from, const StateHashReport& report);
 
   struct CheckResult {
-    StateHashReport report;  // To be sent to the other members.
+    StateHashReport report;                // To be sent to the other members.
     std::vector<NodeId> diverged_members;  // Members whose last compared hash differed from ours.
-    Index diverged_index = 0;  // If nonzero, our hash at this entry differs from the majority's.
+    Index diverged_index = 0;              // If nonzero, our hash at this entry differs from the majority's.
   };
   CheckResult compare_with_peers(const MemberList& members, MemberId self);
 

@@ -231,14 +231,16 @@ std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, 
   return encode_token(keyring.encrypt_value(value_scope(address), value));
 }
 
-std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope, std::string_view content) {
+std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope,
+                                            std::string_view content) {
   if (keyring.key_count() < 2) return std::nullopt;
   return replace_values(content, [&](std::string_view token) {
     return keyring.reencrypt_value(application_scope, decode_token(token)).transform(encode_token);
   });
 }
 
-std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope, std::string_view content) {
+std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope,
+                                         std::string_view content) {
   std::vector<std::string> ids;
   for (const std::string_view token : find_all_values(content)) {
     const std::string bytes = decode_token(token);
@@ -278,13 +280,15 @@ Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& 
     return line_error(
         errors::EncryptedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
   }
-  if (format != ConfigFormat::text && estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
+  if (format != ConfigFormat::text &&
+      estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
     return fail(errors::TooLargeForEncryptedValues{.limit = format_byte_size(kMaxDocumentParseCost)});
   return validate_positions(format, content);
 }
 
-std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view source_content,
-                                        const ConfigAddress& target, std::string_view target_content) {
+std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source,
+                                        std::string_view source_content, const ConfigAddress& target,
+                                        std::string_view target_content) {
   std::map<std::string, std::string> encrypted;  // by value
   for (const std::string_view token : find_all_values(target_content)) {
     if (auto value = decrypt_value(keyring, target, token)) encrypted.emplace(*std::move(value), token);
@@ -327,7 +331,7 @@ Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document pre
 }
 
 Result<std::string> reencrypt_revealed_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
-                                             Document updated, PlaintextPolicy policy, const Deadline& deadline) {
+                                              Document updated, PlaintextPolicy policy, const Deadline& deadline) {
   const std::vector<KnownValue> known = known_values(keyring, address, previous.content);
   std::string out(updated.content);
   if (previous.format == updated.format || updated.format == ConfigFormat::text)

@@ -41,16 +41,19 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
 Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                                    std::string_view content);
 
-// Re-encrypts the tokens in `source_content` so that it can be copied from `source` to `target`. `target_content` is the
-// target's current content, or empty. Its tokens are reused for equal values, so those do not appear to change. Tokens
-// that fail to decrypt are left unchanged.
-std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view source_content,
-                                        const ConfigAddress& target, std::string_view target_content);
+// Re-encrypts the tokens in `source_content` so that it can be copied from `source` to `target`. `target_content` is
+// the target's current content, or empty. Its tokens are reused for equal values, so those do not appear to change.
+// Tokens that fail to decrypt are left unchanged.
+std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source,
+                                        std::string_view source_content, const ConfigAddress& target,
+                                        std::string_view target_content);
 
 // Applies Keyring::reencrypt_value() to every token. Returns nullopt if none changed.
-std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope, std::string_view content);
+std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope,
+                                            std::string_view content);
 // Returns the key ID of each token that decrypts in `application_scope`.
-std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope, std::string_view content);
+std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope,
+                                         std::string_view content);
 
 // A document that passes validate_syntax().
 struct Document {
@@ -70,6 +73,6 @@ enum class PlaintextPolicy { reject, allow };
 // edits. With PlaintextPolicy::reject, it then applies check_no_plaintext_downgrade().
 // REQUIRES: The author of `updated` may see the values in `previous`, because the result would confirm a guess.
 Result<std::string> reencrypt_revealed_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
-                                             Document updated, PlaintextPolicy policy, const Deadline& deadline = {});
+                                              Document updated, PlaintextPolicy policy, const Deadline& deadline = {});
 
 }  // namespace cc::encryption

@@ -127,7 +127,8 @@ TEST(SealedValues, AreSealedAgainWhenAUserSendsThemInPlainText) {
   const std::string before = "pool: 1\npassword: " + value + "\npin: " + pin + "\n";
   EXPECT_EQ(again(ConfigFormat::yaml, before, "db:\n    secret:   correct-horse\n    pin: \"0123\"\npool: 2\n"),
             "db:\n    secret:   \"" + value + "\"\n    pin: \"" + pin + "\"\npool: 2\n");
-  EXPECT_EQ(again(ConfigFormat::yaml, before, "url: db://shop:correct-horse@db\n"), "url: \"db://shop:" + value + "@db\"\n");
+  EXPECT_EQ(again(ConfigFormat::yaml, before, "url: db://shop:correct-horse@db\n"),
+            "url: \"db://shop:" + value + "@db\"\n");
   EXPECT_EQ(again(ConfigFormat::json, R"({"a": ")" + value + "\"}", "{\n  \"a\": \"correct-horse\",\n  \"b\": 1\n}"),
             "{\n  \"a\": \"" + value + "\",\n  \"b\": 1\n}");
   EXPECT_EQ(again(ConfigFormat::text, value, "it is correct-horse now"), "it is " + value + " now");
@@ -160,7 +161,8 @@ TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
   EXPECT_EQ(again(ConfigFormat::yaml, before, "password: staple\n", PlaintextPolicy::allow), "password: staple\n");
   const std::string other = "password: " + encrypted("staple") + "\n";
   EXPECT_EQ(again(ConfigFormat::yaml, before, other), other);
-  const std::string moved = again(ConfigFormat::yaml, before, "users:\n- ben\n- correct-horse\n- ann\npassword: battery\n");
+  const std::string moved =
+      again(ConfigFormat::yaml, before, "users:\n- ben\n- correct-horse\n- ann\npassword: battery\n");
   EXPECT_THAT(moved,
               testing::AllOf(testing::HasSubstr("- ben\n- \"SEALED("), testing::HasSubstr("password: \"SEALED(")));
 }
@@ -189,7 +191,8 @@ TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
   const std::string displayed = decrypt_values(kKeys, kAddress, ConfigFormat::yaml, before);
   const auto restored = [&](const std::string& content) {
     const Document now{.format = ConfigFormat::text, .content = content};
-    return reencrypt_revealed_values(kKeys, kAddress, {ConfigFormat::yaml, before}, now, PlaintextPolicy::allow).value();
+    return reencrypt_revealed_values(kKeys, kAddress, {ConfigFormat::yaml, before}, now, PlaintextPolicy::allow)
+        .value();
   };
   EXPECT_EQ(restored(displayed + "list: [\n"), before + "list: [\n");
   EXPECT_THAT(restored("[" + displayed), testing::StartsWith("[password: \"" + value + "\"\n"));
@@ -197,8 +200,9 @@ TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
 
 TEST(SealedValues, AreSealedAgainInAnotherFormat) {
   const std::string value = encrypted("correct-horse"), before = "a: " + value + "\n";
-  const auto restored = reencrypt_revealed_values(kKeys, kAddress, {ConfigFormat::yaml, before},
-                                                 {ConfigFormat::properties, "a=correct-horse\n"}, PlaintextPolicy::reject);
+  const auto restored =
+      reencrypt_revealed_values(kKeys, kAddress, {ConfigFormat::yaml, before},
+                                {ConfigFormat::properties, "a=correct-horse\n"}, PlaintextPolicy::reject);
   ASSERT_TRUE(restored) << restored.error().message;
   EXPECT_EQ(*restored, "a=" + value + "\n");
 }

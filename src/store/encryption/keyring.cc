@@ -43,8 +43,8 @@ std::string encode_length(std::size_t number) {
 
 std::string aead_encrypt(std::string_view key, std::string_view nonce, std::string_view encryption_context,
                          std::string_view plain) {
-  CHECK(key.size() == kKeyBytes && nonce.size() == kNonceBytes, key.size(),
-        nonce.size());  // libsodium takes only pointers
+  // Libsodium takes only pointers.
+  CHECK(key.size() == kKeyBytes && nonce.size() == kNonceBytes, key.size(), nonce.size());
   std::string ciphertext(plain.size() + kTagBytes, '\0');
   crypto_aead_xchacha20poly1305_ietf_encrypt(as_mutable_uchars(ciphertext), nullptr, as_uchars(plain), plain.size(),
                                              as_uchars(encryption_context), encryption_context.size(), nullptr,
@@ -392,26 +392,30 @@ std::string Keyring::encrypt_value(std::string_view application_scope, std::stri
   return encrypt_value(application_scope, value, random_bytes(kNonceBytes));
 }
 
-std::string Keyring::encrypt_value(std::string_view application_scope, std::string_view value, const std::string& nonce) const {
+std::string Keyring::encrypt_value(std::string_view application_scope, std::string_view value,
+                                   const std::string& nonce) const {
   if (!has_data_key(context_environment(application_scope))) return "";
   std::string plain = encode_length(value.size()) + std::string(value);
   plain.resize((plain.size() + kValuePadding - 1) / kValuePadding * kValuePadding);
-  return keys_.back().id + nonce + aead_encrypt(keys_.back().data_key(application_scope), nonce, value_context(application_scope), plain);
+  return keys_.back().id + nonce +
+         aead_encrypt(keys_.back().data_key(application_scope), nonce, value_context(application_scope), plain);
 }
 
-std::optional<std::string> Keyring::decrypt_value(std::string_view application_scope, std::string_view ciphertext) const {
+std::optional<std::string> Keyring::decrypt_value(std::string_view application_scope,
+                                                  std::string_view ciphertext) const {
   if (ciphertext.size() < kEncryptionKeyIdBytes + kNonceBytes) return std::nullopt;
   const Key* key = find_key(ciphertext.substr(0, kEncryptionKeyIdBytes));
   if (key == nullptr) return std::nullopt;
-  auto plain = aead_decrypt(key->data_key(application_scope), ciphertext.substr(kEncryptionKeyIdBytes, kNonceBytes), value_context(application_scope),
-                            ciphertext.substr(kEncryptionKeyIdBytes + kNonceBytes));
+  auto plain = aead_decrypt(key->data_key(application_scope), ciphertext.substr(kEncryptionKeyIdBytes, kNonceBytes),
+                            value_context(application_scope), ciphertext.substr(kEncryptionKeyIdBytes + kNonceBytes));
   if (!plain || plain->size() < kLengthBytes) return std::nullopt;
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
   if (size > plain->size() - kLengthBytes) return std::nullopt;
   return plain->substr(kLengthBytes, size);
 }
 
-std::optional<std::string> Keyring::reencrypt_value(std::string_view application_scope, std::string_view ciphertext) const {
+std::optional<std::string> Keyring::reencrypt_value(std::string_view application_scope,
+                                                    std::string_view ciphertext) const {
   if (ciphertext.starts_with(latest_key_id())) return std::nullopt;
   const auto value = decrypt_value(application_scope, ciphertext);
   if (!value) return std::nullopt;

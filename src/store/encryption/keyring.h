@@ -62,9 +62,9 @@ class Keyring {
 
   // These four return modified copies. The latest key is the one that encrypts new data.
   // REQUIRES: has_root_keys()
-  Keyring with_new_key() const;  // Adds a new latest key. REQUIRES: key_count() < kMaxKeys
+  Keyring with_new_key() const;                     // Adds a new latest key. REQUIRES: key_count() < kMaxKeys
   Keyring merged_with(const Keyring& other) const;  // Adds the missing keys from `other` as older keys.
-  Keyring without_old_keys() const;  // Retires all keys but the latest.
+  Keyring without_old_keys() const;                 // Retires all keys but the latest.
   Keyring with_observer_grants(std::vector<ObserverKeyGrant> grants) const;
 
   std::size_t key_count() const { return keys_.size(); }
@@ -95,8 +95,8 @@ class Keyring {
   // with missing_data_key_error() on an observer that lacks the data key.
   Result<DecryptedContent> decrypt(std::string_view encryption_context, std::string_view ciphertext) const;
 
-  // Encrypts an inline value (inline_values.h) with a random nonce. `application_scope` is "environment/application". Returns raw
-  // bytes, or "" if the data key is missing.
+  // Encrypts an inline value (inline_values.h) with a random nonce. `application_scope` is "environment/application".
+  // Returns raw bytes, or "" if the data key is missing.
   std::string encrypt_value(std::string_view application_scope, std::string_view value) const;
   // Inverts encrypt_value(). Returns nullopt on any failure.
   std::optional<std::string> decrypt_value(std::string_view application_scope, std::string_view ciphertext) const;
@@ -113,7 +113,7 @@ class Keyring {
  private:
   struct Key {
     std::string id;
-    std::string secret;  // The root key. Empty on observers.
+    std::string secret;                // The root key. Empty on observers.
     std::string all_environments_key;  // Empty on observers that serve only some environments.
     // The data keys that are not derived on demand, by environment name or kVotersOnlyKeyScope.
     std::map<std::string, std::string, std::less<>> data_keys;

@@ -39,9 +39,7 @@ class ClusterClock {
   std::uint64_t last_audit_id_older_than(std::chrono::milliseconds age) const {
     return sample_older_than(age).last_audit_id;
   }
-  Revision last_revision_older_than(std::chrono::milliseconds age) const {
-    return sample_older_than(age).revision;
-  }
+  Revision last_revision_older_than(std::chrono::milliseconds age) const { return sample_older_than(age).revision; }
 
  private:
   ClusterClockSample sample_older_than(std::chrono::milliseconds age) const;

@@ -10,8 +10,9 @@ namespace {
 using namespace std::chrono_literals;
 
 TEST(RevisionAge, CountsFromTheNextRevision) {
-  const ClusterClock ages(
-      {{.cluster_uptime = 1h, .revision = 5}, {.cluster_uptime = 3h, .revision = 5}, {.cluster_uptime = 4h, .revision = 9}});
+  const ClusterClock ages({{.cluster_uptime = 1h, .revision = 5},
+                           {.cluster_uptime = 3h, .revision = 5},
+                           {.cluster_uptime = 4h, .revision = 9}});
   EXPECT_EQ(ages.uptime(), 4h);
   EXPECT_EQ(ages.revision_age(9), 0ms);
   EXPECT_EQ(ages.revision_age(5), 0ms) << "something newer was seen just now";
@@ -25,8 +26,8 @@ TEST_F(ClusterClockTest, NeverDecreasesAndFitsACentury) {
   {
     Database database(file, Database::OpenMode::write);
     for (std::uint64_t hour = 1; hour <= 24 * 365; ++hour)
-      advance_cluster_clock(database,
-                            {.cluster_uptime = std::chrono::hours(100 * hour), .revision = hour, .last_audit_id = hour});
+      advance_cluster_clock(
+          database, {.cluster_uptime = std::chrono::hours(100 * hour), .revision = hour, .last_audit_id = hour});
     advance_cluster_clock(database, {.cluster_uptime = 1h, .revision = 1, .last_audit_id = 1});
     EXPECT_LT(database.query_uint("SELECT count(*) FROM elapsed"), 1000u);
   }

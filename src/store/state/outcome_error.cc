@@ -20,7 +20,7 @@ log::Outcome error_to_outcome(const Error& error) {
 
 Error outcome_to_error(const log::Outcome& outcome) {
   Error error = error_from_fields(static_cast<Code>(outcome.code() - 1), outcome.reason(),
-                              parse_json_object_or_empty(outcome.values()));
+                                  parse_json_object_or_empty(outcome.values()));
   error.details_json = outcome.details();
   error.is_idempotent_replay = outcome.is_duplicate();
   return error;

@@ -50,10 +50,10 @@ struct ChangeSet {
   std::vector<ConfigChangeEvent> events;  // in order of revision
   std::vector<PurgedConfig> purged_configs;
   ChangedResourceSet changed_resources;
-  bool keyring_changed = false;  // reload with State::read_wrapped_keyring()
-  bool schemas_changed = false;  // reload with State::read_schemas()
-  bool mappings_changed = false;  // reload with State::read_name_mappings()
-  bool identity_changed = false;  // reload with State::take_identity_update()
+  bool keyring_changed = false;              // reload with State::read_wrapped_keyring()
+  bool schemas_changed = false;              // reload with State::read_schemas()
+  bool mappings_changed = false;             // reload with State::read_name_mappings()
+  bool identity_changed = false;             // reload with State::take_identity_update()
   std::vector<RevokedToken> revoked_tokens;  // newly revoked; IdentityData includes them too
   std::vector<LoginRecord> logins;           // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
@@ -61,7 +61,7 @@ struct ChangeSet {
   std::vector<std::string> deleted_environments;
   std::vector<std::string> write_probe_ids;  // ids of log::WriteProbe
   Revision revision = 0;                     // latest revision after the batch
-  std::uint32_t command_version = 0;  // the version that the cluster may use from now on
+  std::uint32_t command_version = 0;         // the version that the cluster may use from now on
 };
 
 // Describes how much of the log a state has applied.
@@ -71,7 +71,7 @@ struct AppliedPosition {
   Revision revision = 0;
   std::string cluster_id;             // empty before InitializeCluster
   std::uint32_t command_version = 0;  // the version that the cluster may use
-  std::uint64_t running_hash = 0;  // see State::running_hash()
+  std::uint64_t running_hash = 0;     // see State::running_hash()
 };
 
 // Everything that is needed to check permissions.
@@ -79,10 +79,10 @@ struct IdentityData {
   std::vector<User> users;
   std::vector<AccessKey> access_keys;
   std::vector<RevokedToken> revoked_tokens;
-  std::vector<Application> applications;  // needed for their teams and parsers
-  std::vector<Environment> environments;  // needed for their refuse_warnings policy
+  std::vector<Application> applications;         // needed for their teams and parsers
+  std::vector<Environment> environments;         // needed for their refuse_warnings policy
   std::vector<std::string> token_public_keys{};  // public keys, sorted
-  std::vector<Team> teams{};  // sorted by name
+  std::vector<Team> teams{};                     // sorted by name
 };
 
 // An incremental or full update of IdentityData.
@@ -149,14 +149,13 @@ class State {
 
   // The functions in this block also see uncommitted changes.
   Result<IdentityData> read_identity_data();
-  // Returns what changed in read_identity_data() since the last call. The update is always full if `force_full_reload` is set or
-  // the file was just opened.
+  // Returns what changed in read_identity_data() since the last call. The update is always full if `force_full_reload`
+  // is set or the file was just opened.
   Result<IdentityUpdate> take_identity_update(bool force_full_reload);
   // Returns the encrypted keyring (see log::PutKeyring), or "" if there is none.
   Result<std::string> read_wrapped_keyring();
   // Returns all schemas, sharing the unchanged ones with `previous`, which must come from the same history.
-  Result<SchemaSet> read_schemas(
-      const SchemaSet& previous = {});
+  Result<SchemaSet> read_schemas(const SchemaSet& previous = {});
   Result<NameMappings> read_name_mappings();
   Result<PurgeWatermark> get_purge_watermark();
 

@@ -135,7 +135,7 @@ class TestCommandFactory {
     return command;
   }
   log::Command change_grant(const std::string& user, const std::string& role, const std::string& environment = "",
-                     bool revoke = false) {
+                            bool revoke = false) {
     log::Command command = make_command();
     auto& op = *command.mutable_change_grant();
     op.set_user(user);

@@ -88,7 +88,8 @@ TEST_F(StateApplyTest, RollsBackAllBatchesOfATransaction) {
   EXPECT_EQ(state->applied_position().applied_index, 1) << "what is not committed does not count";
   state->roll_back();
 
-  index_ = state->applied_position().applied_index;  // the log applies the same commands again: they are not repeated requests
+  // The log applies the same commands again: they are not repeated requests.
+  index_ = state->applied_position().applied_index;
   EXPECT_FALSE(apply(first).is_duplicate());
   EXPECT_FALSE(apply(second).is_duplicate());
   EXPECT_THAT(commit().events, SizeIs(2));

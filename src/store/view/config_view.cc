@@ -139,8 +139,8 @@ struct ConfigView::Impl {
   RevisionIndex by_revision;  // those without gray releases
   // Releases that have gray releases, by last_change_revision(), which is an upper bound of effective_revision().
   RevisionIndex gray_by_change;
-  LruCache<ReleasePtr> unpacked_cache{
-      clamp_per_thread_cache_bytes(kUnpackedCacheSize)};  // By address. A null entry has been invalidated.
+  // By address. A null entry has been invalidated.
+  LruCache<ReleasePtr> unpacked_cache{clamp_per_thread_cache_bytes(kUnpackedCacheSize)};
   std::size_t unpack_count = 0;
   ChangeCounters change_counters;
   // The previous releases of configs that had gray releases, by address.
@@ -576,7 +576,7 @@ bool ConfigView::is_cheap_to_scan(std::span<const WatchKey> watch_keys) const {
 }
 
 void ConfigView::add_change_waiter(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
-                                 const InstanceIdentity& instance) {
+                                   const InstanceIdentity& instance) {
   assert_owner_thread();
   CHECK(!waiter.is_waiting());
   waiter.view_ = this;

@@ -121,8 +121,8 @@ class ConfigView {
 
   struct ChangeBatch {
     std::vector<ReleasePtr> releases;  // Oldest first, without duplicates. A revision is never split across batches.
-    Revision revision = 0;  // The batch is complete up to here. Equals revision() if no changes remain.
-    std::size_t scanned_count = 0;  // The number of releases examined.
+    Revision revision = 0;             // The batch is complete up to here. Equals revision() if no changes remain.
+    std::size_t scanned_count = 0;     // The number of releases examined.
   };
   using ReleaseFilter = std::function<bool(const PackedRelease&)>;
   // Returns the releases and tombstones, as served to `instance`, that match `watch_keys` and the optional `filter`.
@@ -131,7 +131,8 @@ class ConfigView {
   // too much for an I/O thread. Continue from ChangeBatch::revision. The cost is proportional to the number of newer
   // releases scanned or to the number of watched configs, whichever is smaller.
   ChangeBatch find_changes(std::span<const WatchKey> watch_keys, std::size_t limit = 0,
-                           const ReleaseFilter& filter = {}, const InstanceIdentity& instance = kBaselineInstance) const;
+                           const ReleaseFilter& filter = {},
+                           const InstanceIdentity& instance = kBaselineInstance) const;
   struct OldestChangeResult {
     bool found = false;
     Revision revision = 0;  // The change's revision or, if none was found, how far the search got.
@@ -147,7 +148,7 @@ class ConfigView {
   // must outlive the wait, but `watch_keys` need not.
   // REQUIRES: find_changes(watch_keys) currently finds nothing, and `waiter` is not already waiting.
   void add_change_waiter(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
-                       const InstanceIdentity& instance = kBaselineInstance);
+                         const InstanceIdentity& instance = kBaselineInstance);
   // Registers `waiter` to be woken once revision() reaches `revision`. Does not block.
   // REQUIRES: revision() < `revision`, and `waiter` is not already waiting.
   void add_revision_waiter(Waiter& waiter, Revision revision, std::function<void()> on_wake);

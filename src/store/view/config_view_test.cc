@@ -46,7 +46,8 @@ TEST(View, FindsTheOldestChangeWithoutLookingAtAllOfItsRevision) {
   load_view(view, releases, 9);
   int scanned = 0;
   const ConfigView::ReleaseFilter counts = [&](const PackedRelease&) { return ++scanned > 0; };
-  const auto oldest = view.find_oldest_change(std::vector{make_prefix_watch_key("prod/a/", 4)}, counts, kBaselineInstance);
+  const auto oldest =
+      view.find_oldest_change(std::vector{make_prefix_watch_key("prod/a/", 4)}, counts, kBaselineInstance);
   EXPECT_TRUE(oldest.found);
   EXPECT_EQ(oldest.revision, 5U);
   EXPECT_LT(scanned, 5);
@@ -144,7 +145,8 @@ TEST(View, ReturnsChangesSinceTheRevisionOfEachInterestOldestFirstAndOnce) {
   EXPECT_THAT(format_changes(view, {make_address_watch_key("unknown", 0)}), IsEmpty());
   EXPECT_THAT(format_changes(view, {make_prefix_watch_key("prod/a/", 0)}), ElementsAre("prod/a/2@4", "prod/a/1@9"));
   EXPECT_THAT(format_changes(view, {make_prefix_watch_key("prod/a/", 4)}), ElementsAre("prod/a/1@9"));
-  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("", 4)}), ElementsAre("dev/a/1@5", "prod/b/1@6", "prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {make_prefix_watch_key("", 4)}),
+              ElementsAre("dev/a/1@5", "prod/b/1@6", "prod/a/1@9"));
   EXPECT_THAT(format_changes(view, {make_prefix_watch_key("zz", 0)}), IsEmpty());
   EXPECT_THAT(format_changes(view, {make_prefix_watch_key("prod/", 5), make_address_watch_key("prod/a/1", 0),
                                     make_address_watch_key("prod/a/1", 8), make_prefix_watch_key("prod/a", 8)}),
@@ -165,7 +167,10 @@ TEST(View, EndsLimitedChangesWithACompleteRevision) {
   EXPECT_THAT(format_changes(view, {make_prefix_watch_key("")}, 1), ElementsAre("a@1"));
   EXPECT_THAT(format_changes(view, {make_prefix_watch_key("")}, 2), ElementsAre("a@1", "b@2", "c@2"));
   EXPECT_THAT(format_changes(view, {make_prefix_watch_key("", 2)}, 2), ElementsAre("d@3"));
-  EXPECT_THAT(format_changes(view, {make_address_watch_key("d"), make_address_watch_key("c"), make_address_watch_key("b"), make_address_watch_key("a")}, 2),
+  EXPECT_THAT(format_changes(view,
+                             {make_address_watch_key("d"), make_address_watch_key("c"), make_address_watch_key("b"),
+                              make_address_watch_key("a")},
+                             2),
               ElementsAre("a@1", "b@2", "c@2"));
 }
 
@@ -250,8 +255,8 @@ TEST_F(Costs, AreProportionalToTheConfigsBelowAPrefix) {
 }
 
 TEST_F(Costs, OfHiddenConfigsAreDividedIntoManyParts) {
-  const Cost cost =
-      follow(make_prefix_watch_key(""), 100, [](const PackedRelease& entry) { return entry.address().starts_with("prod/7/"); });
+  const Cost cost = follow(make_prefix_watch_key(""), 100,
+                           [](const PackedRelease& entry) { return entry.address().starts_with("prod/7/"); });
   EXPECT_EQ(cost.received, kConfigsPerApplication);
   EXPECT_LE(cost.scanned, kConfigs + 2 * cost.chunks);
   EXPECT_LE(cost.max_scanned, 5'000u);

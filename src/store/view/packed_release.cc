@@ -73,7 +73,7 @@ bool can_be_packed(const Release& release) {
 // Whether the content is stored in the block. A secret is neither compressed nor compared with other contents.
 bool is_small(const Release& release) {
   return release.is_secret ? release.content.size() <= kMaxPackedSecretBytes
-                        : release.content.size() < SharedContent::kMinBytesToShare;
+                           : release.content.size() < SharedContent::kMinBytesToShare;
 }
 
 }  // namespace

@@ -53,7 +53,8 @@ TEST_F(ViewOnDemand, LoadsNothingForAWatcherThatIsCurrent) {
   EXPECT_THAT(format_changes(view_, {make_prefix_watch_key("dev/", 10)}), IsEmpty());
   EXPECT_THAT(loaded_, IsEmpty());
   EXPECT_FALSE(view_.is_cheap_to_scan(std::vector{make_prefix_watch_key("dev/", 8)}));
-  EXPECT_THAT(format_changes(view_, {make_prefix_watch_key("dev/", 8)}), ElementsAre(name(4, 0) + "@9", name(4, 1) + "@10"));
+  EXPECT_THAT(format_changes(view_, {make_prefix_watch_key("dev/", 8)}),
+              ElementsAre(name(4, 0) + "@9", name(4, 1) + "@10"));
 }
 
 TEST_F(ViewOnDemand, KeepsLaterChangesWhenItTakesTheRest) {

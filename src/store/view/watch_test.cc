@@ -76,7 +76,8 @@ TEST(Watching, UpdatesTheMapBeforeWaking) {
 TEST(Watching, WakesAWaiterOfSeveralInterestsOnce) {
   ConfigView view;
   CountingWaiter entry;
-  entry.start_watching(view, {make_address_watch_key("a"), make_address_watch_key("b"), make_address_watch_key("a"), make_prefix_watch_key("a"), make_prefix_watch_key("")});
+  entry.start_watching(view, {make_address_watch_key("a"), make_address_watch_key("b"), make_address_watch_key("a"),
+                              make_prefix_watch_key("a"), make_prefix_watch_key("")});
   const std::vector<ConfigChangeEvent> events{make_event("a", 1), make_event("b", 1), make_event("a", 2)};
   view.update(pack(events), 2);
   EXPECT_EQ(entry.wake_count, 1);

@@ -59,8 +59,9 @@ void BenchConfigs::find_missing_parents() {
   const auto clusters =
       session_.list_all(contract::kListConfigClusters, {config_options_.environment, config_options_.application});
   if (clusters && std::ranges::find(*clusters, kCluster, &ConfigCluster::name) == clusters->end()) {
-    removals_.push_back(api_client::make_request(
-        contract::kDeleteConfigCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
+    removals_.push_back(
+        api_client::make_request(contract::kDeleteConfigCluster,
+                                 {config_options_.environment, config_options_.application, std::string(kCluster)}));
   }
   if (application && !*application)
     removals_.push_back(api_client::make_request(contract::kDeleteApplication, {config_options_.application}));

@@ -268,7 +268,8 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
   std::size_t count = 0;
   for (const contract::ConfigInfo& config : existing) {
     const std::string name = config.address.substr(options.target_scope.size() + 1);
-    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source_flags.exclude_patterns))
+    if (files.contains(name) || is_unread(tree, name) ||
+        matches_any_pattern(name, options.source_flags.exclude_patterns))
       continue;
     // Skips hidden files, except for exported ones.
     if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr) continue;

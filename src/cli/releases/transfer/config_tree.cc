@@ -252,7 +252,8 @@ namespace {
 
 Result<std::string> build_zip(const ConfigTree& tree) {
   std::vector<ZipEntry> entries = tree.entries;
-  if (!tree.manifest.empty()) entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
+  if (!tree.manifest.empty())
+    entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
   auto zip = write_zip(entries);
   if (!zip && zip.error().code == Code::invalid_argument)
     zip = fail(std::move(zip).error().with_advice(tr("; export to a directory")));

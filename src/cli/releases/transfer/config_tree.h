@@ -13,8 +13,8 @@
 namespace cc::cli {
 
 struct TreeReadOptions {
-  std::string include_glob;         // only files whose name matches ("*.yml"); empty: all
-  bool include_hidden = false;      // also read hidden files that are not in the manifest
+  std::string include_glob;                // only files whose name matches ("*.yml"); empty: all
+  bool include_hidden = false;             // also read hidden files that are not in the manifest
   bool convert_third_party_layout = true;  // rename the files of other products' exports
 };
 

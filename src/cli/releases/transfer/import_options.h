@@ -24,7 +24,7 @@ struct ImportOptions {
 
   // These are set by migrations, not on the command line.
   std::string migration_source;
-  bool is_migration = false;     // skips conflicts, and prints no line for each config
+  bool is_migration = false;  // skips conflicts, and prints no line for each config
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.

@@ -56,7 +56,8 @@ Error append_file_errors(Error error) {
 Result<ImportResult> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
                               const std::string& application, ConfigTree& tree) {
   const std::size_t count = tree.entries.size();
-  if (!tree.manifest.empty()) tree.entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
+  if (!tree.manifest.empty())
+    tree.entries.push_back({std::string(kExportManifestFileName), serialize_manifest(tree.manifest)});
   auto encoded = write_zip(tree.entries);
   tree.entries.resize(count);
   TRY(std::string zip, std::move(encoded));

@@ -215,10 +215,9 @@ Result<importers::SourceOptions> make_importer_options(const ImportSourceFlags& 
                                    .profiles = source_flags.profiles,
                                    .git_label = source_flags.label,
                                    .strip_prefix = source_flags.strip_prefix,
-                                   .layout = source_flags.layout == "values" ? importers::ConsulLayout::values
-                                             : source_flags.layout == "spring"
-                                                 ? importers::ConsulLayout::spring
-                                                 : importers::ConsulLayout::auto_detect};
+                                   .layout = source_flags.layout == "values"   ? importers::ConsulLayout::values
+                                             : source_flags.layout == "spring" ? importers::ConsulLayout::spring
+                                                                               : importers::ConsulLayout::auto_detect};
   options.target.shared_application = source_flags.shared_application;
   if (!options.url.empty() || !source_flags.verify_server_url.empty())
     TRYV(load_source_credentials(source_flags, options));

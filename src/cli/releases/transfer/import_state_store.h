@@ -16,7 +16,8 @@ namespace cc::cli {
 class ImportStateStore {
  public:
   // Until load() succeeds, the store is empty and saves nothing. `session` must outlive it.
-  ImportStateStore(Session& session, std::string source_product) : session_(session), prefix_(std::move(source_product) + "/") {}
+  ImportStateStore(Session& session, std::string source_product)
+      : session_(session), prefix_(std::move(source_product) + "/") {}
 
   Result<> load();  // needs an administrator of all users
   // Returns "" if there is no such mark.

@@ -10,8 +10,9 @@ namespace {
 
 Result<NameMappings> fetch_mappings(Session& session) {
   // Another node may have just acknowledged a mapping.
-  TRY(const http::ClientResponse response, session.call(api_client::with_consistency(
-                                               api_client::make_request(contract::kListNameMappings, {}), {"strong", ""})));
+  TRY(const http::ClientResponse response,
+      session.call(
+          api_client::with_consistency(api_client::make_request(contract::kListNameMappings, {}), {"strong", ""})));
   TRY(const auto list, api_client::parse_response(contract::kListNameMappings, response));
   std::vector<NameMappingEntry> mappings;
   for (const contract::NameMappingInfo& mapping : list.items) {

@@ -57,11 +57,11 @@ std::string format_archive_note(const node::ArchiveInfo& current, const backup::
 }
 
 HistoryOutput describe_restored_history(const node::HistoryRestoreResult& history) {
-  HistoryOutput out{
-      .json = {{"location", history.archive_location},
-               {"revision", history.revision},
-               {"set_aside", history.previous_archive.name}},
-      .text = tr("restored the history to the archive at {}, up to revision {}\n", history.archive_location, history.revision)};
+  HistoryOutput out{.json = {{"location", history.archive_location},
+                             {"revision", history.revision},
+                             {"set_aside", history.previous_archive.name}},
+                    .text = tr("restored the history to the archive at {}, up to revision {}\n",
+                               history.archive_location, history.revision)};
   if (const auto& aside = history.previous_archive; !aside.name.empty())
     out.text += tr("the previous data is in {}; to delete it: {}\n", aside.name, aside.drop_statement);
   return out;
@@ -138,7 +138,8 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
                      "there, and restore all nodes with --since.\n");
   }
   if (request.later_changes == ClientState::none) return {};
-  std::string note = format_changed_teams_warning(request.changes_since_backup) + format_preserved_access_revocations_notice();
+  std::string note =
+      format_changed_teams_warning(request.changes_since_backup) + format_preserved_access_revocations_notice();
   if (request.later_changes == ClientState::known) return note;
   return note + tr("They are read from the data directory. If the node was killed, start and stop it "
                    "first: its last changes may be only in its log.\n");
@@ -181,7 +182,8 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   if (!session.assume_yes) fmt::print(stderr, "{}", restore_instructions());
   TRYV(session.confirm(action));
   BackupProgressBar progress(tr("restoring"));
-  TRY(const node::RestoreResult result, node::restore_data_directory(settings, request, kClock, progress.make_callback()));
+  TRY(const node::RestoreResult result,
+      node::restore_data_directory(settings, request, kClock, progress.make_callback()));
   if (result.has_dropped_passwords) {
     fmt::print(stderr, "{}\n",
                tr("warning: the passwords were not restored, because they need the security.encryption_key of "
@@ -194,7 +196,8 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   HistoryOutput history = describe_history(settings, result);
   output["history"] = std::move(history.json);
   return session.print(output, [&] {
-    return tr("restored {}; the node will be at revision {}", result.manifest.backup_name(), result.applied_position.revision) +
+    return tr("restored {}; the node will be at revision {}", result.manifest.backup_name(),
+              result.applied_position.revision) +
            (result.old_data_dir.empty() ? ""
                                         : tr(". The previous data is in {}: delete it when you no longer need it",
                                              result.old_data_dir.string())) +

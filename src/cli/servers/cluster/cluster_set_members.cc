@@ -120,7 +120,7 @@ Result<> set_members(Session& session, const SetMembersOptions& options) {
   }
   return session.print({{"steps", boost::json::value_from(steps)}}, [&] {
     return desired.is_before_scaling ? tr("the nodes can be started and stopped now\n")
-                                    : tr("the members are as listed\n");
+                                     : tr("the members are as listed\n");
   });
 }
 

@@ -58,8 +58,9 @@ std::string format_members_table(const contract::ClusterStatus& cluster) {
     if (has_sites) row.insert(row.begin(), std::move(site));
     return row;
   };
-  TextTable table(with_site(translate_table_headers({"SITE"}).front(),
-                            translate_table_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
+  TextTable table(
+      with_site(translate_table_headers({"SITE"}).front(),
+                translate_table_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
   for (const contract::MemberInfo& member : members) {
     table.add_row(with_site(
         member.site.empty() ? "-" : member.site,

@@ -32,7 +32,8 @@ MembershipStep::Kind required_downgrade(const contract::MemberInfo& member, cons
   const contract::AddMemberRequest* const listed = find_desired_member(desired, member);
   if (listed != nullptr ? !listed->observer : !node::matches_node_pattern(desired.removable_nodes_glob, member.node))
     return MembershipStep::Kind::done;
-  const bool keeps_serving = desired.is_before_scaling || (desired.defer_removal_until_stopped && member.reachable.value_or(false));
+  const bool keeps_serving =
+      desired.is_before_scaling || (desired.defer_removal_until_stopped && member.reachable.value_or(false));
   if (listed == nullptr && !keeps_serving) return MembershipStep::Kind::remove;
   return member.membership == "observer" ? MembershipStep::Kind::done : MembershipStep::Kind::demote;
 }
@@ -155,7 +156,8 @@ MembershipStep plan_next_membership_step(const contract::ClusterStatus& cluster,
     const bool is_listed = find_desired_member(desired, member) != nullptr;
     if (is_listed && !desired.is_before_scaling && !is_in_sync(member))
       return make_wait_step(describe_sync_problem(member));
-    if (!is_listed && desired.defer_removal_until_stopped && node::matches_node_pattern(desired.removable_nodes_glob, member.node))
+    if (!is_listed && desired.defer_removal_until_stopped &&
+        node::matches_node_pattern(desired.removable_nodes_glob, member.node))
       return make_wait_step(tr("node {} will be removed once it stops, but it is still running", member.node.text()));
   }
   return {};

@@ -31,7 +31,7 @@ struct MembershipStep {
   enum class Kind { done, wait, add, promote, demote, remove, transfer_leadership };
   Kind kind = Kind::done;
   contract::AddMemberRequest member{};  // the address and `observer` are only set for Kind::add
-  std::string wait_reason{};  // a translated message, for Kind::wait
+  std::string wait_reason{};            // a translated message, for Kind::wait
 };
 
 // Returns the next step. `cluster` must be up to date and include the leader's view of the members.

@@ -12,7 +12,8 @@ namespace {
 
 http::ClientRequest make_probe_request(const std::string& jwt_secret, const std::string& probe_id) {
   return {.target = "/probes/" + probe_id,
-          .headers = {{std::string(identity::kProxyProbeSignatureHeader), identity::sign_proxy_probe(jwt_secret, probe_id)}}};
+          .headers = {
+              {std::string(identity::kProxyProbeSignatureHeader), identity::sign_proxy_probe(jwt_secret, probe_id)}}};
 }
 
 std::optional<ProbeClient::ProjectionState> parse_projection_state(const boost::json::value& json,

@@ -29,7 +29,7 @@ class ProbeClient {
   struct ReadResult {
     bool found = false;                // a node knows its latest 256 probes since it started
     bool arrived_during_wait = false;  // the probe arrived while the request waited
-    std::string client_ip;  // this client's IP address, as the node sees it
+    std::string client_ip;             // this client's IP address, as the node sees it
     Revision revision = 0;
     std::optional<ProjectionState> archive, edge;
   };

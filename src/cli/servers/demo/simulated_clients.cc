@@ -93,8 +93,8 @@ Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event
 struct SimulatedReviewer {
   std::string name;
   http::Client server;
-  std::set<std::pair<std::uint64_t, Timestamp>>
-      attempted{};  // number and time of update: a rejected approval is not repeated
+  // Number and time of update: a rejected approval is not repeated.
+  std::set<std::pair<std::uint64_t, Timestamp>> attempted{};
 };
 
 Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback& on_event) {

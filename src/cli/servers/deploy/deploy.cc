@@ -60,7 +60,8 @@ Result<std::string> build_package() {
 }
 
 Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
-  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file, options.skipped_sites));
+  TRY(const Installation installation,
+      open_installation_skipping_unreachable(session, options.file, options.skipped_sites));
   TRY(const deploy::ProgramRelease release, resolve_program_release(installation, options.deployment.package_path));
   TRYV(check_host_compatibility(session, installation.topology, release));
   const deploy::Stages stages = build_deployment_stages(
@@ -110,7 +111,9 @@ Result<> print_client_options(const Session& session, const Installation& instal
 }
 
 Result<> run_deploy_apply(Session& session, DeployOptions options) {
-  const auto open = [&] { return open_installation_skipping_unreachable(session, options.file, options.skipped_sites); };
+  const auto open = [&] {
+    return open_installation_skipping_unreachable(session, options.file, options.skipped_sites);
+  };
   if (!options.rotation.secret_names.empty()) {
     TRY(const Installation installation, open());
     TRYV(start_secret_rotation(installation, options.rotation));

@@ -21,8 +21,8 @@ struct FailoverOptions {
 };
 
 deploy::DesiredState make_desired_state(const Installation& installation, const deploy::ProgramRelease& release) {
-  const auto records =
-      installation.history.list();  // if they cannot be read, execute_deploy_operation() fails before any step
+  // If they cannot be read, execute_deploy_operation() fails before any step.
+  const auto records = installation.history.list();
   return {.topology = installation.topology,
           .secrets = installation.secrets,
           .release = release,
@@ -41,7 +41,8 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   TRY(const deploy::ProgramRelease release, resolve_program_release(before, ""));
   TRYV(check_host_compatibility(session, after.topology, release));
   TRYV(session.confirm(tr("move the database from {} to {}; the old servers are stopped, and their data is kept",
-                          format_list(deploy::database_hosts(*before.topology.database)), format_list(options.move_to))));
+                          format_list(deploy::database_hosts(*before.topology.database)),
+                          format_list(options.move_to))));
   const deploy::DesiredState copied = make_desired_state(after, release);
   TRYV(execute_deploy_operation(session, after,
                                 {.name = std::string(kMoveDatabaseOperationName),

@@ -107,7 +107,7 @@ std::string describe_execution_failure(const deploy::ExecutionResult& result, bo
            tr("\nsome steps could not be undone, see above: fix the problem, then rerun the command to continue");
   if (undone) return reason + tr("\nall steps were undone; packages and users are kept");
   return reason + (roll_back_on_failure ? tr("\nno steps had to be undone; rerun the command to continue")
-                                   : tr("\nthe finished steps were not undone; rerun the command to continue"));
+                                        : tr("\nthe finished steps were not undone; rerun the command to continue"));
 }
 
 }  // namespace
@@ -145,8 +145,8 @@ Result<Installation> copy_with_topology(const Installation& installation, const 
   TRY(other.node_ids, deploy::NodeIdRegistry::load(installation.node_ids_file));
   TRYV(other.node_ids.check_roles_unchanged(other.topology));
   other.node_ids.assign_ids(other.topology.app, other.topology);
-  TRY(other.secrets,
-      load_or_create_secrets(installation.topology_dir, other.topology));  // the new topology may have other hosts
+  // The new topology may have other hosts.
+  TRY(other.secrets, load_or_create_secrets(installation.topology_dir, other.topology));
   other.topology_yaml = std::move(topology_yaml);
   return other;
 }
@@ -190,7 +190,7 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation,
 }
 
 Result<Installation> open_installation_skipping_unreachable(Session& session, const std::string& topology_file,
-                                                 const std::vector<std::string>& skipped_sites) {
+                                                            const std::vector<std::string>& skipped_sites) {
   TRY(Installation installation, open_installation(topology_file));
   TRYV(skip_unreachable_sites(session, installation, skipped_sites));
   return installation;
@@ -294,7 +294,8 @@ Result<> execute_deploy_operation(Session& session, const Installation& installa
   TRYV(installation.history.save(record));
   if (!result) return fail(result.error());
   if (result->succeeded && operation.is_full_deployment) TRYV(installation.node_ids.save(installation.node_ids_file));
-  if (!result->succeeded) return fail(Code::conflict, describe_execution_failure(*result, operation.roll_back_on_failure));
+  if (!result->succeeded)
+    return fail(Code::conflict, describe_execution_failure(*result, operation.roll_back_on_failure));
   if (session.output_format == OutputFormat::table) {
     const double seconds = std::chrono::duration<double>(record.finished_at - record.started_at).count();
     const std::size_t steps = result->step_results.size();
@@ -323,7 +324,8 @@ deploy::Stages build_deployment_stages(const Installation& installation, const d
        .run = run,
        .overwrite_manual_changes = request.overwrite,
        .take_backup = request.create_backup && (other_release || request.backup_to_restore),
-       .retained_backup_run_numbers = records ? deploy::retained_backup_run_numbers(*records) : std::vector<std::uint64_t>(),
+       .retained_backup_run_numbers =
+           records ? deploy::retained_backup_run_numbers(*records) : std::vector<std::uint64_t>(),
        .restore_from = request.backup_to_restore,
        .work_dir = work_dir,
        .last_restore_run_number = records ? deploy::last_restore_run_number(*records) : 0,

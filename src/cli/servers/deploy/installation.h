@@ -47,7 +47,7 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation,
                                 const std::vector<std::string>& skipped_sites = {});
 // open_installation() and skip_unreachable_sites(), for a command that changes all hosts.
 Result<Installation> open_installation_skipping_unreachable(Session& session, const std::string& topology_file,
-                                                 const std::vector<std::string>& skipped_sites = {});
+                                                            const std::vector<std::string>& skipped_sites = {});
 
 // Returns a usage error with the first unknown site.
 Result<> validate_site_names(const deploy::Topology& topology, const std::vector<std::string>& names);
@@ -65,7 +65,7 @@ struct DeployOperation {
   std::string release_name, topology_yaml;
   bool roll_back_on_failure = true;
   bool is_full_deployment = true;  // afterwards, the installation matches `topology_yaml` and the release
-  std::string lost_host = {};  // a permanently lost host, if any
+  std::string lost_host = {};      // a permanently lost host, if any
 };
 // Executes `stages` under the lock, prints each step, and records the run with `operation.topology_yaml`. If a step
 // fails, the error describes the resulting state.

@@ -33,7 +33,8 @@ Result<> make_random_secret(Session& session, const RandomSecretOptions& options
     labels[label.substr(0, equals)] = label.substr(equals + 1);
   }
   TRY(agent::KubernetesClient api, agent::KubernetesClient::in_cluster(options.namespace_name));
-  TRY(const std::vector<std::string> added, agent::generate_missing_secret_values(api, options.name, options.keys, labels));
+  TRY(const std::vector<std::string> added,
+      agent::generate_missing_secret_values(api, options.name, options.keys, labels));
   return session.print({{"secret", options.name}, {"added", boost::json::value_from(added)}}, [&] {
     if (added.empty()) return tr("the Secret {} already has all keys\n", options.name);
     return tr("added to the Secret {}: {}\n", options.name, fmt::format("{}", fmt::join(added, ", ")));

@@ -9,8 +9,9 @@
 
 namespace cc::cli {
 
-Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topology_file, const deploy::Topology& topology,
-                                                   const std::string& host, deploy::Port port) {
+Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topology_file,
+                                                       const deploy::Topology& topology, const std::string& host,
+                                                       deploy::Port port) {
   MonitoringEndpoint server{.url = deploy::monitoring_url(topology, host, port)};
   if (!topology.security.tls.enabled) return server;
   TRY(const deploy::Secrets secrets, load_or_create_secrets(Path(topology_file).parent_path(), topology));
@@ -20,7 +21,8 @@ Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topolo
 }
 
 Result<MonitoringClient> MonitoringClient::make(const Session& session, const MonitoringEndpoint& server) {
-  const std::string& ca_file = session.tls_file_options.ca_file.empty() ? server.ca_file : session.tls_file_options.ca_file;
+  const std::string& ca_file =
+      session.tls_file_options.ca_file.empty() ? server.ca_file : session.tls_file_options.ca_file;
   TRY(auto client, http::Client::create({.url = server.url, .ca_file = ca_file, .timeout = std::chrono::seconds(10)}));
   return MonitoringClient(std::move(client), server);
 }

@@ -14,8 +14,9 @@ struct MonitoringEndpoint {
   std::string password, ca_file;  // empty: no login
 };
 // The server at this host and port of the topology, which was read from `topology_file`.
-Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topology_file, const deploy::Topology& topology,
-                                                   const std::string& host, deploy::Port port);
+Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topology_file,
+                                                       const deploy::Topology& topology, const std::string& host,
+                                                       deploy::Port port);
 
 class MonitoringClient {
  public:

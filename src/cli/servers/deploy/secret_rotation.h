@@ -10,7 +10,7 @@ namespace cc::cli {
 
 struct SecretRotationOptions {
   std::vector<std::string> secret_names;  // the secrets to start rotating: "raft", "jwt"
-  bool revoke_user_sessions = false;              // do not wait until the tokens of the old jwt secret have expired
+  bool revoke_user_sessions = false;      // do not wait until the tokens of the old jwt secret have expired
 };
 
 // Generates the new secrets, or none if one of them cannot be changed now. `installation` is outdated afterwards.

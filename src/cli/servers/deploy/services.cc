@@ -117,7 +117,8 @@ Result<> print_service_logs(const ServicesOptions& options) {
             {installation.clock, installation.clock.now() + 1min}));
     if (!finished.succeeded())
       return fail(Code::unavailable, fmt::format("{}: {}", service.host, trim(finished.stderr_text)));
-    TRYV(write_stdout(escape_control_chars_if_tty(tr("== {} on {}\n{}", service.unit_name, service.host, finished.stdout_text))));
+    TRYV(write_stdout(
+        escape_control_chars_if_tty(tr("== {} on {}\n{}", service.unit_name, service.host, finished.stdout_text))));
   }
   return {};
 }

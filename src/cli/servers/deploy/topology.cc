@@ -52,7 +52,8 @@ std::vector<ComponentRow> component_rows(const deploy::Topology& topology) {
   rows.push_back({site.empty() ? "app" : site + "observers", app.hosts, {app.port, app.raft_port, app.metrics_port}});
   for (const deploy::ProtocolPort& entry : deploy::protocol_ports(app))
     rows.back().ports.push_back(entry.port);
-  if (const auto& database = topology.database) rows.push_back({"database", database_hosts(*database), {database->port}});
+  if (const auto& database = topology.database)
+    rows.push_back({"database", database_hosts(*database), {database->port}});
   if (const auto& cache = topology.cache) {
     rows.push_back({"cache", cache_hosts(*cache), {cache->port}});
     if (!cache->sentinels.empty()) rows.push_back({"sentinel", cache->sentinels, {cache->sentinel_port}});

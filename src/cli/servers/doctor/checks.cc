@@ -28,7 +28,7 @@ using std::chrono::milliseconds;
 
 constexpr std::string_view kProbePath = "/probes/proxy/";
 constexpr std::chrono::seconds kShortTimeout{5};
-constexpr std::uint64_t kGrpcPortOffset = 1000;  // Nacos' gRPC port, relative to the HTTP port
+constexpr std::uint64_t kGrpcPortOffset = 1000;             // Nacos' gRPC port, relative to the HTTP port
 constexpr std::string_view kSpoofedAddress = "192.0.2.77";  // RFC 5737
 
 // How a request has arrived at a node, and the settings of that node: server/api/probe/proxy_probe.cc.
@@ -40,7 +40,7 @@ struct ProbeEcho {
   bool is_own_address = false;  // the client has the address that it has sent in `from`
   std::string external_url;
   bool health_checked = false, health_checked_by_peer = false;
-  std::string grpc_settings;                                    // empty: it does not serve Nacos
+  std::string grpc_settings;  // empty: it does not serve Nacos
   std::uint64_t max_body = 0;
   milliseconds max_wait{};
   milliseconds stream_duration{};  // from the first event of the probe to its last
@@ -334,9 +334,10 @@ class ProxyChecker {
             .message = tr("Apollo's clients are sent to {}. If nothing responds there, the Java client falls "
                           "back to hard-coded defaults",
                           node_.external_url),
-            .proxy_setting = helps_in_proxy ? suggested_setting(node_.tls != url_.use_tls ? ProxyRequirement::forward_scheme
-                                                                                          : ProxyRequirement::preserve_host)
-                                            : "",
+            .proxy_setting = helps_in_proxy
+                                 ? suggested_setting(node_.tls != url_.use_tls ? ProxyRequirement::forward_scheme
+                                                                               : ProxyRequirement::preserve_host)
+                                 : "",
             .node_setting = url_setting()};
   }
 

@@ -25,8 +25,8 @@ struct Finding {
   Verdict verdict = Verdict::ok;
   std::string message{};
   std::string proxy_setting{};  // the fix in the proxy, in its own syntax
-  std::string node_setting{};  // the fix on the nodes, such as "server.max_wait: 10s"
-  std::string advice{};  // any other remedy
+  std::string node_setting{};   // the fix on the nodes, such as "server.max_wait: 10s"
+  std::string advice{};         // any other remedy
 };
 
 // Runs all checks, and calls `on_finding` as each one completes. Blocks; one check takes as long as a long poll. Fails

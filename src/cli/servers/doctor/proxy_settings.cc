@@ -42,7 +42,8 @@ constexpr auto kFixes = std::to_array<Fix>({
 
     {ProxyType::haproxy, ProxyRequirement::forward_client_ip, "option forwardfor"},
     {ProxyType::haproxy, ProxyRequirement::no_forwarded_header, "http-request del-header Forwarded"},
-    {ProxyType::haproxy, ProxyRequirement::forward_scheme, "http-request set-header X-Forwarded-Proto https if { ssl_fc }"},
+    {ProxyType::haproxy, ProxyRequirement::forward_scheme,
+     "http-request set-header X-Forwarded-Proto https if { ssl_fc }"},
     {ProxyType::haproxy, ProxyRequirement::long_timeout, "timeout server <seconds>s"},
     {ProxyType::haproxy, ProxyRequirement::health_check, "option httpchk GET /readyz"},
     {ProxyType::haproxy, ProxyRequirement::grpc_as_tcp, "mode tcp"},

@@ -20,7 +20,8 @@ struct HealthOptions {
   bool ready = false, for_writes = false;
   http::ClientRequest request() const {
     if (for_writes) return api_client::make_request(contract::kReadinessProbe, {"writes"});
-    return ready ? api_client::make_request(contract::kReadinessProbe, {}) : api_client::make_request(contract::kLivenessProbe, {});
+    return ready ? api_client::make_request(contract::kReadinessProbe, {})
+                 : api_client::make_request(contract::kLivenessProbe, {});
   }
   node::HealthProbe check_kind() const {
     using enum node::HealthProbe;

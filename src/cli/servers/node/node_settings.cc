@@ -8,8 +8,8 @@
 
 namespace cc::cli {
 
-CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options, const std::string& flag,
-                             const std::string& setting, const std::string& description,
+CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options,
+                             const std::string& flag, const std::string& setting, const std::string& description,
                              const std::string& value_name) {
   command
       .add_option_function<std::string>(

@@ -30,25 +30,25 @@ struct ClientResponse {
   std::string_view header(std::string_view name) const;  // Ignores case. Returns "" if the header is missing.
 };
 
-// A ConnectionAuthenticator returns the bearer token to use on a new connection. It may first send unauthenticated requests over
-// that connection with `send_request`. For `channel_binding`, see net/http/transport/channel_binding.h.
+// A ConnectionAuthenticator returns the bearer token to use on a new connection. It may first send unauthenticated
+// requests over that connection with `send_request`. For `channel_binding`, see net/http/transport/channel_binding.h.
 using UnauthenticatedSender = std::function<Result<ClientResponse>(const ClientRequest&)>;
 using ConnectionAuthenticator =
     std::function<std::string(const UnauthenticatedSender& send_request, const std::string& channel_binding)>;
 
 struct ClientOptions {
-  std::string url = "http://127.0.0.1:8848";  // Its path is prepended to every request target. See url.h.
-  std::string bearer_token;  // An optional token or access key.
+  std::string url = "http://127.0.0.1:8848";         // Its path is prepended to every request target. See url.h.
+  std::string bearer_token;                          // An optional token or access key.
   ConnectionAuthenticator connection_authenticator;  // If set, replaces `bearer_token` on each new connection.
   // If set, replaces `bearer_token` before each request, and its errors fail the request. After a 401, the request is
   // retried once if the token has changed, since the old one may have expired during a long poll.
   std::function<Result<std::string>()> token_provider{};
-  std::string ca_file;  // A PEM file. If empty, the system's CAs and kInstalledCaFile are trusted.
+  std::string ca_file;                     // A PEM file. If empty, the system's CAs and kInstalledCaFile are trusted.
   std::string certificate_file, key_file;  // An optional client certificate, as PEM files.
   // The timeout per request. The default slightly exceeds the server's own, which produces a more informative error.
   std::chrono::milliseconds timeout{35'000};
   std::size_t max_body_bytes = std::numeric_limits<std::size_t>::max();  // Larger responses fail with unavailable.
-  std::vector<std::pair<std::string, std::string>> headers;  // Added to every request.
+  std::vector<std::pair<std::string, std::string>> headers;              // Added to every request.
 };
 
 // Returns the X-Config-Instance and X-Config-Labels headers, by which gray releases select instances, from the
@@ -71,7 +71,8 @@ class Client {
   // read. The body of an error response (400 and above) is returned as usual instead.
   Result<ClientResponse> send_streaming(const ClientRequest& request,
                                         const std::function<bool(std::string_view)>& on_chunk);
-  // Probes another protocol: sends `raw_request` on a new connection and returns up to `max_response_bytes` of the reply.
+  // Probes another protocol: sends `raw_request` on a new connection and returns up to `max_response_bytes` of the
+  // reply.
   Result<std::string> exchange_raw(std::string_view raw_request, std::size_t max_response_bytes);
   // Returns the local "ip:port", formatted like Request::peer_endpoint() on the server, or "" if not connected.
   std::string local_endpoint() const;

@@ -407,13 +407,13 @@ TEST_F(HttpClient, ReportsAServerWithoutTls) {
 TEST_F(HttpClient, ChoosesATokenForEachConnectionBeforeItsRequest) {
   start();
   std::vector<std::string> channels;
-  Client http_client = *Client::create(
-      {.url = "http://127.0.0.1:" + std::to_string(port()),
-       .connection_authenticator = [&](const UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
-         channels.push_back(channel);
-         EXPECT_EQ(send_request({.target = "/hello"})->body, "hello");
-         return "token";
-       }});
+  Client http_client = *Client::create({.url = "http://127.0.0.1:" + std::to_string(port()),
+                                        .connection_authenticator = [&](const UnauthenticatedSender& send_request,
+                                                                        const std::string& channel) -> std::string {
+                                          channels.push_back(channel);
+                                          EXPECT_EQ(send_request({.target = "/hello"})->body, "hello");
+                                          return "token";
+                                        }});
   EXPECT_TRUE(http_client.send({.target = "/hello"}));
   EXPECT_TRUE(http_client.send({.target = "/hello"}));
   EXPECT_THAT(channels, testing::ElementsAre("address 127.0.0.1 " + std::to_string(port())));

@@ -15,7 +15,7 @@ struct ServerUrl {
   std::string base_path{};  // The prefix under which a proxy serves the nodes, such as "/config", or empty.
 
   std::string authority() const;  // Returns the value for the Host header, omitting a default port.
-  std::string origin() const;  // For example, "https://host:8443".
+  std::string origin() const;     // For example, "https://host:8443".
 };
 
 // Ignores a trailing slash. The path must pass validate_base_path().

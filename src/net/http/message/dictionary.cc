@@ -30,7 +30,8 @@ std::string compress_with_dictionary(std::string_view bytes, std::string_view di
   return dcz_header(dictionary) + zstd_compress(bytes, dictionary);
 }
 
-std::optional<std::string> decompress_with_dictionary(std::string_view body, std::string_view dictionary, std::size_t max_bytes) {
+std::optional<std::string> decompress_with_dictionary(std::string_view body, std::string_view dictionary,
+                                                      std::size_t max_bytes) {
   const std::string header = dcz_header(dictionary);
   if (!body.starts_with(header)) return std::nullopt;
   return zstd_decompress(body.substr(header.size()), max_bytes, dictionary);

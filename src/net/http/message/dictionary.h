@@ -20,6 +20,7 @@ std::optional<std::string> parse_available_dictionary_header(std::string_view va
 std::string compress_with_dictionary(std::string_view bytes, std::string_view dictionary);
 // Returns nullopt if `body` is malformed, uses another dictionary, or decodes to more than `max_bytes`. A corrupt body
 // can also silently produce wrong bytes, so verify the result against a checksum.
-std::optional<std::string> decompress_with_dictionary(std::string_view body, std::string_view dictionary, std::size_t max_bytes);
+std::optional<std::string> decompress_with_dictionary(std::string_view body, std::string_view dictionary,
+                                                      std::size_t max_bytes);
 
 }  // namespace cc::http

@@ -29,7 +29,7 @@ class HeaderScanner {
   std::expected<std::size_t, RequestError> find_header_end(std::string_view input, const ServerLimits& limits);
 
  private:
-  std::uint32_t line_start_ = 0;  // The offset of the current line.
+  std::uint32_t line_start_ = 0;     // The offset of the current line.
   std::uint32_t scanned_bytes_ = 0;  // The search for the next line feed resumes here.
   std::uint32_t line_count_ = 0;
 };

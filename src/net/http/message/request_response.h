@@ -55,25 +55,24 @@ class Request {
  public:
   Method method = Method::get;
   std::string target;  // As sent, minus any fragment: "/v1/configs/prod/a/default/x.yaml?after=3".
-  std::string body;  // Already de-chunked, and at most ServerLimits::max_body_bytes long.
+  std::string body;    // Already de-chunked, and at most ServerLimits::max_body_bytes long.
   MemoryReservation body_reservation;
-  MemoryReservation response_reservation;  // Held until the response is sent.
+  MemoryReservation response_reservation;   // Held until the response is sent.
   ResourceUsage* resource_usage = nullptr;  // The budgets for both reservations. Null disables accounting.
-  std::string remote_address;  // The client's IP address, without a port.
-  std::string request_id;  // The client's X-Request-Id if it is valid, and otherwise a generated ID.
+  std::string remote_address;               // The client's IP address, without a port.
+  std::string request_id;                   // The client's X-Request-Id if it is valid, and otherwise a generated ID.
   bool keep_alive = true;
-  bool from_trusted_proxy = false;  // If true, its Forwarded and X-Forwarded-* headers are honored.
+  bool from_trusted_proxy = false;   // If true, its Forwarded and X-Forwarded-* headers are honored.
   bool uses_proxy_protocol = false;  // The connection started with a PROXY protocol header.
   // The best response encoding that the client accepts.
-  ContentEncoding preferred_encoding =
-      ContentEncoding::identity;
-  Transport* transport = nullptr;  // The connection on which the request arrived. Not owned.
+  ContentEncoding preferred_encoding = ContentEncoding::identity;
+  Transport* transport = nullptr;                   // The connection on which the request arrived. Not owned.
   const ForwardingInfo* forwarding_info = nullptr;  // Set instead of `transport` for a forwarded request.
   // Points to Server::Options::external_url, or is null if that is unset. Use resolve_external_url() to read it.
-  const ExternalUrl* configured_external_url =
-      nullptr;
+  const ExternalUrl* configured_external_url = nullptr;
 
-  // The handler records its accesses to secrets here, for Server::Options::secret_response_filter. Empty if there were none.
+  // The handler records its accesses to secrets here, for Server::Options::secret_response_filter. Empty if there were
+  // none.
   mutable std::any secret_access_log;
 
   // The percent-decoded values of the route's {…} parameters, in order. The router sets this and `route_pattern`.
@@ -84,16 +83,16 @@ class Request {
   // Returns the first value of a header, or "". Names are case-insensitive. The views that these three return are
   // invalidated by add_header(), start_long_poll() and free_buffers().
   std::string_view header(std::string_view name) const;
-  std::vector<std::string_view> header_values(std::string_view name) const;  // In the order received.
+  std::vector<std::string_view> header_values(std::string_view name) const;        // In the order received.
   std::vector<std::pair<std::string_view, std::string_view>> all_headers() const;  // In the order received.
-  std::optional<std::string> query_param(std::string_view name) const;  // Returns the first value, decoded.
+  std::optional<std::string> query_param(std::string_view name) const;             // Returns the first value, decoded.
   // Returns the name of the first query parameter that is not in `known_names`, so that typos can be reported.
   std::optional<std::string> find_unknown_query_param(std::span<const std::string_view> known_names) const;
   std::optional<std::string> find_unknown_query_param(std::initializer_list<std::string_view> known_names) const {
     return find_unknown_query_param(std::span(known_names.begin(), known_names.size()));
   }
   std::string channel_binding() const;  // See net/http/transport/channel_binding.h. Empty without a connection.
-  std::string peer_endpoint() const;  // Returns the socket's remote "ip:port", or "" without a connection.
+  std::string peer_endpoint() const;    // Returns the socket's remote "ip:port", or "" without a connection.
   bool is_tls() const;
   bool is_query_valid_utf8() const;  // Checks the query after percent-decoding it.
   // Returns the name of the first query parameter that is repeated.
@@ -119,7 +118,7 @@ class Request {
   [[nodiscard]] SteadyTime start_long_poll(SteadyTime deadline,
                                            std::initializer_list<std::string_view> retained_headers = {});
   bool is_long_polling() const { return long_polling_; }
-  void free_buffers();  // Frees the body and headers once only the response remains to be sent.
+  void free_buffers();               // Frees the body and headers once only the response remains to be sent.
   std::size_t header_bytes() const;  // Returns the memory held by the headers and the target.
 
  private:
@@ -186,8 +185,8 @@ class Response {
   Response&& set_body_producer(std::function<Task<>(StreamWriter&)> producer) &&;
 
   std::string_view body() const;
-  std::uint64_t owned_body_size() const;  // Returns the body's memory in bytes, or 0 while others share it.
-  const Release* body_release() const;  // Returns the release from set_release_body(), or null.
+  std::uint64_t owned_body_size() const;    // Returns the body's memory in bytes, or 0 while others share it.
+  const Release* body_release() const;      // Returns the release from set_release_body(), or null.
   const std::string& header_lines() const;  // Returns all headers as "Name: value\r\n" lines.
   std::string_view header(std::string_view name) const;
   const std::function<Task<>(StreamWriter&)>& body_producer() const;
@@ -200,7 +199,8 @@ class Response {
   std::unique_ptr<Payload> payload_;  // Null until a header or body is set.
 };
 
-// Returns true if the handler recorded an access to a secret, or the body is a release that requires_reveal_permission().
+// Returns true if the handler recorded an access to a secret, or the body is a release that
+// requires_reveal_permission().
 bool needs_secret_response_filter(const Request& request, const Response& response);
 
 unsigned to_http_status(Code code) noexcept;  // Note that conflict is 412, while already_exists is 409.

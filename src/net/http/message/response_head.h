@@ -23,7 +23,7 @@ struct ResponseHeadOptions {
   std::string_view request_id;
   std::string_view date;
   ConnectionHeader connection = ConnectionHeader::omitted;
-  bool chunked = false;  // Sends Transfer-Encoding instead of Content-Length.
+  bool chunked = false;          // Sends Transfer-Encoding instead of Content-Length.
   bool close_delimited = false;  // Sends no length, because closing the connection ends the body.
 };
 

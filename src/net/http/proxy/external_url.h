@@ -12,7 +12,7 @@ class Request;
 
 struct ExternalUrl {
   std::string origin{};  // For example, "https://config.example.com:8443". Empty if unknown.
-  std::string path{};  // For example, "/config", or empty. Always passes validate_base_path().
+  std::string path{};    // For example, "/config", or empty. Always passes validate_base_path().
 
   std::string to_string() const { return origin + path; }
 };

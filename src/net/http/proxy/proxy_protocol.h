@@ -10,14 +10,14 @@ namespace cc::http {
 
 struct ProxyHeader {
   enum class ParseStatus {
-    none,  // The input does not start with a PROXY header.
+    none,     // The input does not start with a PROXY header.
     partial,  // More bytes are needed.
     complete,
     malformed
   };
   ParseStatus status = ParseStatus::none;
   std::size_t size_bytes = 0;  // Set only for a complete header.
-  std::string client_ip;  // Empty if the proxy connected on its own behalf, as for a health check.
+  std::string client_ip;       // Empty if the proxy connected on its own behalf, as for a health check.
 };
 
 // `input` holds all bytes received on the connection so far.

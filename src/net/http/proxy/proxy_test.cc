@@ -12,8 +12,8 @@ namespace {
 using namespace std::string_literals;
 
 const std::string kBinarySignature = "\r\n\r\n\0\r\nQUIT\n"s;
-const std::string kClientHeader =
-    kBinarySignature + "\x21\x11\0\x0c\xc0\0\x02\x07\x0a\0\0\x01\xc8\x22\x01\xbb"s;  // 192.0.2.7
+// 192.0.2.7.
+const std::string kClientHeader = kBinarySignature + "\x21\x11\0\x0c\xc0\0\x02\x07\x0a\0\0\x01\xc8\x22\x01\xbb"s;
 const std::string kLocalHeader = kBinarySignature + "\x20\0\0\0"s;
 
 // The tests act as the proxy: they connect from 127.0.0.1.

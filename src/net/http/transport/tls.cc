@@ -153,8 +153,8 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
 Result<> TlsContext::reload() {
   TRY(auto created, make_context(*impl_));
   const MutexLock lock(impl_->mutex);
-  auto result =
-      check_renewed_certificate_dates(certificate_expiry(impl_->ssl_context.get()), created.get(), SystemClock().wall_time());
+  auto result = check_renewed_certificate_dates(certificate_expiry(impl_->ssl_context.get()), created.get(),
+                                                SystemClock().wall_time());
   if (const auto current = certificate_info(impl_->ssl_context.get()); result && current)
     result = check_renewed_certificate_names(*current, *certificate_info(created.get()), local_host_names());
   if (!result) return fail(std::move(result).error().with_context(impl_->certificate_file));

@@ -28,8 +28,7 @@ class Transport {
 
   // `tls` is null for a plain connection, and must otherwise outlive the handshake. `use_http2` selects the protocol
   // offered through ALPN.
-  Transport(Socket socket, TlsContext* tls,
-            bool use_http2 = false);
+  Transport(Socket socket, TlsContext* tls, bool use_http2 = false);
   ~Transport();
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;

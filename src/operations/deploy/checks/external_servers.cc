@@ -95,7 +95,9 @@ CheckResult to_check_result(const Host& host, const LocalizedMessage& check, con
   }
   result.message = script_output_to_message(trim(run->stdout_text).empty() ? run->stderr_text : run->stdout_text);
   if (run->exit_code != kExitNotTestable)
-    result.verdict = run->succeeded() ? Verdict::pass : run->exit_code == kExitProbeWarning ? Verdict::warn : Verdict::fail;
+    result.verdict = run->succeeded()                      ? Verdict::pass
+                     : run->exit_code == kExitProbeWarning ? Verdict::warn
+                                                           : Verdict::fail;
   return result;
 }
 
@@ -157,7 +159,7 @@ std::vector<CheckResult> check_external_servers(const HostContext& hosts, const 
 }
 
 Stage make_external_server_check_stage(const Topology& topology, const LocalFileContents& local_files,
-                                  const std::string& binary_path) {
+                                       const std::string& binary_path) {
   Stage stage{.name = "external"};
   for (const std::string& host : all_node_hosts(topology)) {
     const Topology host_view = effective_topology(topology, host);

@@ -22,7 +22,7 @@ std::vector<CheckResult> check_external_servers(const HostContext& hosts, const 
 // Returns a stage that fails if a node could not use its new settings. `deploy` runs it before changing any of them. If
 // a file on a host has changed, a later stage restarts its node. `binary_path` is the binary of the new release.
 Stage make_external_server_check_stage(const Topology& topology, const LocalFileContents& local_files,
-                                  const std::string& binary_path);
+                                       const std::string& binary_path);
 
 // Returns probes for `deploy verify` that test each node's login.
 std::vector<HostProbe> make_external_server_probes(const Topology& topology, const LocalFileContents& local_files);

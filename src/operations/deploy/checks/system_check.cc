@@ -147,7 +147,8 @@ class SystemChecker {
 }  // namespace
 
 std::vector<CheckResult> check_os_compatibility(const Topology& topology, const Host& host,
-                                      const std::map<std::string, HostFacts>& facts, const ProgramRelease& release) {
+                                                const std::map<std::string, HostFacts>& facts,
+                                                const ProgramRelease& release) {
   if (!facts.contains(host.name)) return {};
   return SystemChecker(topology, host, facts).run(release);
 }

@@ -16,6 +16,7 @@ namespace cc::deploy {
 // `facts` is keyed by host name and omits unreachable hosts; the results of gather_system_facts() suffice. Pass an
 // empty `release` to skip the package check.
 std::vector<CheckResult> check_os_compatibility(const Topology& topology, const Host& host,
-                                      const std::map<std::string, HostFacts>& facts, const ProgramRelease& release);
+                                                const std::map<std::string, HostFacts>& facts,
+                                                const ProgramRelease& release);
 
 }  // namespace cc::deploy

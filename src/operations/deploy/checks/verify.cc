@@ -159,8 +159,8 @@ HostProbe entry_points_probe(const Topology& topology) {
 HostProbe protocol_ports_probe(const Topology& topology) {
   std::string endpoints;
   const auto add = [&](const ProtocolPort& protocol, std::string_view address, Port port, bool tls) {
-    endpoints += fmt::format("{} {} {} {} {}\n", protocol.display_name, protocol.is_grpc ? "grpc" : "http", address, port,
-                             tls ? kInstalledCaFile : std::string_view());
+    endpoints += fmt::format("{} {} {} {} {}\n", protocol.display_name, protocol.is_grpc ? "grpc" : "http", address,
+                             port, tls ? kInstalledCaFile : std::string_view());
   };
   for (const ProtocolPort& entry : protocol_ports(topology.app)) {
     for (const std::string& node : topology.app.hosts)
@@ -221,9 +221,9 @@ CheckResult run_probe(HostConnection& connection, const HostProbe& probe, const 
     finding.verdict = Verdict::not_tested;
     finding.message = result.error();
   } else {
-    finding.verdict = result->succeeded()                 ? Verdict::pass
+    finding.verdict = result->succeeded()                      ? Verdict::pass
                       : result->exit_code == kExitProbeWarning ? Verdict::warn
-                                                          : Verdict::fail;
+                                                               : Verdict::fail;
     finding.message = script_output_to_message(result->stdout_text);
   }
   return finding;

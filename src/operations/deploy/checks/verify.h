@@ -21,7 +21,7 @@ struct HostProbe {
   LocalizedMessage name;
   std::string script;
   bool exactly_one_must_pass = false;  // Applies across all probes with this name.
-  std::string component = {};  // The component that it checks; empty for the installation as a whole.
+  std::string component = {};          // The component that it checks; empty for the installation as a whole.
 };
 std::vector<HostProbe> make_verification_probes(const Topology& topology, const Secrets& secrets);
 // The probes that must succeed before the next host is changed: replication, quorum, each node reaches a leader, and

@@ -326,7 +326,7 @@ RenderedFiles render_component_configs(const Topology& topology) {
   if (topology.grafana) {
     add("grafana/datasources/prometheus.yml",
         render_grafana_datasources(monitoring, topology.prometheus ? "http://prometheus:9090" : "",
-                           topology.alertmanager ? "http://alertmanager:9093" : ""));
+                                   topology.alertmanager ? "http://alertmanager:9093" : ""));
     add("grafana/dashboards/config-center.yml",
         render_grafana_dashboard_provider(fmt::format("/config/{}", kDashboardsSubdir)));
     for (TextFile& dashboard : render_dashboards(monitoring))

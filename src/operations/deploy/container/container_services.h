@@ -31,7 +31,7 @@ std::vector<std::string> container_secret_names(const Topology& topology);
 // The secrets and local files in the settings of the nodes. `deploy container write` puts them into kNodeFilesDir.
 inline constexpr std::string_view kNodeFilesDir = "node-files";
 struct ContainerNodeSettings {
-  NodeSettings settings;        // with the paths of the files in the container
+  NodeSettings settings;               // with the paths of the files in the container
   std::vector<NodeSettingFile> files;  // Each name is also the name of a secret in the compose file.
 };
 // Returns the topology's settings for `host`, or those for all nodes if `host` is empty.

@@ -109,7 +109,7 @@ Result<> ensure_raft_certificates(const Path& directory, const Topology& topolog
     const std::string node = std::to_string(node_id(topology, host));
     const bool is_voter = is_host_listed(host, topology.app.hosts);
     TRY(certificates.raft_by_host[host], ensure_certificate(directory / (is_voter ? "voters" : "observers"), authority,
-                                                          node, {node}, now, is_voter ? "" : "observer"));
+                                                            node, {node}, now, is_voter ? "" : "observer"));
   }
   return {};
 }

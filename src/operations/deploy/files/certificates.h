@@ -16,9 +16,10 @@ namespace cc::deploy {
 struct Topology;
 
 struct Certificates {
-  std::string ca_certificate;                              // PEM; trusted by all hosts
-  std::map<std::string, CertificateAndKey> by_host;        // by host name
-  std::map<std::string, CertificateAndKey> user_provided_by_path;  // the operator's own certificates, by their certificate_file
+  std::string ca_certificate;                        // PEM; trusted by all hosts
+  std::map<std::string, CertificateAndKey> by_host;  // by host name
+  // The operator's own certificates, by their certificate_file.
+  std::map<std::string, CertificateAndKey> user_provided_by_path;
   // Used with SecuritySpec::node_certificates. This is a separate CA, so that a host certificate cannot identify a
   // node.
   std::string raft_ca_certificate = {};

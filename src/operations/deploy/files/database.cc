@@ -81,7 +81,8 @@ std::vector<HbaRule> hba_rules(const Topology& topology) {
   std::vector<HbaRule> rules{{"local", "all", "postgres", "", "peer", "the system user postgres on this host"},
                              {"local", "replication", "postgres", "", "peer", "backups"}};
   if (topology.exporters)
-    rules.push_back({"local", "postgres", std::string(kPostgresExporterRole), "", "peer", "the exporter for Prometheus"});
+    rules.push_back(
+        {"local", "postgres", std::string(kPostgresExporterRole), "", "peer", "the exporter for Prometheus"});
   for (const std::string& name : topology.app.hosts)
     add_host(rules, fmt::format("\"{}\"", database.database), fmt::format("\"{}\"", database.username),
              topology.host(name));

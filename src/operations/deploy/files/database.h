@@ -22,8 +22,9 @@ inline constexpr std::string_view kDatabasePgpassPath = "/var/lib/postgresql/con
 // PostgreSQL's roles for replication and monitoring. The nodes use DatabaseSpec::username. They must be created with
 // synchronous_commit = local, because no replica exists yet that could confirm the commit.
 inline constexpr std::string_view kReplicationRole = "replicator";  // LOGIN REPLICATION
-inline constexpr std::string_view kPgRewindRole = "rewind";           // LOGIN, EXECUTE on the functions for pg_rewind
-inline constexpr std::string_view kPostgresExporterRole = "prometheus";  // LOGIN, member of pg_monitor; connects to the socket
+inline constexpr std::string_view kPgRewindRole = "rewind";         // LOGIN, EXECUTE on the functions for pg_rewind
+// LOGIN, member of pg_monitor; connects to the socket.
+inline constexpr std::string_view kPostgresExporterRole = "prometheus";
 
 // A quoted value for postgresql.conf.
 std::string quote_postgres_setting(std::string_view value);

@@ -44,11 +44,12 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
   // Without a password: PostgreSQL identifies local users by the socket (peer authentication).
   if (topology.database && is_host_listed(host.name, database_hosts(*topology.database))) {
     add("prometheus-postgres-exporter",
-        {.content = exporters_header() +
-                    fmt::format("DATA_SOURCE_NAME='user={} host=/var/run/postgresql port={} dbname=postgres'\n"
-                                "ARGS=\"--web.listen-address={}{}\"\n",
-                                kPostgresExporterRole, topology.database->port, listen_address(host, exporters.postgres_port),
-                                prometheus_web_config_flag(topology, kExporterWebConfigPath)),
+        {.content =
+             exporters_header() +
+             fmt::format("DATA_SOURCE_NAME='user={} host=/var/run/postgresql port={} dbname=postgres'\n"
+                         "ARGS=\"--web.listen-address={}{}\"\n",
+                         kPostgresExporterRole, topology.database->port, listen_address(host, exporters.postgres_port),
+                         prometheus_web_config_flag(topology, kExporterWebConfigPath)),
          .mode = 0640,
          .owner = "prometheus"});  // as in Debian's package
   }

@@ -66,8 +66,8 @@ std::string render_grafana_drop_in(const Topology& topology, const GrafanaSpec& 
 }  // namespace
 
 std::string render_grafana_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
-                               const std::string& alertmanager_url, std::string_view ca_certificate,
-                               std::string_view password) {
+                                       const std::string& alertmanager_url, std::string_view ca_certificate,
+                                       std::string_view password) {
   const std::string tls_settings = render_datasource_tls(ca_certificate, password);
   std::string text = generated_file_header("To add data sources, create other files in this folder.") +
                      "apiVersion: 1\n"
@@ -161,13 +161,14 @@ RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secr
       files.push_back(std::move(file));
   }
   if (topology.prometheus || topology.alertmanager) {
-    files.push_back({.path = "/etc/grafana/provisioning/datasources/config-center.yml",
-                     .content = render_grafana_datasources(topology.monitoring, component_url(topology, topology.prometheus),
-                                                   component_url(topology, topology.alertmanager),
-                                                   secrets.certificates.ca_certificate, secrets.monitoring_password),
-                     .mode = 0640,
-                     .owner = "grafana",
-                     .is_secret = topology.security.tls.enabled});
+    files.push_back(
+        {.path = "/etc/grafana/provisioning/datasources/config-center.yml",
+         .content = render_grafana_datasources(topology.monitoring, component_url(topology, topology.prometheus),
+                                               component_url(topology, topology.alertmanager),
+                                               secrets.certificates.ca_certificate, secrets.monitoring_password),
+         .mode = 0640,
+         .owner = "grafana",
+         .is_secret = topology.security.tls.enabled});
   }
   return files;
 }

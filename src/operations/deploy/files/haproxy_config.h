@@ -20,17 +20,16 @@ struct HaproxyProtocol {
   std::string_view name;  // Names its sections, such as "nacos".
   bool is_grpc = false;
   std::vector<std::string> bind_lines;  // "bind" and its arguments
-  std::vector<Port> node_ports;    // in the order of HaproxyConfig::nodes
+  std::vector<Port> node_ports;         // in the order of HaproxyConfig::nodes
 };
 
 struct HaproxyConfig {
-  std::string https_bind;  // The "bind" line for TLS clients; empty to disable.
-  std::string http_bind;  // The address for plain HTTP; empty to disable.
+  std::string https_bind;   // The "bind" line for TLS clients; empty to disable.
+  std::string http_bind;    // The address for plain HTTP; empty to disable.
   bool serves_http = true;  // false: plain HTTP gets a redirect, or an error that names https and `https_port`
   Port https_port = 443;
   // Arguments for every server, other than those for health checks and the PROXY protocol.
-  std::string
-      default_server_arguments;
+  std::string default_server_arguments;
   std::vector<HaproxyServer> nodes;
   std::vector<HaproxyProtocol> protocols;
   // Whether the nodes trust this proxy. gRPC then gets the client's address by the PROXY protocol. So does HTTP, unless

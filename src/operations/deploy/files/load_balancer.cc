@@ -265,7 +265,8 @@ RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets
     files.push_back(render_combined_pem_file(
         host_certificate == secrets.certificates.by_host.end() ? CertificateAndKey{} : host_certificate->second,
         kHostCertificatePath));
-    const auto user_certificate = secrets.certificates.user_provided_by_path.find(topology.security.tls.certificate_file);
+    const auto user_certificate =
+        secrets.certificates.user_provided_by_path.find(topology.security.tls.certificate_file);
     if (user_certificate != secrets.certificates.user_provided_by_path.end())
       files.push_back(render_combined_pem_file(user_certificate->second, kUserCertificatePath));
   }

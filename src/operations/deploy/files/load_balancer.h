@@ -10,8 +10,8 @@
 namespace cc::deploy {
 
 inline constexpr std::string_view kBalancerBackendName = "nodes";
-inline constexpr std::string_view kBalancerAdminSocketPath =
-    "/run/haproxy/admin.sock";  // HAProxy's runtime API, for root and haproxy
+// HAProxy's runtime API, for root and haproxy.
+inline constexpr std::string_view kBalancerAdminSocketPath = "/run/haproxy/admin.sock";
 inline constexpr std::string_view kBalancerStatsPath = "/stats", kBalancerStatsUser = "admin";  // on stats_port
 inline constexpr std::string_view kBalancerMetricsPath = "/metrics";  // on the same port, without login
 

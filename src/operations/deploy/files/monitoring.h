@@ -23,7 +23,7 @@ struct TextFile {
 };
 // What the product's rules need to know about an installation.
 struct AlertRuleSettings {
-  std::string base_url;  // Where the nodes serve the runbooks: "https://10.0.0.10:443".
+  std::string base_url;            // Where the nodes serve the runbooks: "https://10.0.0.10:443".
   std::string runbook_mirror_url;  // An optional copy of the runbooks that works without the nodes.
   std::chrono::seconds backup_interval = std::chrono::days(1);  // the longest time between two scheduled backups
 };
@@ -39,8 +39,8 @@ std::string render_alertmanager_config(const MonitoringSpec& monitoring);
 std::string render_grafana_dashboard_provider(std::string_view directory);
 // A data source with an empty URL is omitted. `ca_certificate` and `password`, if set, enable TLS and login for both.
 std::string render_grafana_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
-                               const std::string& alertmanager_url, std::string_view ca_certificate = "",
-                               std::string_view password = "");
+                                       const std::string& alertmanager_url, std::string_view ca_certificate = "",
+                                       std::string_view password = "");
 
 // The path of the nodes' metrics.
 inline constexpr std::string_view kDefaultMetricsPath = "/metrics";

@@ -71,7 +71,7 @@ NodeSettings filter_absolute_path_settings(const NodeSettings& settings) {
 }
 
 std::vector<NodeSettingFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
-                                            std::string_view path_prefix) {
+                                                   std::string_view path_prefix) {
   std::vector<NodeSettingFile> files;
   NodeSettings rewritten;
   for (const auto& [name, value] : settings) {

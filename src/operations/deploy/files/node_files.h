@@ -32,7 +32,7 @@ struct NodeSettingFile {
 // Moves each secret and each local file of the settings into a file of its own, which only the node may read. The
 // settings then name it as `path_prefix` + NodeSettingFile::name. A file that is not in `local_files` is empty.
 std::vector<NodeSettingFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
-                                            std::string_view path_prefix);
+                                                   std::string_view path_prefix);
 
 // Sets a setting. For a secret, setting NAME removes NAME_file and vice versa.
 void override_setting(NodeSettings& settings, const std::string& name, const std::string& value);

@@ -13,8 +13,8 @@ inline constexpr std::string_view kNodeUnitName = "config-center.service";
 inline constexpr std::string_view kNodeUser = "config-center";
 inline constexpr std::string_view kNodeSettingsPath = "/etc/config-center/config.yaml";
 inline constexpr std::string_view kInstallDir = "/opt/config-center";
-inline constexpr std::string_view kCurrentReleaseLink =
-    "/opt/config-center/current";  // a link to a directory in releases/
+// A link to a directory in releases/.
+inline constexpr std::string_view kCurrentReleaseLink = "/opt/config-center/current";
 inline constexpr std::string_view kBinaryPath = "/opt/config-center/current/bin/config-center";
 
 // All current voters, including those that joined later, in the format of raft.peers:

@@ -172,8 +172,8 @@ std::string render_prometheus_config(const Topology& topology) {
       topology.monitoring.scrape_interval, topology.name, kPrometheusRulesDir, kPrometheusUserConfigDir,
       render_alerting_section(topology));
   for (const ScrapeJob& job : list_scrape_jobs(topology))
-    text +=
-        render_scrape_job(job.name, job.path, targets_path(job), render_scrape_tls_config(topology, "    ", job.basic_auth));
+    text += render_scrape_job(job.name, job.path, targets_path(job),
+                              render_scrape_tls_config(topology, "    ", job.basic_auth));
   for (const MonitoringSpec::ScrapeTarget& target : topology.monitoring.targets)
     text += render_scrape_job(target.job, target.path, custom_targets_path(target));
   return text + render_scrape_job("custom", "", fmt::format("{}*.targets.json", kPrometheusUserConfigDir));
@@ -283,8 +283,9 @@ RenderedFiles render_prometheus_files(const Topology& topology, const Host& host
   for (const ScrapeJob& job : list_scrape_jobs(topology))
     files.push_back({.path = targets_path(job), .content = render_targets(topology, job)});
   files.push_back({.path = std::string(kRunbooksPath), .content = monitoring::render_runbooks_page()});
-  files.push_back(
-      {.path = fmt::format("{}README", kPrometheusUserConfigDir), .content = render_custom_readme(), .create_only = true});
+  files.push_back({.path = fmt::format("{}README", kPrometheusUserConfigDir),
+                   .content = render_custom_readme(),
+                   .create_only = true});
   files.push_back({.path = "/etc/prometheus/prometheus.yml",
                    .content = render_prometheus_config(topology),
                    .validate_command = "promtool check config {}"});

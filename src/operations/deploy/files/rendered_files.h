@@ -25,14 +25,14 @@ struct RenderedFile {
 // In the order in which they are written: files that a validator reads come before the file that it checks.
 using RenderedFiles = std::vector<RenderedFile>;
 
-RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets& secrets,
-                                         const Host& host);  // HAProxy, keepalived
+// HAProxy, keepalived.
+RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets& secrets, const Host& host);
 RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host);
 RenderedFiles render_database_files(const Topology& topology, const Secrets& secrets, const Host& host);
-RenderedFiles render_cache_files(const Topology& topology, const Secrets& secrets,
-                                 const Host& host);  // Redis, Sentinel
-RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets,
-                                      const Host& host);  // Prometheus, …
+// Redis, Sentinel.
+RenderedFiles render_cache_files(const Topology& topology, const Secrets& secrets, const Host& host);
+// Prometheus, ….
+RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
 // Returns all files of the host. Takes the whole topology, whereas the functions above expect its effective_topology().
 RenderedFiles render_host_files(const Topology& topology, const Secrets& secrets, const Host& host);

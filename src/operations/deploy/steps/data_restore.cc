@@ -93,8 +93,9 @@ void append_host_error(Error& error, const std::string& host, const MessageArg& 
 Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
                         const std::vector<std::uint64_t>& retained_run_numbers) {
   Stage stage{.name = "backup"};
-  const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
-                                   ShellVariables{{"retained_runs", fmt::to_string(fmt::join(retained_run_numbers, " "))}};
+  const ShellVariables variables =
+      backup_variables(topology, backup_file(topology, run.number)) +
+      ShellVariables{{"retained_runs", fmt::to_string(fmt::join(retained_run_numbers, " "))}};
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepMakeBackup{},
@@ -106,14 +107,16 @@ Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
   return stage;
 }
 
-Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target_release, const DeploymentRun& run) {
+Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target_release,
+                                 const DeploymentRun& run) {
   Stage stage{.name = "downgrade"};
-  const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
-                                   ShellVariables{{"current_link", std::string(kCurrentReleaseLink)},
-                                                  {"version", target_release.version},
-                                                  {"target_binary", target_release.install_dir() + "/bin/config-center"},
-                                                  {"marker", run.state_dir() + "/downgrade-checked"},
-                                                  {"phrase", std::string(errors::WillBeChecked::kReason)}};
+  const ShellVariables variables =
+      backup_variables(topology, backup_file(topology, run.number)) +
+      ShellVariables{{"current_link", std::string(kCurrentReleaseLink)},
+                     {"version", target_release.version},
+                     {"target_binary", target_release.install_dir() + "/bin/config-center"},
+                     {"marker", run.state_dir() + "/downgrade-checked"},
+                     {"phrase", std::string(errors::WillBeChecked::kReason)}};
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepDataCompatibility{.version = target_release.version},
@@ -176,7 +179,8 @@ Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Pa
     const ShellVariables variables = backup_variables(hosts.topology, remote_path);
     const auto result = run_backup_script(hosts, host, make_host_script("backups", "create_backup", variables));
     if (!result || !result->succeeded()) {
-      append_host_error(error, host, result ? script_output_to_message(result->stderr_text) : MessageArg(result.error()));
+      append_host_error(error, host,
+                        result ? script_output_to_message(result->stderr_text) : MessageArg(result.error()));
       continue;
     }
     auto backup = parse_backup_info(result->stdout_text, host, remote_path);
@@ -202,8 +206,9 @@ Result<std::string> describe_changes_since(const HostContext& hosts, const Remot
   return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = script_output_to_message(result.stderr_text)});
 }
 
-RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target_release,
-                                  const DeploymentRun& run, const Path& work_dir) {
+RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup,
+                                  const ProgramRelease& target_release, const DeploymentRun& run,
+                                  const Path& work_dir) {
   RestoreStages out;
   const Path fetched = work_dir / "backup.ccbackup", since = work_dir / "since.json";
   const std::string uploaded = uploaded_file(topology, run.number);
@@ -242,8 +247,8 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
                             .undo_script = make_host_script("backups", "delete_backup", variables),
                             .upload = FileUpload{.local_path = fetched, .remote_path = uploaded},
                             .timeout = kBackupTimeout});
-    stop.steps.push_back(
-        make_stop_step({.component = "app", .host = host, .unit_name = std::string(kNodeUnitName), .readiness_script = ""}));
+    stop.steps.push_back(make_stop_step(
+        {.component = "app", .host = host, .unit_name = std::string(kNodeUnitName), .readiness_script = ""}));
     compare.steps.push_back(
         {.host = host,
          .name = errors::StepChangesSinceBackup{},

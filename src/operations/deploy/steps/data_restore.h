@@ -19,8 +19,10 @@ namespace cc::deploy {
 Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
                         const std::vector<std::uint64_t>& retained_run_numbers);
 
-// Fails if `target_release` is older than the release of a node, and cannot read the backup that this run has made there.
-Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target_release, const DeploymentRun& run);
+// Fails if `target_release` is older than the release of a node, and cannot read the backup that this run has made
+// there.
+Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target_release,
+                                 const DeploymentRun& run);
 
 // A backup on a node's host.
 struct RemoteBackup {
@@ -54,14 +56,14 @@ Result<std::string> describe_changes_since(const HostContext& hosts, const Remot
 struct RestoreStages {
   Stages before_configure, after_configure;
 };
-RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target_release,
-                                  const DeploymentRun& run, const Path& work_dir);
+RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup,
+                                  const ProgramRelease& target_release, const DeploymentRun& run, const Path& work_dir);
 
 // The name of the stage in which the voters get the data of a backup.
 inline constexpr std::string_view kRestoreStageName = "restore the data";
 
-// Stops the site's observers whose data predates `restore_run_number`, and moves that data aside. This lets a site that a
-// restore skipped catch up at the next deployment.
+// Stops the site's observers whose data predates `restore_run_number`, and moves that data aside. This lets a site that
+// a restore skipped catch up at the next deployment.
 Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run_number,
                                 const DeploymentRun& run);
 

@@ -23,7 +23,8 @@ std::string database_setup_sql(const Topology& topology, const Secrets& secrets)
   const DatabaseSpec& database = *topology.database;
   std::string sql = create_role_sql(database.username, fmt::format("LOGIN PASSWORD '{}'", secrets.database_password));
   if (topology.exporters)
-    sql += create_role_sql(kPostgresExporterRole, "LOGIN") + fmt::format("GRANT pg_monitor TO {};\n", kPostgresExporterRole);
+    sql += create_role_sql(kPostgresExporterRole, "LOGIN") +
+           fmt::format("GRANT pg_monitor TO {};\n", kPostgresExporterRole);
   if (!database.replicas.empty()) {
     sql +=
         create_role_sql(kReplicationRole, fmt::format("LOGIN REPLICATION PASSWORD '{}'", secrets.replication_password));

@@ -122,7 +122,7 @@ bool has_started_nodes(const DeploymentRecord& record) {
 }
 
 std::vector<std::uint64_t> rollback_backup_run_numbers(const std::vector<DeploymentRecord>& records,
-                                                const DeploymentRecord& target) {
+                                                       const DeploymentRecord& target) {
   std::vector<std::uint64_t> runs;
   for (const DeploymentRecord& record : records) {
     const bool is_later = record.run_number > target.run_number && !record.release_name.empty() &&

@@ -34,7 +34,7 @@ bool has_started_nodes(const DeploymentRecord& record);
 // deployment of a different release that changed the nodes, plus the next one if it was interrupted, possibly before
 // its backup. Empty if no other release was deployed. `records` is the full history, oldest first.
 std::vector<std::uint64_t> rollback_backup_run_numbers(const std::vector<DeploymentRecord>& records,
-                                                const DeploymentRecord& target);
+                                                       const DeploymentRecord& target);
 
 // Returns the runs whose backups are needed to roll back to the current release or the three before it.
 std::vector<std::uint64_t> retained_backup_run_numbers(const std::vector<DeploymentRecord>& records);

@@ -31,8 +31,8 @@ class DeploymentLock {
   std::string holder_;  // description of the holder
 };
 
-// The host on which the lock is stored: the same before and after nodes are added or removed. `excluded_host`: a host that
-// is permanently lost, so no other operation can use its lock; empty if there is none.
+// The host on which the lock is stored: the same before and after nodes are added or removed. `excluded_host`: a host
+// that is permanently lost, so no other operation can use its lock; empty if there is none.
 const Host& select_lock_host(const Topology& topology, std::string_view excluded_host = {});
 
 // Returns a description of the lock's holder, or "" if the lock is free.

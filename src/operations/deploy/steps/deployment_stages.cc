@@ -158,7 +158,8 @@ Stages start_and_roll_stages(const Topology& topology, Stage nodes) {
 Stages membership_stages(const DesiredState& desired, const Site& site) {
   Stages stages;
   if (site.is_skipped_in_run) return stages;
-  if (const std::uint64_t restore = desired.restore_from ? desired.run.number : desired.last_restore_run_number; restore != 0)
+  if (const std::uint64_t restore = desired.restore_from ? desired.run.number : desired.last_restore_run_number;
+      restore != 0)
     stages.push_back(make_observer_reset_stage(desired.topology, site, restore, desired.run));
   stages.push_back(make_cluster_join_stage(desired.topology, site));
   return stages;
@@ -169,9 +170,10 @@ Stages membership_stages(const DesiredState& desired, const Site& site) {
 Step start_without_deploy_step(const DesiredState& desired, const SystemdService& service) {
   Step step = deploy_service_step(desired, service);
   if (service.component == "app") {
-    step.apply_script += make_host_script(
-        "services", "invalidate_changed_fingerprint",
-        {{"unit", service.unit_name}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", desired.run.state_dir()}});
+    step.apply_script += make_host_script("services", "invalidate_changed_fingerprint",
+                                          {{"unit", service.unit_name},
+                                           {"state_dir", std::string(kDeployStateDir)},
+                                           {"run_dir", desired.run.state_dir()}});
   }
   return step;
 }
@@ -202,8 +204,9 @@ Stages make_stop_stages(const std::vector<SystemdService>& services) {
 Stages make_restart_stages(const DesiredState& desired, const std::vector<SystemdService>& services) {
   Stages stages = group_into_stages(desired.topology, services, [&](const SystemdService& service) {
     Step step = start_without_deploy_step(desired, service);
-    const ShellVariables variables{{"marker", fmt::format("{}/restarted-{}", desired.run.state_dir(), service.unit_name)},
-                                   {"phrase", std::string(errors::WillBeRestarted::kReason)}};
+    const ShellVariables variables{
+        {"marker", fmt::format("{}/restarted-{}", desired.run.state_dir(), service.unit_name)},
+        {"phrase", std::string(errors::WillBeRestarted::kReason)}};
     step.check_script = make_host_script("common", "check_marker", variables);
     step.apply_script += make_host_script("common", "set_marker", variables);
     return step;
@@ -228,7 +231,8 @@ Stages make_deployment_stages(const DesiredState& desired) {
   const Topology& topology = desired.topology;
   Stages stages;
   Stages restore;  // run after the configuration and before the nodes start
-  if (desired.take_backup) stages.push_back(make_backup_stage(topology, desired.run, desired.retained_backup_run_numbers));
+  if (desired.take_backup)
+    stages.push_back(make_backup_stage(topology, desired.run, desired.retained_backup_run_numbers));
   if (desired.restore_from) {
     RestoreStages parts =
         make_restore_stages(topology, *desired.restore_from, desired.release, desired.run, desired.work_dir);
@@ -237,7 +241,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
   }
   append_stages(stages, {make_install_stage(topology), make_release_install_stage(topology, desired.release)});
   stages.push_back(make_external_server_check_stage(topology, desired.secrets.local_files,
-                                               desired.release.install_dir() + "/bin/config-center"));
+                                                    desired.release.install_dir() + "/bin/config-center"));
   stages.push_back(configure_stage(desired));
   // After the files are written, because an older release may not know the settings of a newer one.
   if (desired.take_backup && !desired.restore_from)

@@ -88,8 +88,8 @@ TEST_F(LockTest, CanBeRemovedWithoutAHolder) {
 
 TEST_F(LockTest, ReportsWhyItCannotBeStored) {
   ASSERT_TRUE(make_directories(state_dir()));
-  std::filesystem::create_symlink("nowhere",
-                                  state_dir() / "lock");  // no directory can be created there, as on a full disk
+  // No directory can be created there, as on a full disk.
+  std::filesystem::create_symlink("nowhere", state_dir() / "lock");
   const auto refused = take();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
@@ -100,7 +100,8 @@ TEST_F(LockTest, ReportsWhyItCannotBeStored) {
 TEST(Stages, BeginWithABackup) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
-  DesiredState desired{.topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
+  DesiredState desired{
+      .topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
   EXPECT_THAT(stage_names(desired), Not(Contains("backup")));
   desired.take_backup = true;
   EXPECT_EQ(stage_names(desired).front(), "backup");
@@ -240,7 +241,8 @@ TEST_F(FailedUpgrade, KeepsTheNewReleaseOnNodesThatThePreviousOneCannotStart) {
 TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
-  DesiredState desired{.topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
+  DesiredState desired{
+      .topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
   EXPECT_LT(stage_index(stage_names(desired), "joining"), stage_index(stage_names(desired), "app"));
   desired.restore_from = RemoteBackup{.host = "app1",
                                       .remote_path = "/var/lib/config-center/before-deployments/1.ccbackup",

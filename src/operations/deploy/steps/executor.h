@@ -53,7 +53,7 @@ Result<std::vector<StepResult>> plan_stages(const HostContext& hosts, const Stag
 
 struct ExecutionResult {
   std::vector<StepResult> step_results;  // In chronological order. Omits unchanged steps.
-  bool succeeded = true;  // False if any step failed.
+  bool succeeded = true;                 // False if any step failed.
 };
 // Runs the pending steps, stage by stage. Blocks. When a step fails, the other hosts finish their current step and
 // execution stops. With `undo_on_failure`, every executed step, including the failed one, is then undone in reverse

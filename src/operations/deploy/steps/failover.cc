@@ -102,7 +102,8 @@ Result<std::string> find_most_advanced_replica(const HostContext& hosts, const D
   return fail(std::move(error));
 }
 
-Stages make_database_failover_stages(const DesiredState& target_state, const std::string& old_primary, bool primary_lost) {
+Stages make_database_failover_stages(const DesiredState& target_state, const std::string& old_primary,
+                                     bool primary_lost) {
   Stages stages;
   if (!primary_lost) stages.push_back({.name = "fence", .steps = {fence_step(target_state.topology, old_primary)}});
   stages.push_back({.name = "promote", .steps = {promote_step(target_state.topology)}});

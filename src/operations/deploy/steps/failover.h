@@ -14,10 +14,11 @@ namespace cc::deploy {
 // The replica that has received the most WAL from the primary.
 Result<std::string> find_most_advanced_replica(const HostContext& hosts, const DatabaseSpec& database);
 
-// `target_state` has the new topology. The old primary is stopped first, so that there are never two; if it is lost, a later
-// deployment reconfigures it. These stages must not be undone, because the old primary misses writes made after the
-// promotion.
-Stages make_database_failover_stages(const DesiredState& target_state, const std::string& old_primary, bool primary_lost);
+// `target_state` has the new topology. The old primary is stopped first, so that there are never two; if it is lost, a
+// later deployment reconfigures it. These stages must not be undone, because the old primary misses writes made after
+// the promotion.
+Stages make_database_failover_stages(const DesiredState& target_state, const std::string& old_primary,
+                                     bool primary_lost);
 
 // Returns the host that a failed failover promoted to PostgreSQL primary without updating the topology, or "" if there
 // is none. `records` is the installation's history, oldest first.

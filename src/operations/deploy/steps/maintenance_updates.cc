@@ -97,7 +97,8 @@ Stages make_rolling_update_stages(const Topology& topology, const Secrets& secre
   Stages stages;
   for (const UpdatePhase phase :
        {UpdatePhase::balancer, UpdatePhase::other, UpdatePhase::replica, UpdatePhase::node, UpdatePhase::primary}) {
-    Stage nodes{.name = "updates of nodes", .is_serial = true, .is_last_host_script = leader_check_script(topology.app)};
+    Stage nodes{
+        .name = "updates of nodes", .is_serial = true, .is_last_host_script = leader_check_script(topology.app)};
     for (const std::string& host : hosts) {
       if (update_phase(topology, host) != phase) continue;
       Step step = update_step(topology, secrets, topology.host(host));

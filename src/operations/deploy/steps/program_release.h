@@ -16,11 +16,11 @@ namespace cc::deploy {
 inline constexpr std::array<std::string_view, 2> kPackageSuffixes{".deb", ".tar.gz"};
 
 struct ProgramRelease {
-  std::string name;  // The version and a hash of the package: "0.1.0-3f2a91bc04de".
-  std::string version;       // "0.1.0"
-  std::string package_depends;  // the Depends field of the Debian package
-  std::string architecture;  // "amd64"; empty if unknown
-  Path package_path;  // A .deb or .tar.gz built by script/package; empty if already on the hosts.
+  std::string name;                         // The version and a hash of the package: "0.1.0-3f2a91bc04de".
+  std::string version;                      // "0.1.0"
+  std::string package_depends;              // the Depends field of the Debian package
+  std::string architecture;                 // "amd64"; empty if unknown
+  Path package_path;                        // A .deb or .tar.gz built by script/package; empty if already on the hosts.
   std::string_view package_suffix() const;  // the suffix of the package, one of kPackageSuffixes
   std::string install_dir() const;
   std::string min_libc_version() const;  // "2.36"; empty if unknown

@@ -82,7 +82,8 @@ std::string to_yes_no(bool value) {
   return value ? "yes" : "no";
 }
 
-std::string make_host_script(std::string_view script_file, std::string_view function_name, const ShellVariables& variables) {
+std::string make_host_script(std::string_view script_file, std::string_view function_name,
+                             const ShellVariables& variables) {
   std::string script = load_script_library(script_file);
   for (const auto& [name, value] : variables)
     script += fmt::format("{}={}\n", name, shell_quote(value));

@@ -25,10 +25,12 @@ ShellVariables operator+(ShellVariables first, const ShellVariables& second);
 
 std::string to_yes_no(bool value);
 
-// Returns a bash script that sets `variables` and calls `function_name` from operations/deploy/scripts/`script_file`.sh, with its
-// "source" lines inlined. The variables are not exported, so child processes do not see secrets in them. Each function
-// declares the variables that it needs with `: "${name?}"`. If the file does not exist, the script fails when run.
-std::string make_host_script(std::string_view script_file, std::string_view function_name, const ShellVariables& variables = {});
+// Returns a bash script that sets `variables` and calls `function_name` from
+// operations/deploy/scripts/`script_file`.sh, with its "source" lines inlined. The variables are not exported, so child
+// processes do not see secrets in them. Each function declares the variables that it needs with `: "${name?}"`. If the
+// file does not exist, the script fails when run.
+std::string make_host_script(std::string_view script_file, std::string_view function_name,
+                             const ShellVariables& variables = {});
 
 // Trims a script's output and converts the parts written by `say` (scripts/common.sh) to localizable messages. Other
 // output is kept verbatim.

@@ -32,7 +32,7 @@ struct FileDownload {
 };
 
 struct Step {
-  std::string host;  // A Host::name.
+  std::string host;       // A Host::name.
   LocalizedMessage name;  // "file /etc/haproxy/haproxy.cfg"
   // Exits with 0 if there is nothing to do, or with kExitManuallyModified if a file was edited by hand. Any other
   // status means that the step is pending, and the output describes the changes. Must change nothing, and must work on
@@ -48,8 +48,8 @@ struct Step {
   std::string post_undo_script = {};
   std::optional<FileUpload> upload = {};      // before the action
   std::optional<FileDownload> download = {};  // after the action
-  std::chrono::seconds timeout{120};  // Limits the action with its transfers, and each undo script.
-  bool needs_systemd = false;  // If set, a host without systemd is rejected before any step runs.
+  std::chrono::seconds timeout{120};          // Limits the action with its transfers, and each undo script.
+  bool needs_systemd = false;                 // If set, a host without systemd is rejected before any step runs.
 };
 
 inline constexpr int kExitManuallyModified = 3;

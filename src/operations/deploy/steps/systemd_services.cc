@@ -55,9 +55,10 @@ std::string http_ready_script(std::string_view address, Port port, std::string_v
 std::string endpoint_ready_script(const Topology& topology, const Host& host, Port port, std::string_view path,
                                   const std::string& login = "") {
   if (!topology.security.tls.enabled) return http_ready_script(local_connect_address(host), port, path);
-  return make_host_script(
-      "readiness", "answers_https",
-      {{"endpoint", format_host_and_port(local_connect_address(host), port)}, {"path", std::string(path)}, {"login", login}});
+  return make_host_script("readiness", "answers_https",
+                          {{"endpoint", format_host_and_port(local_connect_address(host), port)},
+                           {"path", std::string(path)},
+                           {"login", login}});
 }
 
 std::string redis_ready_script(const Topology& topology, const Host& host, Port port, const Secrets& secrets) {

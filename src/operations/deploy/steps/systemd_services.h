@@ -15,7 +15,7 @@ namespace cc::deploy {
 struct SystemdService {
   std::string component;  // "app"
   std::string host;
-  std::string unit_name;              // "haproxy.service"
+  std::string unit_name;         // "haproxy.service"
   std::string readiness_script;  // a script for root that succeeds when the service is ready
   // How much the service rereads on reload. With `full`, a deployment restarts it only if its unit or arguments
   // changed. `partial` covers certificates or the log level, for `deploy reload`. A unit with a reload command may
@@ -33,9 +33,9 @@ std::string find_owning_systemd_unit(std::string_view path);
 // A script that waits until the service is ready, or fails with the reason.
 std::string readiness_wait_script(const SystemdService& service);
 
-// Starts or restarts the service if it does not run with the current files, and waits until it is ready. `release_name`: for
-// a node, the release that it runs. Undo stops a service that was not active before, and restarts others with their
-// previous files.
+// Starts or restarts the service if it does not run with the current files, and waits until it is ready.
+// `release_name`: for a node, the release that it runs. Undo stops a service that was not active before, and restarts
+// others with their previous files.
 Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release_name,
                               const DeploymentRun& run);
 

@@ -35,8 +35,9 @@ Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
   for (const Host& host : topology.hosts) {
     std::string action;
     if (is_host_listed(host.name, all_node_hosts(topology)))
-      action += make_host_script("removal", "remove_program",
-                                 {{"node_unit", std::string(kNodeUnitName)}, {"program_dir", std::string(kInstallDir)}});
+      action +=
+          make_host_script("removal", "remove_program",
+                           {{"node_unit", std::string(kNodeUnitName)}, {"program_dir", std::string(kInstallDir)}});
     if (!topology.packages_dir.empty())
       action += make_host_script("removal", "remove_directory", {{"directory", std::string(kLocalAptRepositoryDir)}});
     action += make_host_script("removal", "restore_original_files", variables);

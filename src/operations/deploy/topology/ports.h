@@ -17,7 +17,7 @@ inline constexpr std::array<std::string_view, 4> kProtocolPortSettings = {
 
 // A port on which the nodes serve the clients of one protocol, besides app.port.
 struct ProtocolPort {
-  std::string_view name;     // "nacos", "apollo", "spring"
+  std::string_view name;          // "nacos", "apollo", "spring"
   std::string_view display_name;  // "Nacos"
   bool is_grpc = false;
   Port port = 0;

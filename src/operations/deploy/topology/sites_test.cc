@@ -40,11 +40,11 @@ class Sites : public testing::Test {
   }
   Stages stages(std::uint64_t last_restore = 0) const {
     return remove_skipped_site_steps(topology, make_deployment_stages({.topology = topology,
-                                                                  .secrets = secrets,
-                                                                  .release = make_installed_release("1.0.0-1"),
-                                                                  .run = {},
-                                                                  .take_backup = true,
-                                                                  .last_restore_run_number = last_restore}));
+                                                                       .secrets = secrets,
+                                                                       .release = make_installed_release("1.0.0-1"),
+                                                                       .run = {},
+                                                                       .take_backup = true,
+                                                                       .last_restore_run_number = last_restore}));
   }
   static std::vector<std::string> stage_names(const Stages& all) {
     std::vector<std::string> names;
@@ -108,7 +108,8 @@ TEST_F(Sites, GetNoSecretsOrAccessThatOnlyALeaderNeeds) {
   topology.cache = CacheSpec{.primary = "monitor1"};
   topology.app.settings = {{"backup.storage.credentials", "keyOfTheBucket"}, {"notifications.mail.password", "ofMail"}};
   topology.security.tls.certificate_file = "main.pem";
-  secrets.certificates.user_provided_by_path["main.pem"] = {.certificate_pem = "(main)\n", .key_pem = "keyOfTheMainSite"};
+  secrets.certificates.user_provided_by_path["main.pem"] = {.certificate_pem = "(main)\n",
+                                                            .key_pem = "keyOfTheMainSite"};
   const auto all_text = [&](std::string_view host) {
     std::string text;
     for (const RenderedFile& file : render_host_files(topology, secrets, topology.host(host)))

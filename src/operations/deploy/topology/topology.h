@@ -40,11 +40,11 @@ struct Host {
 struct LoadBalancerSpec {
   std::vector<std::string> hosts;                     // the first one gets the virtual address initially
   Port tls_port = 443, port = 80, stats_port = 8404;  // `port` is for plain HTTP; see TlsSpec.
-  std::string virtual_address;  // Optional, such as "10.0.0.10/24".
+  std::string virtual_address;                        // Optional, such as "10.0.0.10/24".
   std::string interface;                              // interface of the virtual address
   // Frontends for the nodes' protocols.apollo_port and protocols.spring_port. Zero means the same port as the nodes.
   Port apollo_port = 0, spring_port = 0;
-  std::uint64_t router_id = 51;           // VRRP router ID, 1 … 255: unique in the network
+  std::uint64_t router_id = 51;  // VRRP router ID, 1 … 255: unique in the network
 
   // The virtual address without the length of its prefix.
   std::string virtual_ip() const { return virtual_address.substr(0, virtual_address.find('/')); }
@@ -66,7 +66,7 @@ struct AppSpec {
   std::map<std::string, std::uint64_t> node_ids;
   std::vector<std::string> joined_hosts;                 // hosts that joined an existing cluster
   std::map<std::uint64_t, std::string> initial_members;  // host:port of the initial members, including removed ones
-  std::map<std::string, std::uint64_t> removed_nodes;  // IDs of removed nodes, by host
+  std::map<std::string, std::uint64_t> removed_nodes;    // IDs of removed nodes, by host
 
   std::string site;  // only in a site_topology(), whose nodes are observers
 };
@@ -296,9 +296,9 @@ std::map<std::string, std::string> configured_node_settings(const AppSpec& app, 
 bool has_external_database(const Topology& topology);
 bool has_external_cache(const Topology& topology);
 
-// Parses and validates topology.yaml. Fails with invalid_argument, listing each error with `file_name` and its line number:
-// invalid YAML, unknown keys (with a suggestion), invalid values, unknown hosts, ports or directories used twice, and
-// invalid host counts.
+// Parses and validates topology.yaml. Fails with invalid_argument, listing each error with `file_name` and its line
+// number: invalid YAML, unknown keys (with a suggestion), invalid values, unknown hosts, ports or directories used
+// twice, and invalid host counts.
 Result<Topology> parse_topology(std::string_view text, std::string_view file_name);
 
 }  // namespace cc::deploy

@@ -57,8 +57,9 @@ SignerCandidates find_signer_candidates(const service::ServiceContext& services,
   std::ranges::copy(services.user_directory->find_signing_keys(environment, "", now), std::back_inserter(keys));
   if (keys.size() > kMaxInlineKeyAttempts) {
     std::ranges::stable_partition(keys, [](const AccessKey* key) { return !key->delegated; });
-    std::ranges::stable_partition(
-        keys, [&](const AccessKey* key) { return services.sessions.has_access_key_session(*key, request.remote_address); });
+    std::ranges::stable_partition(keys, [&](const AccessKey* key) {
+      return services.sessions.has_access_key_session(*key, request.remote_address);
+    });
   }
   return {.keys = std::move(keys), .allows_anonymous = allows_anonymous};
 }
@@ -107,9 +108,9 @@ InstanceIdentity identify_apollo_instance(const http::Request& request, const id
 }  // namespace
 
 std::optional<Result<service::SessionPtr>> try_authenticate_with_likely_keys(service::ServiceContext& services,
-                                                                 const http::Request& request,
-                                                                 std::string_view environment,
-                                                                 std::string_view application) {
+                                                                             const http::Request& request,
+                                                                             std::string_view environment,
+                                                                             std::string_view application) {
   const std::string_view authorization = request.header("Authorization");
   if (authorization.starts_with(kBearer)) {
     TRY(service::RequestContext ctx, authenticate(services, request, authorization));

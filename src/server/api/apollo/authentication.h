@@ -21,10 +21,11 @@ namespace cc::api::apollo {
 // A signature does not identify its key, so keys must be tried one by one. This function tries only the likeliest few,
 // and returns nullopt if others remain. The caller then awaits authenticate_with_all_keys().
 std::optional<Result<service::SessionPtr>> try_authenticate_with_likely_keys(service::ServiceContext& services,
-                                                                 const http::Request& request,
-                                                                 std::string_view environment,
-                                                                 std::string_view application);
-// Like try_authenticate_with_likely_keys(), but tries every key on a worker. The work counts against the quota of the client's IP.
+                                                                             const http::Request& request,
+                                                                             std::string_view environment,
+                                                                             std::string_view application);
+// Like try_authenticate_with_likely_keys(), but tries every key on a worker. The work counts against the quota of the
+// client's IP.
 Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceContext& services,
                                                              const http::Request& request, std::string environment,
                                                              std::string application);

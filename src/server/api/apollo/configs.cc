@@ -180,9 +180,9 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
     co_await service::await_applications_propagated(services, environment, {&application, 1});
   const NamespaceReleases found = resolve_gray_releases(selected->published, ctx.instance);
   if (!found) {
-    co_return fail(Code::not_found,
-                   fmt::format("No config {} in {}/{}, cluster {} or default", selected->name.candidate_config_names.front(),
-                               environment, application, selected->scope.clusters.front()));
+    co_return fail(Code::not_found, fmt::format("No config {} in {}/{}, cluster {} or default",
+                                                selected->name.candidate_config_names.front(), environment, application,
+                                                selected->scope.clusters.front()));
   }
   NamespaceReleases served;
   CO_TRY(served.application_release, service::reveal_secrets_or_deny(services, ctx, found.application_release));
@@ -209,7 +209,8 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
       .served = std::move(served),
       .release_key = release_key};
   http::Response response(200);
-  add_untrusted_content_headers(response, media_type(form == ResponseForm::properties ? ConfigFormat::text : ConfigFormat::json));
+  add_untrusted_content_headers(response,
+                                media_type(form == ResponseForm::properties ? ConfigFormat::text : ConfigFormat::json));
   if (form == ResponseForm::incremental && !inputs.is_text) {
     const std::string client_release_key = request.query_param("releaseKey").value_or("");
     const std::string members = fmt::format(R"({},"releaseKey":"{}")", format_namespace_members(inputs), release_key);

@@ -59,10 +59,11 @@ std::vector<BaseCandidate> base_candidates(const std::vector<std::string_view>& 
     };
     // A single part can be of either config: the other one has been published since.
     for (std::size_t config = part; config <= part + served_releases.size() - parts.size(); ++config)
-      candidates.push_back(
-          {.part = part,
-           .fingerprint = fields[2],
-           .query = {.address = served_releases[config]->address, .release_number = *version, .matches_client_content = matches}});
+      candidates.push_back({.part = part,
+                            .fingerprint = fields[2],
+                            .query = {.address = served_releases[config]->address,
+                                      .release_number = *version,
+                                      .matches_client_content = matches}});
   }
   return candidates;
 }
@@ -181,8 +182,8 @@ Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceConte
     if (std::ranges::any_of(bases, std::logical_not())) return service::CachedResponse{};
     return compare_namespaces(bases, releases);
   };
-  const auto cached =
-      co_await service::get_or_build_response(services, request.quota_owner, key, service::kLargeResponseThresholdBytes, build);
+  const auto cached = co_await service::get_or_build_response(services, request.quota_owner, key,
+                                                              service::kLargeResponseThresholdBytes, build);
   if (!cached || (*cached)->bytes.empty()) co_return std::nullopt;
 
   CachedBodySpec body{

@@ -21,7 +21,7 @@ std::string make_incremental_release_key(const NamespaceReleases& served_release
 struct IncrementalSyncRequest {
   identity::QuotaOwner quota_owner;  // whose quota the request uses
   const InstanceIdentity& instance;
-  std::string_view release_key;  // as sent by the client
+  std::string_view release_key;          // as sent by the client
   std::string_view common_json_members;  // present in every response: "appId":"shop",…
 };
 

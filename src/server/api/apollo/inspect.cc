@@ -23,8 +23,8 @@ FlatKeyValues merge_text_namespace(const service::PropertySources& sources) {
 }  // namespace
 
 Task<Result<service::ClientPropertySources>> select_namespace_sources(service::ServiceContext& services,
-                                                              const service::RequestContext& ctx,
-                                                              const contract::ExplainKeyRequest& request) {
+                                                                      const service::RequestContext& ctx,
+                                                                      const contract::ExplainKeyRequest& request) {
   const NamespaceSearchScope scope =
       make_search_scope(request.environment, request.application, request.cluster, request.data_center);
   const NamespaceName name = NamespaceName::parse(request.apollo_namespace);

@@ -7,7 +7,7 @@ namespace cc::api::apollo {
 
 // Implements service::PropertySourceSelector. Requires that the caller may read the application.
 Task<Result<service::ClientPropertySources>> select_namespace_sources(service::ServiceContext& services,
-                                                              const service::RequestContext& ctx,
-                                                              const contract::ExplainKeyRequest& request);
+                                                                      const service::RequestContext& ctx,
+                                                                      const contract::ExplainKeyRequest& request);
 
 }  // namespace cc::api::apollo

@@ -13,7 +13,9 @@ Result<std::string> with_item(ConfigFormat format, std::string text, const ItemC
 
 TEST(ApolloItems, ChangeOneLineOfProperties) {
   const std::string text = "# pool\nsize = 1\nempty=\nname: x\n";
-  const auto after = [&](const ItemChange& change) { return with_item(ConfigFormat::properties, text, change).value(); };
+  const auto after = [&](const ItemChange& change) {
+    return with_item(ConfigFormat::properties, text, change).value();
+  };
   EXPECT_EQ(after({ItemKind::update, "size", "2"}), "# pool\nsize = 2\nempty=\nname: x\n");
   EXPECT_EQ(after({ItemKind::update, "empty", "a\nb"}), "# pool\nsize = 1\nempty=a\\nb\nname: x\n");
   EXPECT_EQ(after({ItemKind::remove, "empty", ""}), "# pool\nsize = 1\nname: x\n");
@@ -22,7 +24,8 @@ TEST(ApolloItems, ChangeOneLineOfProperties) {
 
 TEST(ApolloItems, ChangeExistingKeysOfYaml) {
   const std::string text = "pool:\n  size: 1 # few\n  idle: 2\n";
-  EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::update, "pool.size", "5"}), "pool:\n  size: 5 # few\n  idle: 2\n");
+  EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::update, "pool.size", "5"}),
+            "pool:\n  size: 5 # few\n  idle: 2\n");
   EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::remove, "pool.idle", ""}), "pool:\n  size: 1 # few\n");
   EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::create, "new", "1"}).error().code, Code::invalid_argument);
 }

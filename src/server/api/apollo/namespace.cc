@@ -24,7 +24,8 @@ NamespaceLocation make_location(const view::ConfigView& view, std::string_view p
   const std::size_t size = address.append(prefix).append(spelling).size();
   for (std::size_t i = 0; i < name.candidate_config_names.size(); ++i) {
     location.releases[i] = view.find_packed(address.append(name.candidate_config_names[i], name.name.size()));
-    if (location.releases[i] != nullptr && location.releases[i]->is_from_apollo()) location.is_imported_from_apollo = true;
+    if (location.releases[i] != nullptr && location.releases[i]->is_from_apollo())
+      location.is_imported_from_apollo = true;
     address.resize(size);
   }
   return location;
@@ -33,7 +34,8 @@ NamespaceLocation make_location(const view::ConfigView& view, std::string_view p
 // `prefix`: of one cluster. Returns whether the namespace is published in the client's spelling.
 bool add_locations(const view::ConfigView& view, std::string_view prefix, const NamespaceName& name,
                    std::vector<NamespaceLocation>& locations) {
-  if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published_release() != nullptr) return true;
+  if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published_release() != nullptr)
+    return true;
   for (std::string& spelling : find_case_variants(view, prefix, name.is_text ? name.name : name.name + '.')) {
     spelling.resize(name.name.size());
     if (spelling != name.name) locations.push_back(make_location(view, prefix, spelling, name));
@@ -52,8 +54,8 @@ void separate_imported(std::vector<NamespaceLocation>& locations) {
 
 }  // namespace
 
-NamespaceSearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
-                              std::string_view data_center) {
+NamespaceSearchScope make_search_scope(std::string_view environment, std::string_view application,
+                                       std::string_view cluster, std::string_view data_center) {
   const std::array<std::string_view, 2> named{cluster == service::kDefaultCluster ? std::string_view() : cluster,
                                               data_center};
   return {.environment = std::string(environment),
@@ -61,8 +63,9 @@ NamespaceSearchScope make_search_scope(std::string_view environment, std::string
           .clusters = service::cluster_search_order(named)};
 }
 
-std::vector<std::string> applications_to_search(const service::ServiceContext& services, const NamespaceSearchScope& scope,
-                                             const NamespaceName& name, bool include_shared) {
+std::vector<std::string> applications_to_search(const service::ServiceContext& services,
+                                                const NamespaceSearchScope& scope, const NamespaceName& name,
+                                                bool include_shared) {
   std::vector<std::string> applications;
   if (!equals_ignore_case(scope.application, kNoAppIdPlaceholder)) applications.push_back(scope.application);
   const std::string& shared = services.user_directory->auth_policy().shared_application;
@@ -113,8 +116,8 @@ std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& 
 }
 
 std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
-                                                            const NamespaceSearchScope& scope, const NamespaceName& name,
-                                                            bool include_shared) {
+                                                            const NamespaceSearchScope& scope,
+                                                            const NamespaceName& name, bool include_shared) {
   std::vector<NamespaceLocation> locations;
   for (const std::string& application : applications_to_search(services, scope, name, include_shared)) {
     std::vector<NamespaceLocation> more = find_namespace_locations(services.view, scope, application, name);

@@ -18,11 +18,11 @@ inline constexpr std::string_view kNoAppIdPlaceholder = "ApolloNoAppIdPlaceHolde
 // The environment, applications and clusters in which the namespaces of a client are searched.
 struct NamespaceSearchScope {
   std::string environment, application;
-  std::vector<std::string>
-      clusters;  // the requested cluster unless it is `default`, that of its data center, `default`
+  // The requested cluster unless it is `default`, that of its data center, `default`.
+  std::vector<std::string> clusters;
 };
-NamespaceSearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
-                              std::string_view data_center);
+NamespaceSearchScope make_search_scope(std::string_view environment, std::string_view application,
+                                       std::string_view cluster, std::string_view data_center);
 
 // Returns the application's actual name if `app_id` matches it only case-insensitively, and "" otherwise.
 std::string find_application_ignoring_case(const service::ServiceContext& services, std::string_view environment,
@@ -45,15 +45,15 @@ std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& 
                                                         std::string_view application, const NamespaceName& name);
 // Returns the locations in the client's application, followed by those in the shared application.
 std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
-                                                            const NamespaceSearchScope& scope, const NamespaceName& name,
-                                                            bool include_shared);
+                                                            const NamespaceSearchScope& scope,
+                                                            const NamespaceName& name, bool include_shared);
 // Returns the configs that form the namespace: the first published one of each application.
 std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
                                                                const NamespaceName& name);
 
 struct NamespaceReleases {
-  ReleasePtr application_release,
-      shared_release;  // the configs of the application and of the shared application. Either may be null
+  // The configs of the application and of the shared application. Either may be null.
+  ReleasePtr application_release, shared_release;
   explicit operator bool() const { return application_release || shared_release; }
   bool operator==(const NamespaceReleases& other) const {
     return view::is_same_release(application_release, other.application_release) &&
@@ -74,7 +74,8 @@ std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespa
 FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs);
 
 // The applications whose configs form the namespace: the client's own, then the shared one.
-std::vector<std::string> applications_to_search(const service::ServiceContext& services, const NamespaceSearchScope& scope,
-                                             const NamespaceName& name, bool include_shared);
+std::vector<std::string> applications_to_search(const service::ServiceContext& services,
+                                                const NamespaceSearchScope& scope, const NamespaceName& name,
+                                                bool include_shared);
 
 }  // namespace cc::api::apollo

@@ -44,7 +44,8 @@ ConfigAddress make_config_address(const NamespaceAddress& address, std::string n
 std::optional<NamespaceName> config_to_namespace(std::string_view config) {
   for (const std::string_view name : {config, config.substr(0, config.rfind('.'))}) {
     NamespaceName candidate = NamespaceName::parse(name);
-    if (std::ranges::find(candidate.candidate_config_names, config) != candidate.candidate_config_names.end()) return candidate;
+    if (std::ranges::find(candidate.candidate_config_names, config) != candidate.candidate_config_names.end())
+      return candidate;
   }
   return std::nullopt;
 }
@@ -154,16 +155,17 @@ Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext
   if (clusters) {
     auto it = std::ranges::find(*clusters, address.cluster, &ConfigCluster::name);
     if (it == clusters->end())
-      it = std::ranges::find_if(
-          *clusters, [&](const ConfigCluster& candidate) { return equals_ignore_case(candidate.name, address.cluster); });
+      it = std::ranges::find_if(*clusters, [&](const ConfigCluster& candidate) {
+        return equals_ignore_case(candidate.name, address.cluster);
+      });
     address.cluster_exists = it != clusters->end();
     if (address.cluster_exists) address.cluster = it->name;
   }
   if (address.name.candidate_config_names.empty()) co_return address;
 
   NamespaceSearchScope all_clusters{.environment = address.environment,
-                           .application = address.application,
-                           .clusters = clusters_with_configs(services.view, address)};
+                                    .application = address.application,
+                                    .clusters = clusters_with_configs(services.view, address)};
   all_clusters.clusters.insert(all_clusters.clusters.begin(), address.cluster);
   const std::vector<NamespaceLocation> locations =
       find_namespace_locations(services.view, all_clusters, address.application, address.name);
@@ -222,8 +224,8 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
   }
   if (draft.error().code != Code::not_found) co_return fail(std::move(draft).error());
   CO_TRY(const ReleasePtr published,
-         service::reveal_secrets_or_deny(services, ctx,
-                                 service::without_decrypted_values(services.view.find(config_address.to_string()))));
+         service::reveal_secrets_or_deny(
+             services, ctx, service::without_decrypted_values(services.view.find(config_address.to_string()))));
   if (!published || published->deleted) co_return found;
   found.content.format = published->format;
   found.content.text = service::reveal_content(ctx, *published);
@@ -255,15 +257,15 @@ Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services,
     if (!exists && (!address.exists_implicitly() || address.name.is_text))
       co_return fail(Code::not_found,
                      fmt::format("there is no config {}: create an item first", config_address.to_string()));
-    change =
-        co_await service::publish_config(services, ctx,
-                                  {.address = config_address,
-                                   .content = exists ? service::read_content_for_validation(ctx, *published) : std::string(),
-                                   .format = exists ? published->format : ConfigFormat::properties,
-                                   .comment = std::move(comment),
-                                   .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
-                                   .force = true,
-                                   .via_compat_protocol = true});
+    change = co_await service::publish_config(
+        services, ctx,
+        {.address = config_address,
+         .content = exists ? service::read_content_for_validation(ctx, *published) : std::string(),
+         .format = exists ? published->format : ConfigFormat::properties,
+         .comment = std::move(comment),
+         .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
+         .force = true,
+         .via_compat_protocol = true});
   }
   CO_TRYV(change);
   service::end_secret_validation(ctx);
@@ -295,8 +297,9 @@ Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::Ser
                                                                     const service::RequestContext& ctx,
                                                                     const NamespaceAddress& cluster_address) {
   constexpr std::size_t kMaxConfigs = 1000;
-  const state::ConfigFilter filter{
-      .environment = cluster_address.environment, .application = cluster_address.application, .cluster = cluster_address.cluster};
+  const state::ConfigFilter filter{.environment = cluster_address.environment,
+                                   .application = cluster_address.application,
+                                   .cluster = cluster_address.cluster};
   CO_TRY(const auto configs, co_await service::list_configs(services, ctx, filter, {.limit = kMaxConfigs}));
   CO_TRY(const auto drafts, co_await service::list_drafts(services, ctx, filter, {.limit = kMaxConfigs}));
   if (!configs.next_cursor.empty() || !drafts.next_cursor.empty()) {

@@ -263,8 +263,9 @@ OpenApiResult create_release(OpenApiRequest& request) {
 }
 
 OpenApiResult get_latest_release(OpenApiRequest& request) {
-  CO_TRY(const ReleasePtr release, service::reveal_secrets_or_deny(request.services, request.ctx,
-                                                           find_published_release(request.services, request.address)));
+  CO_TRY(const ReleasePtr release,
+         service::reveal_secrets_or_deny(request.services, request.ctx,
+                                         find_published_release(request.services, request.address)));
   if (!release) co_return json::value();
   co_return co_await release_json(request, release);
 }

@@ -19,8 +19,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view kProperties = ".properties";
-constexpr std::array<std::string_view, NamespaceName::kMaxCandidateConfigs> kKeyedExtensions{".properties", ".yaml", ".yml",
-                                                                                    ".json", ".toml"};
+constexpr std::array<std::string_view, NamespaceName::kMaxCandidateConfigs> kKeyedExtensions{".properties", ".yaml",
+                                                                                             ".yml", ".json", ".toml"};
 constexpr std::array<std::string_view, 5> kTextExtensions{".yaml", ".yml", ".json", ".xml", ".txt"};
 constexpr JsonLimits kQueryLimits{.max_bytes = 256u << 10, .max_values = 4000};
 

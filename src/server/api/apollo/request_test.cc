@@ -24,7 +24,7 @@ TEST(ApolloNamespace, SelectsKeysOrOneText) {
   EXPECT_EQ(keys.name, "TEST.common");
   EXPECT_FALSE(keys.is_text);
   EXPECT_THAT(keys.candidate_config_names, ElementsAre("TEST.common.properties", "TEST.common.yaml", "TEST.common.yml",
-                                             "TEST.common.json", "TEST.common.toml"));
+                                                       "TEST.common.json", "TEST.common.toml"));
   const auto text = NamespaceName::parse("rules.Yaml");
   EXPECT_TRUE(text.is_text);
   EXPECT_THAT(text.candidate_config_names, ElementsAre("rules.Yaml"));

@@ -22,7 +22,8 @@ std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext&
   if (std::ranges::find(known, name) != known.end()) return std::nullopt;
   if (const auto ctx = authenticate(services, request, extract_authorization(request)); !ctx)
     return auth_error_response(ctx.error());
-  const bool is_mapped = services.mappings->resolve(NameMappingKind::consul_datacenter, known.front()) == kLocalConsulDatacenter;
+  const bool is_mapped =
+      services.mappings->resolve(NameMappingKind::consul_datacenter, known.front()) == kLocalConsulDatacenter;
   const std::string caution =
       is_mapped ? "" : fmt::format(" (first run it for {}, or its clients are refused afterwards)", known.front());
   // Clients recognise the status and the first words.

@@ -69,7 +69,7 @@ Result<> authorize_read(service::ServiceContext& services, const service::Reques
     return service::authorize(services, ctx, Permission::read, AuditAction::config_read, *address);
   const ConfigAddressParts scope = split_config_address(text);
   return service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_read, scope.environment,
-                                     scope.application);
+                                         scope.application);
 }
 
 // `index` is used for responses without their own index: for a missing key, and for all keys below a prefix.
@@ -83,8 +83,9 @@ Task<http::Response> respond_single(service::ServiceContext& services, const ser
   auto revealed = service::reveal_secrets_or_deny(services, ctx, std::move(release));
   if (!revealed) return make_ready_task(error_response(revealed.error()));
   services.read_counts->add((*revealed)->address.environment);
-  record_instance_read(services, request, ctx, **revealed, kProtocol.name,
-                       request.is_long_polling() ? ConditionalReadMode::conditional : ConditionalReadMode::infer_from_header);
+  record_instance_read(
+      services, request, ctx, **revealed, kProtocol.name,
+      request.is_long_polling() ? ConditionalReadMode::conditional : ConditionalReadMode::infer_from_header);
   return value_response(services, request, read_options, *std::move(revealed));
 }
 
@@ -133,8 +134,9 @@ std::string listing_json(const http::Request& request, const std::vector<view::P
 void record_prefix_read(service::ServiceContext& services, const service::RequestContext& ctx,
                         const http::Request& request, const service::ConfigListing& listing) {
   const std::string_view prefix = requested_key(request);
-  if (!service::should_record_instance_read(services, service::get_requester_id(ctx), ctx.instance.ring_position, prefix,
-                                            services.view.prefix_generation(prefix), services.clock.wall_time()))
+  if (!service::should_record_instance_read(services, service::get_requester_id(ctx), ctx.instance.ring_position,
+                                            prefix, services.view.prefix_generation(prefix),
+                                            services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
   requester.reads_consul_directories = true;
@@ -227,7 +229,7 @@ std::vector<view::WatchKey> make_watch_keys(const ServedQueryTracker& served_que
 
 // A client that lists only the names of keys gets no content.
 service::InstanceWaitGuard make_instance_wait(service::ServiceContext& services, const service::RequestContext& ctx,
-                                         const http::Request& request, Revision index) {
+                                              const http::Request& request, Revision index) {
   service::InstanceWaitGuard wait;
   const ReadOptions read_options = parse_read_options(request);
   if (read_options.keys_only) return wait;
@@ -324,7 +326,8 @@ bool is_slow_read(service::ServiceContext& services, const ServedQueryTracker& s
   // Each new separator needs the keys to be listed again.
   constexpr std::size_t kFewKeys = 128;
   const bool is_usual = read_options.separator.empty() || read_options.separator == "/";
-  if (!is_usual && service::get_config_listing(services, ctx, requested_key(request))->config_count > kFewKeys) return true;
+  if (!is_usual && service::get_config_listing(services, ctx, requested_key(request))->config_count > kFewKeys)
+    return true;
   return blocking.index != 0 &&
          !services.view.is_cheap_to_scan(make_watch_keys(served_queries, request, blocking.index));
 }

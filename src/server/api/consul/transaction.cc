@@ -368,7 +368,7 @@ std::string render_results_json(const std::vector<TxnResult>& results) {
 }
 
 service::ResponseCacheKey txn_response_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan,
-                                            const view::ConfigView& view) {
+                                                 const view::ConfigView& view) {
   service::ResponseCacheKey key("consul transaction");
   for (const TxnOperation& operation : operations)
     key.add_parameter(operation.verb).add_parameter(operation.key);

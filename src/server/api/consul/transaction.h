@@ -30,14 +30,15 @@ struct TxnResult {
   std::string key;
   std::shared_ptr<const std::string> value;  // shared with the release, not a copy; null: the JSON value null
   std::uint64_t flags = 0;
-  Revision create_index = 0, modify_index = 0;  // 0 for a missing key, and until the commit if it is `is_written_by_txn`
-  bool is_written_by_txn = false;                      // by an operation of this transaction
+  // 0 for a missing key, and until the commit if it is `is_written_by_txn`.
+  Revision create_index = 0, modify_index = 0;
+  bool is_written_by_txn = false;  // by an operation of this transaction
   bool is_secret = false;
   bool is_gray = false;  // from a gray release, which other clients may not get
   ReleasePtr release{};  // holds the value until it is revealed
   std::string etag{};    // of the release, unless it is `packed_release`
-  view::PackedReleasePtr
-      packed_release{};  // instead of the key and the value: get-tree leaves unpacking to render_results_json()
+  // Instead of the key and the value: get-tree leaves unpacking to render_results_json().
+  view::PackedReleasePtr packed_release{};
 };
 
 struct TxnPlan {
@@ -59,8 +60,8 @@ struct TxnPlan {
 };
 
 // Each operation sees the configs that `instance` gets, with the results of the previous operations. An operation that
-// the caller may not do fails before it looks at a config. The values read have at most `max_value_bytes` in total. After the
-// trees of a transaction have covered kMaxTreeKeysPerTxn configs, another get-tree or delete-tree fails.
+// the caller may not do fails before it looks at a config. The values read have at most `max_value_bytes` in total.
+// After the trees of a transaction have covered kMaxTreeKeysPerTxn configs, another get-tree or delete-tree fails.
 inline constexpr std::size_t kMaxTreeKeysPerTxn = 10'000;
 TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view,
                          const service::RequestContext& ctx, std::uint64_t max_value_bytes,
@@ -70,7 +71,7 @@ TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view
 std::string render_results_json(const std::vector<TxnResult>& results);
 // Returns the cache key for the output of render_results_json(). The transaction must be read-only.
 service::ResponseCacheKey txn_response_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan,
-                                            const view::ConfigView& view);
+                                                 const view::ConfigView& view);
 std::string render_failures_json(const std::vector<TxnPlan::Failure>& failures);
 
 }  // namespace cc::api::consul

@@ -104,14 +104,15 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
   CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_read));
   for (int attempt = 1;; ++attempt) {
     const bool has_latest_data = attempt == 1 && ctx.freshness && ctx.freshness->is_leader_confirmed();
-    CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.linearizable = !has_latest_data}));
+    CO_TRYV(
+        co_await service::await_consistency(services, ctx.session, ctx.deadline, {.linearizable = !has_latest_data}));
     TxnOutcome outcome{
         .plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes, ctx.instance),
         .change = std::nullopt};
     audit_plan(services, ctx, outcome.plan);
     if (!outcome.plan.failures.empty()) co_return outcome;
-    CO_TRYV(
-        request.reserve_response_memory(outcome.plan.value_bytes / 3 * 4));  // in Base64; reserved before the commit
+    // In Base64; reserved before the commit.
+    CO_TRYV(request.reserve_response_memory(outcome.plan.value_bytes / 3 * 4));
     if (outcome.plan.writes.empty()) {
       record_transaction_read(services, ctx, request, outcome.plan);
       co_return outcome;
@@ -222,18 +223,21 @@ Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Optio
   http::Response response =
       outcome.change ? http::Response::json(200, "") : make_read_response(services, 200, services.view.revision());
   if (outcome.change) add_gray_releases_header(response, *outcome.change);
-  const std::uint64_t bytes = outcome.plan.value_bytes + outcome.plan.results.size() * service::kEstimatedResponseBytesPerItem;
+  const std::uint64_t bytes =
+      outcome.plan.value_bytes + outcome.plan.results.size() * service::kEstimatedResponseBytesPerItem;
   if (!outcome.change && bytes > service::kCacheBypassThresholdBytes) {
     request.response_reservation.release();  // a shared body is not counted for each request
-    co_return co_await make_cached_response(services, request, std::move(response),
-                                            {.cache_key = txn_response_cache_key(*operations, outcome.plan, services.view),
-                                             .quota_owner = ctx.quota_owner(),
-                                             .estimated_bytes = bytes,
-                                             .build_body = [&] { return render_results_json(outcome.plan.results); }});
+    co_return co_await make_cached_response(
+        services, request, std::move(response),
+        {.cache_key = txn_response_cache_key(*operations, outcome.plan, services.view),
+         .quota_owner = ctx.quota_owner(),
+         .estimated_bytes = bytes,
+         .build_body = [&] { return render_results_json(outcome.plan.results); }});
   }
   const auto build = [&] { response.set_body(render_results_json(std::exchange(outcome.plan.results, {}))); };
   if (bytes >= service::kLargeResponseThresholdBytes) {
-    co_await services.workers.run(service::WorkKind::config_read, ctx.quota_owner(), build);  // a commit must not end in a timeout
+    // A commit must not end in a timeout.
+    co_await services.workers.run(service::WorkKind::config_read, ctx.quota_owner(), build);
   } else {
     build();
   }

@@ -88,7 +88,7 @@ Result<ConfigSelector> parse_selection(const HttpExchange& exchange) {
 Task<Result<std::vector<ListedConfig>>> list_matching_configs(HttpExchange& exchange) {
   CO_TRY(const ConfigSelector selection, parse_selection(exchange));
   CO_TRYV(service::authorize_in_any_scope(exchange.services, exchange.ctx, Permission::read, AuditAction::config_list,
-                                      selection.environment(), selection.application()));
+                                          selection.environment(), selection.application()));
   const identity::Caller& caller = *exchange.ctx.caller;
   const std::string type = exchange.parameters.get("type");
   const std::vector<std::string_view> types = split(type, ',');
@@ -199,7 +199,8 @@ Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
   const bool is_v1 = version == ApiVersion::v1;
   if (beta == gray_releases.end() || !release)
     co_return is_v1 ? beta_response_v1("query beta ok", nullptr) : not_found_response("Config is not in beta.");
-  CO_TRY(release, service::reveal_secrets_or_deny(services, ctx, service::inherit_secret_flag(services, std::move(release))));
+  CO_TRY(release,
+         service::reveal_secrets_or_deny(services, ctx, service::inherit_secret_flag(services, std::move(release))));
   json::object data = beta_json(ctx, version, parameters.config_id(), *release, beta->rule);
   co_return is_v1 ? beta_response_v1("query beta ok", std::move(data)) : data_response(std::move(data));
 }

@@ -121,20 +121,21 @@ void add_routes(http::Router& router, service::ServiceContext& services, const N
   add_admin_routes(router, route_context);
 }
 
-constexpr Protocol kProtocol{.name = "nacos",
-                             .add_routes =
-                                 [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
-                                   add_routes(router, services, std::make_shared<const NameMapping>(services));
-                                 },
-                             .uses_custom_auth = is_nacos_path,
-                             .extract_credential = [](service::ServiceContext& services,
-                                                      const http::Request& request) -> std::optional<std::string> {
-                               // Clients of Nacos 1 send the token after the content. Until it arrives, the request
-                               // counts for the last user who logged in from that address.
-                               std::string authorization = peek_authorization(request);
-                               if (authorization.empty() && services.lockout.has_previous_login_from_network(request.remote_address))
-                                 return std::nullopt;
-                               return authorization;
-                             }};
+constexpr Protocol kProtocol{
+    .name = "nacos",
+    .add_routes =
+        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
+          add_routes(router, services, std::make_shared<const NameMapping>(services));
+        },
+    .uses_custom_auth = is_nacos_path,
+    .extract_credential = [](service::ServiceContext& services,
+                             const http::Request& request) -> std::optional<std::string> {
+      // Clients of Nacos 1 send the token after the content. Until it arrives, the request
+      // counts for the last user who logged in from that address.
+      std::string authorization = peek_authorization(request);
+      if (authorization.empty() && services.lockout.has_previous_login_from_network(request.remote_address))
+        return std::nullopt;
+      return authorization;
+    }};
 
 }  // namespace cc::api::nacos

@@ -30,7 +30,8 @@ bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& re
   return caller.has_permission(Permission::read, scope.environment, scope.application);
 }
 
-ConfigSelector::NameMatcher::NameMatcher(std::string pattern, NameMappingKind kind, const std::vector<NameMappingEntry>& mappings)
+ConfigSelector::NameMatcher::NameMatcher(std::string pattern, NameMappingKind kind,
+                                         const std::vector<NameMappingEntry>& mappings)
     : pattern_(std::move(pattern)), kind_(kind) {
   for (const auto& [entry_kind, name, native_name] : mappings) {
     const auto part = parse_nacos_group_pattern(entry_kind, name);
@@ -59,13 +60,15 @@ Result<ConfigSelector> ConfigSelector::create(const service::ServiceContext& ser
   TRYV(check_name_pattern(id_pattern.data_id, NameMappingKind::nacos_data_id));
   const std::string any = "any";
   TRY(const ConfigAddress sample_address,
-      NameMapping(services).resolve(
-          {.tenant = id_pattern.tenant, .group = id_pattern.group.contains('*') ? any : id_pattern.group, .data_id = any}));
+      NameMapping(services).resolve({.tenant = id_pattern.tenant,
+                                     .group = id_pattern.group.contains('*') ? any : id_pattern.group,
+                                     .data_id = any}));
   return ConfigSelector(services.mappings, services.mappings->list(), id_pattern, sample_address);
 }
 
-ConfigSelector::ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<NameMappingEntry>& entries,
-                               const ConfigId& patterns, const ConfigAddress& sample_address)
+ConfigSelector::ConfigSelector(std::shared_ptr<const NameMappings> mappings,
+                               const std::vector<NameMappingEntry>& entries, const ConfigId& patterns,
+                               const ConfigAddress& sample_address)
     : mappings_(std::move(mappings)),
       tenant_(patterns.tenant),
       environment_(sample_address.environment),

@@ -23,8 +23,8 @@ bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& re
 
 class ConfigSelector {
  public:
-  // `id_pattern` holds a namespace and the patterns for group and dataId. The selector keeps using the mappings that are
-  // current now. Fails with invalid_argument for an invalid namespace, or a pattern that no name can match.
+  // `id_pattern` holds a namespace and the patterns for group and dataId. The selector keeps using the mappings that
+  // are current now. Fails with invalid_argument for an invalid namespace, or a pattern that no name can match.
   static Result<ConfigSelector> create(const service::ServiceContext& services, const ConfigId& id_pattern);
 
   const std::string& environment() const { return environment_; }

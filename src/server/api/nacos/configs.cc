@@ -64,7 +64,7 @@ Result<GrayRule> parse_beta_rule(std::string_view addresses) {
 // Nacos does not validate content, so a new config that is invalid in the format of its type is stored as text. An
 // existing config keeps its format, and its content is validated as usual, unless the writer chose another type.
 ConfigFormat choose_format(const Release* existing, const std::string& name, const std::string& type,
-                     std::string_view content) {
+                           std::string_view content) {
   const std::string_view default_type = "text";
   const ConfigFormat requested = detect_nacos_format(type.empty() ? std::string(default_type) : type, name, content);
   const bool is_valid = validate_syntax(requested, content).has_value();
@@ -74,7 +74,7 @@ ConfigFormat choose_format(const Release* existing, const std::string& name, con
 }
 
 Task<Result<ConfigFormat>> find_format(service::ServiceContext& services, const service::RequestContext& ctx,
-                                 const ConfigAddress& address, const PublishRequest& request) {
+                                       const ConfigAddress& address, const PublishRequest& request) {
   if (!request.encrypted_data_key.empty()) co_return ConfigFormat::text;
   const ReleasePtr existing = services.view.find(address.to_string());
   const auto find = [&] { return choose_format(existing.get(), address.name, request.content_type, request.content); };
@@ -178,15 +178,16 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
   if (!request.beta_ips.empty()) co_return co_await publish_beta(services, ctx, address, std::move(request));
   CO_TRY(const auto expected, co_await resolve_expected_revision(services, ctx, address, request.expected_md5));
   CO_TRY(const ConfigFormat format, co_await find_format(services, ctx, address, request));
-  service::PublishRequest release{.address = address,
-                                  .content = std::move(request.content),
-                                  .format = format,
-                                  .secret = infer_secret_flag(services, address, request.data_id),
-                                  .comment = std::move(request.description),
-                                  .expected_revision = expected,
-                                  .via_compat_protocol = true,
-                                  .declared_type = is_nacos_config_type(request.content_type) ? request.content_type : "text",
-                                  .encrypted_data_key = std::move(request.encrypted_data_key)};
+  service::PublishRequest release{
+      .address = address,
+      .content = std::move(request.content),
+      .format = format,
+      .secret = infer_secret_flag(services, address, request.data_id),
+      .comment = std::move(request.description),
+      .expected_revision = expected,
+      .via_compat_protocol = true,
+      .declared_type = is_nacos_config_type(request.content_type) ? request.content_type : "text",
+      .encrypted_data_key = std::move(request.encrypted_data_key)};
   auto published = co_await service::publish_config(services, ctx, release);
   if (!published && published.error().code == Code::not_found && co_await create_environment(services, ctx, address))
     published = co_await service::publish_config(services, ctx, std::move(release));
@@ -197,8 +198,12 @@ Task<Result<>> remove_config(service::ServiceContext& services, const service::R
                              const ConfigAddress& address) {
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
-  transaction.writes.push_back(
-      {.address = address, .is_deletion = true, .content = {}, .format = {}, .consul_flags = {}, .expected_revision = {}});
+  transaction.writes.push_back({.address = address,
+                                .is_deletion = true,
+                                .content = {},
+                                .format = {},
+                                .consul_flags = {},
+                                .expected_revision = {}});
   CO_TRYV(co_await service::commit_transaction(services, ctx, std::move(transaction)));
   co_return Result<>{};
 }

@@ -32,7 +32,7 @@ std::optional<std::string> find_content_md5(const service::ServiceContext& servi
 struct PublishRequest {
   std::string data_id;  // as sent
   std::string content;
-  std::string content_type;                  // "yaml"; clients also send "text" when the user chose no type
+  std::string content_type;          // "yaml"; clients also send "text" when the user chose no type
   std::string expected_md5;          // MD5 of the expected published content; empty: any
   std::string description;           // becomes the comment
   std::string beta_ips;              // "10.0.0.7,10.0.0.8": only these clients get the content; empty: all

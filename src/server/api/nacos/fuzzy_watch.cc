@@ -65,7 +65,8 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
         peer_(peer),
         session_(std::move(session)),
         selection_(std::move(selection)),
-        watch_key_{.address = selection_.address_prefix(), .is_prefix = true, .after_revision = services.view.revision()} {}
+        watch_key_{
+            .address = selection_.address_prefix(), .is_prefix = true, .after_revision = services.view.revision()} {}
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
@@ -216,7 +217,7 @@ Task<Result<std::optional<FuzzyWatchSet::LimitError>>> FuzzyWatchSet::watch(cons
   CO_TRY(const ConfigId patterns, parse_fuzzy_pattern(request.pattern));
   CO_TRY(ConfigSelector selection, ConfigSelector::create(services_, patterns));
   CO_TRYV(service::authorize_in_any_scope(services_, ctx, Permission::read, AuditAction::config_watch,
-                                      selection.environment(), selection.application()));
+                                          selection.environment(), selection.application()));
   const auto watch = std::make_shared<Watch>(services_, peer_, ctx.session, std::move(selection));
   CO_TRY(const bool is_complete, co_await watch->load(ctx.caller));
   if (!is_complete || request.known_group_keys.size() > 2 * kMaxMatches) {

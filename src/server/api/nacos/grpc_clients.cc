@@ -249,7 +249,8 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
 Result<> GrpcClient::admit_large_message(std::string_view, std::string_view partial_message) {
   const Credential credential = choose_credential(peek_credentials(partial_message));
   // There is no time to verify a password. As for HTTP, a user must have logged in from this network before.
-  if (credential.needs_login() && registry_.services_.lockout.has_previous_login_from_network(peer_.remote_address())) return {};
+  if (credential.needs_login() && registry_.services_.lockout.has_previous_login_from_network(peer_.remote_address()))
+    return {};
   const auto session = open_client_session(credential.authorization, "large message");
   if (!session) return fail(service::mask_auth_error_if_stale(registry_.services_, session.error()));
   TRY(const auto caller,
@@ -264,14 +265,14 @@ Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view aut
                                                  services.clock.wall_time());
   if (session) return session;
   services.audit_writer.record({.time = services.clock.wall_time(),
-                         .actor = "anonymous",
-                         .client_ip = peer_.remote_address(),
-                         .request_id = random_id(),
-                         .action = std::string(to_string(AuditAction::authenticate)),
-                         .target = fmt::format("gRPC {}", request),
-                         .outcome = std::string(to_string(session.error().code)),
-                         .message = session.error().message},
-                        "", forwarded_by_);
+                                .actor = "anonymous",
+                                .client_ip = peer_.remote_address(),
+                                .request_id = random_id(),
+                                .action = std::string(to_string(AuditAction::authenticate)),
+                                .target = fmt::format("gRPC {}", request),
+                                .outcome = std::string(to_string(session.error().code)),
+                                .message = session.error().message},
+                               "", forwarded_by_);
   TRYV(services.sessions.check_anonymous_rate_limit(peer_.remote_address(), services.clock.now()));
   return session;
 }
@@ -326,8 +327,9 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const GrpcPayload& 
     Result<json::value> parsed = is_large ? json::value() : parse();
     if (is_large) {
       // The credential is in the message, so the caller is not known yet.
-      co_await registry_.services_.workers.run(
-          service::WorkKind::config_read, identity::QuotaOwner::from_ip(peer_.remote_address()), [&] { parsed = parse(); });
+      co_await registry_.services_.workers.run(service::WorkKind::config_read,
+                                               identity::QuotaOwner::from_ip(peer_.remote_address()),
+                                               [&] { parsed = parse(); });
     }
     if (!parsed) co_return fail(std::move(parsed).error());
     if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
@@ -338,9 +340,9 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const GrpcPayload& 
     Credential credential = extract_credential(payload, request);
     std::optional<service::FreshnessProof> current;
     if (action.is_write) {
-      CO_TRY(current,
-             co_await service::ensure_fresh_state(registry_.services_, {.authorization_header = credential.authorization,
-                                                                        .client_ip = peer_.remote_address()}));
+      CO_TRY(current, co_await service::ensure_fresh_state(
+                          registry_.services_,
+                          {.authorization_header = credential.authorization, .client_ip = peer_.remote_address()}));
     }
     CO_TRY(service::RequestContext ctx, co_await authenticate_client(std::move(credential), payload.message_type));
     if (current) current->attach_to(ctx);
@@ -371,7 +373,8 @@ Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, 
                                                        (*release)->revision, registry_.services_.clock.wall_time()))
     service::record_instance_read(registry_.services_, build_requester(ctx, config_id), **release, true);
   if (*release && subscriber_ && subscriber_->should_record_instance_wait(config_id))
-    subscriber_->record_instance_wait(build_requester(ctx, config_id), config_id, service::PollRequest::kStaleRevisionSentinel);
+    subscriber_->record_instance_wait(build_requester(ctx, config_id), config_id,
+                                      service::PollRequest::kStaleRevisionSentinel);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
   if (!service::is_fully_propagated(registry_.services_))
     co_await service::await_config_propagated(registry_.services_, address);
@@ -448,7 +451,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       subscriber_->set_instance(ctx.instance);
       const std::string client_md5 = get_string(entry, "md5");
       subscriber_->record_instance_wait(build_requester(ctx, config_id), config_id,
-                               infer_client_revision(registry_.services_, *md5, client_md5));
+                                        infer_client_revision(registry_.services_, *md5, client_md5));
       if (*md5 == client_md5) {
         subscriber_->mark_fetched(config_id);
         continue;

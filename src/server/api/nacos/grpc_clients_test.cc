@@ -222,9 +222,10 @@ TEST_F(NacosClients, AreListedWithTheAddressThatTheySend) {
   node.services().instances = &instances;
   Connection writer = connect(), client = connect(false);
   publish(writer, "a", "1");
+  // clientIp.
   const std::string metadata =
       "\x42\x09"
-      "192.0.2.2";  // clientIp
+      "192.0.2.2";
   client.service->on_message("/BiRequestStream/requestBiStream",
                              encode_grpc_payload("ConnectionSetupRequest", "{}") + "\x12\x0b" + metadata);
   send_request(client, "ConfigQueryRequest", config("a"));

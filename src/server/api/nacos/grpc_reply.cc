@@ -25,17 +25,18 @@ std::string quote_json(std::string_view text) {
   return boost::json::serialize(boost::json::string_view(text));
 }
 
-std::string encode_success_reply(std::string_view response_type, std::string_view request_id, std::string_view json_members) {
+std::string encode_success_reply(std::string_view response_type, std::string_view request_id,
+                                 std::string_view json_members) {
   return encode_grpc_payload(
       response_type, fmt::format(FMT_COMPILE(R"({{"resultCode":200,"errorCode":0,"success":true,"requestId":{}{}}})"),
-                        quote_json(request_id), json_members));
+                                 quote_json(request_id), json_members));
 }
 
 std::string encode_error_reply(std::string_view response_type, std::string_view request_id, ErrorCode code,
                                std::string_view message, std::string_view json_members) {
   return encode_grpc_payload(
       response_type, fmt::format(R"({{"resultCode":500,"errorCode":{},"message":{},"success":false,"requestId":{}{}}})",
-                        static_cast<int>(code), quote_json(message), quote_json(request_id), json_members));
+                                 static_cast<int>(code), quote_json(message), quote_json(request_id), json_members));
 }
 
 std::string render_config_json_members(const service::RequestContext& ctx, const Release& release) {

@@ -17,7 +17,9 @@ struct ConfigId {
   std::string group, data_id;
   auto operator<=>(const ConfigId&) const = default;
 
-  service::RequestedScopeNames to_requested_names() const { return {.nacos_tenant = tenant, .nacos_group = group, .nacos_data_id = data_id}; }
+  service::RequestedScopeNames to_requested_names() const {
+    return {.nacos_tenant = tenant, .nacos_group = group, .nacos_data_id = data_id};
+  }
 };
 
 // Applies the current mappings of an I/O thread (model/name_mappings.h), which may change while a request waits.

@@ -15,9 +15,9 @@ namespace cc::api::nacos {
 
 // Views into the parsed message.
 struct GrpcPayload {
-  std::string_view message_type = "";       // "ConfigQueryRequest"
-  RawCredentials credentials{};     // from the headers
-  std::string_view client_ip = "";  // as sent by the client; "" if it is missing
+  std::string_view message_type = "";  // "ConfigQueryRequest"
+  RawCredentials credentials{};        // from the headers
+  std::string_view client_ip = "";     // as sent by the client; "" if it is missing
   std::string_view json = "";
 };
 // Fails with invalid_argument if the message is malformed.

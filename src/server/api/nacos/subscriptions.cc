@@ -33,8 +33,8 @@ constexpr auto kRetryDelay = 300ms, kQuietPeriod = 200ms;
 constexpr std::uint8_t kMaxFastRetries = 20;  // then it is repeated
 constexpr auto kSlowRetryDelay = 3s;
 
-constexpr std::chrono::milliseconds kFastCheckInterval = 100ms,
-                                    kCheckInterval = 5s;  // interval of the check of all clients
+// Interval of the check of all clients.
+constexpr std::chrono::milliseconds kFastCheckInterval = 100ms, kCheckInterval = 5s;
 
 // Clients send something every 5 s. After kProbeAfterIdle without a message the client is asked; it is disconnected at
 // kIdleTimeout.
@@ -100,7 +100,7 @@ bool Subscriber::send(std::string_view type, std::string_view json) {
 }
 
 Result<> Subscriber::subscribe(const service::SessionPtr& session, const ConfigId& config_id,
-                            const ConfigAddress& address) {
+                               const ConfigAddress& address) {
   session_ = session;
   Topic& topic = registry_.get_or_create_topic(config_id, address);
   const auto [it, is_new] = subscriptions_.try_emplace(&topic);
@@ -149,7 +149,8 @@ void Subscriber::unsubscribe(const ConfigId& config_id) {
   erase_subscription(it);
 }
 
-void Subscriber::record_instance_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision) {
+void Subscriber::record_instance_wait(const service::Requester& requester, const ConfigId& config_id,
+                                      Revision client_revision) {
   Subscription* const subscription = find_subscription(config_id);
   if (subscription == nullptr) return;
   service::InstanceWaitGuard wait;

@@ -36,7 +36,7 @@ using ListHook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<bo
 // The subscription of one client to one config.
 struct Subscription : ListHook {
   Subscriber* subscriber = nullptr;
-  bool is_push_pending = false;           // changed, and not fetched since
+  bool is_push_pending = false;                // changed, and not fetched since
   service::InstanceWaitGuard instance_wait{};  // aborted when the connection closes
 };
 
@@ -84,8 +84,8 @@ class Subscriber : public ListHook {
   std::map<Topic*, Subscription> subscriptions_;
   service::SessionPtr session_;            // set if there are subscriptions
   identity::CallerPtr authorized_caller_;  // the last caller that was found to have all permissions
-  SteadyTime last_contact_, notified_at_{},
-      redirect_at_;  // `notified_at_`: when the first of the pending changes, or all of them, were pushed
+  // `notified_at_`: when the first of the pending changes, or all of them, were pushed.
+  SteadyTime last_contact_, notified_at_{}, redirect_at_;
   std::uint32_t pending_push_count_ = 0;
   std::uint8_t push_retries_ = 0;  // pushes repeated without effect
   bool depends_on_mappings_ = false;
@@ -126,12 +126,12 @@ class SubscriptionRegistry {
   boost::intrusive::list<Subscriber, boost::intrusive::constant_time_size<false>> subscribers_;
   std::size_t client_count_ = 0;
   std::uint64_t last_request_id_ = 0;
-  bool fast_check_scheduled_ =
-      false;  // the timer is set for clients that have not fetched a change, or are being redirected
+  // The timer is set for clients that have not fetched a change, or are being redirected.
+  bool fast_check_scheduled_ = false;
   bool is_draining_ = false;
   asio::steady_timer check_timer_;
-  const std::shared_ptr<SubscriptionRegistry*> self_ =
-      std::make_shared<SubscriptionRegistry*>(this);  // posted handlers hold a weak reference
+  // Posted handlers hold a weak reference.
+  const std::shared_ptr<SubscriptionRegistry*> self_ = std::make_shared<SubscriptionRegistry*>(this);
 };
 
 }  // namespace cc::api::nacos

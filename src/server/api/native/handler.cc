@@ -61,7 +61,8 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
                                                              const http::Request& request) {
   CO_TRY(const service::ReadConsistency requested, parse_consistency(request));
   CO_TRY(const Authorization authorization, extract_authorization(services, request));
-  co_return co_await api::await_read_consistency(services, std::move(ctx), request, authorization.header_value(), requested);
+  co_return co_await api::await_read_consistency(services, std::move(ctx), request, authorization.header_value(),
+                                                 requested);
 }
 
 Task<http::Response> run_read_action(service::ServiceContext& services, const RouteHandler& route_handler,
@@ -123,7 +124,8 @@ Result<> check_user_header(const http::Request& request, std::string_view caller
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
                                              RequestFingerprintSource fingerprint_source) {
   TRY(const Authorization authorization, extract_authorization(services, request));
-  TRY(service::RequestContext ctx, api::authenticate(services, request, authorization.header_value(), fingerprint_source));
+  TRY(service::RequestContext ctx,
+      api::authenticate(services, request, authorization.header_value(), fingerprint_source));
   TRYV(check_user_header(request, ctx.caller->name));
   return ctx;
 }
@@ -202,12 +204,13 @@ Result<> validate_query_parameters(const http::Request& request, std::span<const
   return fail(errors::QueryParameterMistyped{.name = *unknown, .near = near});
 }
 
-Result<> validate_query_parameter_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names) {
+Result<> validate_query_parameter_names(const http::Request& request,
+                                        std::initializer_list<std::string_view> allowed_names) {
   return validate_query_parameters(request, {allowed_names.begin(), allowed_names.size()});
 }
 
 Result<> validate_read_query_parameter_names(const http::Request& request,
-                                   std::initializer_list<std::string_view> allowed_names) {
+                                             std::initializer_list<std::string_view> allowed_names) {
   std::vector<std::string_view> names(allowed_names);
   names.insert(names.end(), {kConsistency, kMinRevision});
   return validate_query_parameters(request, names);

@@ -27,8 +27,9 @@ namespace json = boost::json;
 
 // Calls api::authenticate() with the Authorization header or the console's cookie. Only handlers that must keep their
 // coroutine frames small call it directly; the others use make_authenticated_handler().
-Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
-                                             RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
+Result<service::RequestContext> authenticate(
+    service::ServiceContext& services, const http::Request& request,
+    RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
 
 // Returns a context whose caller is anonymous and has no permissions.
 service::RequestContext make_anonymous_context(const service::ServiceContext& services, const http::Request& request);
@@ -61,9 +62,11 @@ Result<> validate_query_parameters(const http::Request& request, std::span<const
 // header is present.
 Result<std::optional<service::ExpectedRevision>> parse_precondition(const http::Request& request);
 // Calls validate_query_parameters(), for routes without a declared operation.
-Result<> validate_query_parameter_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names);
+Result<> validate_query_parameter_names(const http::Request& request,
+                                        std::initializer_list<std::string_view> allowed_names);
 // Also allows ?consistency=strong and ?min_revision=N, which every read accepts.
-Result<> validate_read_query_parameter_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names);
+Result<> validate_read_query_parameter_names(const http::Request& request,
+                                             std::initializer_list<std::string_view> allowed_names);
 Result<service::ReadConsistency> parse_consistency(const http::Request& request);
 state::ConfigFilter to_config_filter(contract::AddressFilter filter);
 

@@ -98,8 +98,9 @@ Task<http::Response> wait_and_respond(service::ServiceContext& services, http::R
   params.deadline = watch.clamp_deadline(params.deadline);
   for (;;) {
     const SteadyTime deadline =
-        params.required_revision ? std::min<SteadyTime>(params.deadline, services.clock.now() + kNodeStalenessCheckInterval)
-                                 : params.deadline;
+        params.required_revision
+            ? std::min<SteadyTime>(params.deadline, services.clock.now() + kNodeStalenessCheckInterval)
+            : params.deadline;
     while (watch.arm_if_unchanged(deadline))
       co_await watch.async_wait();
     if (deadline == params.deadline || services.clock.now() < deadline || watch.error()) break;
@@ -177,8 +178,8 @@ Result<Revision> parse_last_event_id(const http::Request& request) {
   return parse_uint(id, "Last-Event-ID");
 }
 
-Task<http::Response> serve_watch(service::ServiceContext& services, http::Request& request,
-                                    Result<WatchParams> params, WatchResponseBuilder build_response) {
+Task<http::Response> serve_watch(service::ServiceContext& services, http::Request& request, Result<WatchParams> params,
+                                 WatchResponseBuilder build_response) {
   if (!params) return make_ready_task(http::Response::error(params.error(), request.request_id));
   const bool is_stream = accepts_event_stream(request);
   record_wait(services, request, is_stream, *params);

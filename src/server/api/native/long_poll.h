@@ -35,21 +35,21 @@ struct WatchParams {
   // The client's revision, set only if the client can fail over to another node. A long poll then ends within seconds
   // if this node is stale or does not have that revision.
   std::optional<Revision> required_revision{};
-  bool is_long_poll = false;  // the client specified a wait time
-  bool has_timeline_mismatch = false;  // the client's revisions belong to another timeline
-  service::InstanceWaitGuard instance_wait{};      // set by serve_watch()
-  SteadyTime::duration heartbeat_interval{};  // set by serve_watch(), for streams
+  bool is_long_poll = false;                   // the client specified a wait time
+  bool has_timeline_mismatch = false;          // the client's revisions belong to another timeline
+  service::InstanceWaitGuard instance_wait{};  // set by serve_watch()
+  SteadyTime::duration heartbeat_interval{};   // set by serve_watch(), for streams
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
 using WatchResponseBuilder = Task<http::Response> (*)(service::ServiceContext& services, http::Request& request,
-                                                 service::Watch& watch);
+                                                      service::Watch& watch);
 
 // Waits, and builds the response with `build_response`. A client that accepts events gets each config's latest release
 // or tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects,
 // the node stops, its session ends, or a proxy would end it. A release that was replaced before it could be sent is
 // skipped, so a slow client needs no queue.
-Task<http::Response> serve_watch(service::ServiceContext& services, http::Request& request,
-                                    Result<WatchParams> params, WatchResponseBuilder build_response);
+Task<http::Response> serve_watch(service::ServiceContext& services, http::Request& request, Result<WatchParams> params,
+                                 WatchResponseBuilder build_response);
 
 // Sets the header that lets a client resuming from an old revision detect that it may have missed deletions.
 void set_purged_revision_header(const service::ServiceContext& services, http::Response& response);

@@ -17,7 +17,8 @@ Result<> read_query(const contract::OperationInfo& operation, const http::Reques
   known.reserve(parameters.size() + 3);
   for (const auto& field : parameters)
     known.push_back(field.field.name);
-  if ((operation.features & contract::kAcceptsConsistency) != 0) known.insert(known.end(), {"consistency", "min_revision"});
+  if ((operation.features & contract::kAcceptsConsistency) != 0)
+    known.insert(known.end(), {"consistency", "min_revision"});
   if ((operation.features & contract::kAcceptsDryRun) != 0) known.emplace_back("dry_run");
   TRYV(validate_query_parameters(request, known));
   if ((operation.features & contract::kAcceptsDryRun) != 0) {
@@ -61,7 +62,8 @@ Result<> decode_request(const contract::OperationInfo& operation, const http::Re
 
 http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx,
                                const void* body, const ReplyMetadata& metadata) {
-  const bool omit_body = ctx.dry_run && !metadata.send_body_on_dry_run && (operation.features & contract::kAcceptsDryRun) != 0;
+  const bool omit_body =
+      ctx.dry_run && !metadata.send_body_on_dry_run && (operation.features & contract::kAcceptsDryRun) != 0;
   const unsigned status = omit_body ? 204 : metadata.status != 0 ? metadata.status : operation.responses.front().status;
   http::Response response = status == 204 || status == 304 || operation.response_codec == nullptr
                                 ? http::Response(status)

@@ -17,7 +17,7 @@ namespace cc::api::native {
 
 // The status and headers of a response.
 struct ReplyMetadata {
-  unsigned status = 0;  // 0 selects the operation's first declared status
+  unsigned status = 0;                // 0 selects the operation's first declared status
   bool is_idempotent_replay = false;  // sets X-Config-Repeated
   std::vector<std::pair<std::string_view, std::string>> headers{};
   bool send_body_on_dry_run = false;  // otherwise a dry run responds with 204
@@ -29,15 +29,16 @@ struct Reply {
   ReplyMetadata metadata{};
 };
 
-// Builds the head from any result with `created` and `is_idempotent_replay` members. The status is 201 if it created something.
+// Builds the head from any result with `created` and `is_idempotent_replay` members. The status is 201 if it created
+// something.
 template <class T>
 ReplyMetadata make_reply_metadata(const T& result) {
   return {.status = result.created ? 201U : 0U, .is_idempotent_replay = result.replayed};
 }
 
-// Decodes `request` into `decoded_request`, which must point to the operation's request type, and sets ctx.dry_run. Fails with
-// invalid_argument for unknown, repeated or invalid parameters and members, and with exhausted if the JSON body exceeds
-// `limits`.
+// Decodes `request` into `decoded_request`, which must point to the operation's request type, and sets ctx.dry_run.
+// Fails with invalid_argument for unknown, repeated or invalid parameters and members, and with exhausted if the JSON
+// body exceeds `limits`.
 Result<> decode_request(const contract::OperationInfo& operation, const http::Request& request, JsonLimits limits,
                         void* decoded_request, service::RequestContext& ctx);
 // Encodes `body`, which must point to the operation's response type. A dry run yields an empty 204 by default.

@@ -11,8 +11,8 @@
 #include "base/crypto/crypto.h"
 #include "net/http/message/request_response.h"
 #include "net/http/router.h"
-#include "server/api/secret_response_filter.h"
 #include "server/api/native/routes.h"
+#include "server/api/secret_response_filter.h"
 #include "server/service/test_node.h"
 
 namespace cc::api::native {
@@ -73,7 +73,8 @@ class TestApi {
     const auto match = router_.match(*request);
     if (match.handler == nullptr) co_return http::Response(match.status);
     http::Response response = co_await (*match.handler)(*request);
-    if (http::needs_secret_response_filter(*request, response)) co_await filter_secret_response(node.services(), *request, response);
+    if (http::needs_secret_response_filter(*request, response))
+      co_await filter_secret_response(node.services(), *request, response);
     co_return response;
   }
 

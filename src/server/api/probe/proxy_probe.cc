@@ -138,13 +138,14 @@ HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime sin
   RecentChecks checks;
   const MutexLock lock(mutex_);
   for (const auto& [address, last] : last_check_at_) {
-    if (last >= since) checks = {.seen_from_requester = checks.seen_from_requester || address == peer, .seen_from_any_address = true};
+    if (last >= since)
+      checks = {.seen_from_requester = checks.seen_from_requester || address == peer, .seen_from_any_address = true};
   }
   return checks;
 }
 
 void add_proxy_probe_routes(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
-                     const ProxyProbeOptions& options) {
+                            const ProxyProbeOptions& options) {
   using http::Method;
   const auto probe = std::make_shared<const ProxyProbe>(services, tracker, options);
   for (const Method method : {Method::get, Method::put, Method::post, Method::delete_})

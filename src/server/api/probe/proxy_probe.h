@@ -48,6 +48,6 @@ struct ProxyProbeOptions {
 
 // `services` and `tracker` must outlive the router.
 void add_proxy_probe_routes(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
-                     const ProxyProbeOptions& options);
+                            const ProxyProbeOptions& options);
 
 }  // namespace cc::api::probe

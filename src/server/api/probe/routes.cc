@@ -13,7 +13,8 @@ namespace cc::api::probe {
 namespace {
 
 Result<std::string> authorized_probe_id(const service::ServiceContext& services, const http::Request& request) {
-  TRYV(service::authorize_propagation_probe(services, request.path_params[0], request.header(identity::kProxyProbeSignatureHeader)));
+  TRYV(service::authorize_propagation_probe(services, request.path_params[0],
+                                            request.header(identity::kProxyProbeSignatureHeader)));
   return request.path_params[0];
 }
 
@@ -36,7 +37,8 @@ Task<Result<http::Response>> get_probe(service::ServiceContext& services, servic
   CO_TRY(const auto wait, native::parse_wait_duration(request.query_param("wait").value_or("0s")));
   const SteadyTime deadline =
       wait.count() > 0 ? request.start_long_poll(services.clock.now() + wait) : services.clock.now();
-  const service::PropagationProbeResult reading = co_await service::await_propagation_probe(services, std::move(id), deadline);
+  const service::PropagationProbeResult reading =
+      co_await service::await_propagation_probe(services, std::move(id), deadline);
   boost::json::object out{{"found", reading.found},
                           {"woken", reading.arrived_while_waiting},
                           {"revision", reading.revision},

@@ -12,7 +12,8 @@ namespace cc::api::spring {
 
 // Returns the cluster that the label in `request.cluster` is mapped to, or else the one of the same name. "main" and
 // "master" mean "default" unless one of the applications has such a cluster. Fails with not_found if none has the
-// cluster, so that a client with several labels tries the next. Requires that service::authorize_property_sources() succeeded.
+// cluster, so that a client with several labels tries the next. Requires that service::authorize_property_sources()
+// succeeded.
 Task<Result<std::string>> resolve_label(service::ServiceContext& services, const service::RequestContext& ctx,
                                         const service::PropertySourcesRequest& request);
 

@@ -11,8 +11,9 @@
 
 namespace cc::api::spring {
 
-service::PropertySourcesRequest make_property_sources_request(std::string_view environment, std::string_view applications,
-                                                     std::string_view profiles, std::string_view label) {
+service::PropertySourcesRequest make_property_sources_request(std::string_view environment,
+                                                              std::string_view applications, std::string_view profiles,
+                                                              std::string_view label) {
   service::PropertySourcesRequest request{.environment = std::string(environment),
                                           .applications = service::parse_name_list(applications),
                                           .cluster = std::string(label),

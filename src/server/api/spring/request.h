@@ -13,8 +13,9 @@
 namespace cc::api::spring {
 
 // `applications` and `profiles` are comma-separated lists. In `label`, clients encode '/' as "(_)".
-service::PropertySourcesRequest make_property_sources_request(std::string_view environment, std::string_view applications,
-                                                     std::string_view profiles, std::string_view label);
+service::PropertySourcesRequest make_property_sources_request(std::string_view environment,
+                                                              std::string_view applications, std::string_view profiles,
+                                                              std::string_view label);
 
 // The parts of a name such as "shop-dev.yml", in which the last '-' separates the application from the profiles.
 struct MergedConfigFileName {

@@ -123,7 +123,8 @@ Task<Result<http::Response>> read_environment(service::ServiceContext& services,
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
   if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
     co_return http::Response();
-  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, query));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found,
+         co_await service::resolve_property_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
@@ -165,7 +166,8 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, http
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
   if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
     co_return http::Response();
-  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, query));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found,
+         co_await service::resolve_property_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
@@ -232,13 +234,15 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
   const std::string& content = service::reveal_content(ctx, *release);
   if (!resolve || request.header("Accept").starts_with("application/octet-stream") || !content.contains("${"))
     co_return raw_content_response(release);
-  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, query));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found,
+         co_await service::resolve_property_sources(services, ctx, query));
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
-  CachedBodySpec body{
-      .cache_key = service::ResponseCacheKey("spring file"),
-      .quota_owner = ctx.quota_owner(),
-      .estimated_bytes = service::kLargeResponseThresholdBytes,
-      .build_body = [&] { return resolve_text_placeholders(content, service::merge_property_sources(found->sources)); }};
+  CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring file"),
+                      .quota_owner = ctx.quota_owner(),
+                      .estimated_bytes = service::kLargeResponseThresholdBytes,
+                      .build_body = [&] {
+                        return resolve_text_placeholders(content, service::merge_property_sources(found->sources));
+                      }};
   body.cache_key.add_release(release.get()).append_key(found->cache_key);
   co_return co_await make_cached_response(services, request, make_empty_content_response(release->format),
                                           std::move(body));
@@ -260,7 +264,8 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
   if (path.size() < 4) {
     if (const auto file = parse_merged_file_name(path.back())) {
       const std::string_view label = path.size() == 3 ? std::string_view(path[1]) : std::string_view();
-      const PropertySourcesRequest query = make_property_sources_request(environment, file->application, file->profiles, label);
+      const PropertySourcesRequest query =
+          make_property_sources_request(environment, file->application, file->profiles, label);
       co_return co_await read_merged(services, request, query, file->format);
     }
   }

@@ -16,10 +16,10 @@ constexpr std::chrono::minutes kLoginTimeout{10};  // maximum time for the login
 
 struct LoginState {
   std::string oauth_state, nonce, code_verifier;  // random; the verifier is that of PKCE (RFC 7636)
-  std::string return_path;                  // the console page to open after the login
+  std::string return_path;                        // the console page to open after the login
   Timestamp expires_at{};
   std::string cli_challenge{};  // empty for a console login; see server/identity/login_code.h
-  std::uint16_t cli_port = 0;  // the CLI's port on 127.0.0.1, or 0 if the user copies the code
+  std::uint16_t cli_port = 0;   // the CLI's port on 127.0.0.1, or 0 if the user copies the code
 };
 
 // Returns random values, valid for kLoginTimeout from `now`.

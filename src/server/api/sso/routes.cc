@@ -73,7 +73,8 @@ http::Response redirect_to_cli(const LoginState& state, std::string_view name, s
 
 std::string render_paragraph(const MessageArg& phrase, const http::Request& request) {
   const bool chinese = request.header("Accept-Language").starts_with("zh");
-  return fmt::format("<p>{}</p>", format_message(phrase, chinese ? MessageLanguage::chinese : MessageLanguage::english));
+  return fmt::format("<p>{}</p>",
+                     format_message(phrase, chinese ? MessageLanguage::chinese : MessageLanguage::english));
 }
 
 // Not a page of the console, which may be left out of the build. `html` must contain no text of the request.
@@ -152,12 +153,12 @@ Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::Servi
     return sign_on.provider.discover_authorization_endpoint();
   });
   if (!endpoint) co_return reject_login(services, ctx, request, state, endpoint.error());
-  http::Response response = redirect(
-      fmt::format("{}{}response_type=code&client_id={}&redirect_uri={}&scope={}&state={}&nonce={}&code_challenge={}"
-                  "&code_challenge_method=S256{}",
-                  *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(sign_on.provider.options().client_id),
-                  percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.oauth_state,
-                  state.nonce, identity::compute_pkce_challenge(state.code_verifier), acr_parameter(sign_on.options)));
+  http::Response response = redirect(fmt::format(
+      "{}{}response_type=code&client_id={}&redirect_uri={}&scope={}&state={}&nonce={}&code_challenge={}"
+      "&code_challenge_method=S256{}",
+      *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(sign_on.provider.options().client_id),
+      percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.oauth_state,
+      state.nonce, identity::compute_pkce_challenge(state.code_verifier), acr_parameter(sign_on.options)));
   // Lax: the provider redirects the browser from another site.
   response.add_header(
       "Set-Cookie",

@@ -43,8 +43,8 @@ class AzureStorage final : public Storage {
   }
 
   std::string location(const std::string& name) const override {
-    return fmt::format("azure://{}/{}/{}{}", options_.account.name, options_.container.name, options_.container.key_prefix,
-                       name);
+    return fmt::format("azure://{}/{}/{}{}", options_.account.name, options_.container.name,
+                       options_.container.key_prefix, name);
   }
 
   Result<std::vector<FileInfo>> list_files() override {

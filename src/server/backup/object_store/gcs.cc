@@ -54,7 +54,8 @@ class GcsStorage final : public Storage {
     std::vector<FileInfo> files;
     std::string next;
     do {
-      Query query{{"prefix", options_.bucket.key_prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
+      Query query{
+          {"prefix", options_.bucket.key_prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
       if (!next.empty()) query.emplace_back("pageToken", next);
       TRY(const HttpResponse response, send({.path = objects_path("/storage/v1"), .query = std::move(query)}));
       if (!response.is_success()) return http_response_error(response, errors::StoreListing{.location = location("")});

@@ -142,9 +142,9 @@ std::unexpected<Error> http_response_error(const HttpResponse& response, const M
                     : response.status == 401 || response.status == 403 ? Code::permission_denied
                                                                        : Code::unavailable;
   if (message.empty()) return fail(code, errors::StoreRefused{.what = failed_operation, .status = response.status});
-  return fail(code,
-              errors::StoreRefusedWithText{
-                  .what = failed_operation, .status = response.status, .text = escape_unprintable(message, kMaxMessageBytes)});
+  return fail(code, errors::StoreRefusedWithText{.what = failed_operation,
+                                                 .status = response.status,
+                                                 .text = escape_unprintable(message, kMaxMessageBytes)});
 }
 
 }  // namespace cc::backup

@@ -47,8 +47,8 @@ class HttpClient {
   curl::Client client_;
 };
 
-// Builds the error for an unsuccessful response, including the server's message. `failed_operation` is a location or a phrase
-// that describes what was requested.
+// Builds the error for an unsuccessful response, including the server's message. `failed_operation` is a location or a
+// phrase that describes what was requested.
 std::unexpected<Error> http_response_error(const HttpResponse& response, const MessageArg& failed_operation);
 
 }  // namespace cc::backup

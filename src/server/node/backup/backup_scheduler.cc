@@ -78,7 +78,7 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
 }
 
 Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
-                                    const std::stop_token& stop) {
+                                           const std::stop_token& stop) {
   std::error_code error;
   const bool is_file = std::filesystem::exists(name, error);
   if (is_file) return backup::make_local_file_ref(name);
@@ -92,8 +92,8 @@ Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::
 }
 
 Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                                const std::string& encryption_key,
-                                                                const Path& state_file, Timestamp now) {
+                                                                        const std::string& encryption_key,
+                                                                        const Path& state_file, Timestamp now) {
   TRY(auto backups, backup::list_backups(storage, encryption_key, now));
   TRY(const state::Timeline local_timeline, state::read_timeline_from_file(state_file));
   backup::filter_by_timeline(backups, local_timeline);
@@ -238,8 +238,8 @@ Result<> BackupScheduler::create_and_verify(const StoragePtr& storage, const std
   const std::string& key = settings_.security.encryption_key;
   const auto create = [&]() -> Result<backup::CreateBackupResult> {
     TRY(const backup::CreateBackupOptions source, make_backup_options(settings_, state_file_, clock_, stop));
-    return backup::create_backup(source, storage, key,
-                                 clock_.wall_time());  // releases the snapshot of the archive afterwards
+    // Releases the snapshot of the archive afterwards.
+    return backup::create_backup(source, storage, key, clock_.wall_time());
   };
   TRY(const backup::CreateBackupResult created, create());
   // Otherwise each retry would leave a backup, until the disk is full.
@@ -273,8 +273,8 @@ void BackupScheduler::run(const std::stop_token& stop) {
     kBackupLog.warn("the encryption key of the backups exists only on this machine: store a copy of it elsewhere",
                     {{"key_file", key.string()}});
   }
-  Timestamp since =
-      clock_.wall_time();  // without backups the first one is made at the next scheduled time, not at each start
+  // Without backups the first one is made at the next scheduled time, not at each start.
+  Timestamp since = clock_.wall_time();
   std::chrono::milliseconds retry = kMinBackupRetryDelay;
   if (const auto found = refresh_backup_list(*storage); found && status().last_success_at)
     since = *status().last_success_at;

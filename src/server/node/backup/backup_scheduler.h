@@ -24,11 +24,11 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
                                                              const std::stop_token& stop = {});
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
 Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
-                                    const std::stop_token& stop = {});
+                                           const std::stop_token& stop = {});
 // Lists the stored backups that belong to the timeline of `state_file`, plus any unreadable ones.
 Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                                const std::string& encryption_key,
-                                                                const Path& state_file, Timestamp now);
+                                                                        const std::string& encryption_key,
+                                                                        const Path& state_file, Timestamp now);
 backup::RetentionPolicy make_backup_retention_policy(const Settings& settings);
 // The age of backups by the cluster clock in that state file; 0 for every revision if the file cannot be read.
 backup::RevisionAgeFn make_revision_age_function(const Path& state_file);
@@ -48,7 +48,7 @@ class BackupScheduler {
   struct Status {
     std::optional<Timestamp> last_success_at, last_attempt_at, last_verified_at;
     std::optional<Timestamp> last_restore_test_failure_at;  // time of the last failed trial restore
-    std::uint64_t last_size_bytes = 0;                 // size of the last verified backup
+    std::uint64_t last_size_bytes = 0;                      // size of the last verified backup
     std::chrono::milliseconds last_duration{};
     std::uint64_t success_count = 0, failure_count = 0;
   };

@@ -77,7 +77,8 @@ Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
 
 // Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
 // them again.
-Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored, state::AccessControlSnapshot& access) {
+Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored,
+                        state::AccessControlSnapshot& access) {
   if (access.wrapped_keyring.empty()) return {};
   const auto later = encryption::Keyring::unwrap(access.wrapped_keyring, keys);
   if (!later) {
@@ -160,8 +161,8 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
                                 .pre_restore_position = before ? before->position : state::AppliedPosition()};
   if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings)) {
     if (auto changes = compare_replaced_data(before, out.manifest, clock.wall_time())) {
-      options.post_backup_changes =
-          LaterChanges::partially_known;  // the last changes of a killed node may be only in its log
+      // The last changes of a killed node may be only in its log.
+      options.post_backup_changes = LaterChanges::partially_known;
       options.known_changes = *std::move(changes);
     }
   }
@@ -233,8 +234,8 @@ Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& sett
   return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
 }
 
-Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::StorageFileRef& backup,
-                                                            const Clock& clock) {
+Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings,
+                                                            const backup::StorageFileRef& backup, const Clock& clock) {
   TRY(const Path state, find_state_file(settings));
   TRY(const std::string key, find_backup_encryption_key(settings, backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(backup, key));
@@ -242,14 +243,14 @@ Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& sett
 }
 
 PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,
-                                             const backup::Manifest& manifest) {
+                                                             const backup::Manifest& manifest) {
   using LaterChanges = state::RestoreOptions::PostBackupChanges;
   using Coverage = PostBackupChangeCoverage::Coverage;
   if (request.later_changes == LaterChanges::known)
     return {.revocation_coverage = Coverage::all, .knows_issued_revisions = true};
   const auto replaced = find_replaced_state(settings);
   PostBackupChangeCoverage carry_over{.revocation_coverage = Coverage::none,
-                                  .knows_issued_revisions = replaced && !replaced->quarantined};
+                                      .knows_issued_revisions = replaced && !replaced->quarantined};
   // With LaterChanges::none, data that is newer than the backup is rejected.
   if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
       compare_replaced_data(replaced, manifest, Timestamp{}))
@@ -257,8 +258,8 @@ PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& set
   return carry_over;
 }
 
-Result<RestoreResult> restore_data_directory(const Settings& settings, const RestoreRequest& request, const Clock& clock,
-                                   const backup::ProgressCallback& on_progress) {
+Result<RestoreResult> restore_data_directory(const Settings& settings, const RestoreRequest& request,
+                                             const Clock& clock, const backup::ProgressCallback& on_progress) {
   TRYV(check_directory_owner(settings.data_dir));
   TRY(const DataDirectory directory, DataDirectory::open(settings.data_dir));
   TRYV(recover_interrupted_restore(directory));

@@ -45,15 +45,15 @@ Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& sett
 
 // The changes in the node's state that the backup lacks. A restore would lose them. Password hashes in
 // the result are encrypted, because it is written to a file.
-Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::StorageFileRef& backup,
-                                                            const Clock& clock);
+Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings,
+                                                            const backup::StorageFileRef& backup, const Clock& clock);
 
 struct RestoreRequest {
   backup::StorageFileRef backup;
   state::RestoreOptions::PostBackupChanges later_changes = state::RestoreOptions::PostBackupChanges::unknown;
   state::ChangesSinceBackup changes_since_backup = {};  // from read_changes_since_backup()
-  bool replace_existing =
-      false;  // moves existing data in the data directory and in the archive aside instead of failing
+  // Moves existing data in the data directory and in the archive aside instead of failing.
+  bool replace_existing = false;
   // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only.
   bool restore_archive = false;
   bool peers_will_join = false;  // only this node restores; the others of raft.peers get the state from it
@@ -62,7 +62,7 @@ struct RestoreRequest {
 struct RestoreResult {
   backup::Manifest manifest;
   state::AppliedPosition applied_position;  // the revision after the restore
-  Path old_data_dir;                // where the previous data are; empty if there were none
+  Path old_data_dir;                        // where the previous data are; empty if there were none
   std::optional<HistoryRestoreResult> history;
   bool has_dropped_passwords = false;  // they were encrypted with a key that this node does not have
 };
@@ -74,11 +74,10 @@ struct PostBackupChangeCoverage {
   // quarantined state.
   enum class Coverage { all, until_corruption, none };
   Coverage revocation_coverage = Coverage::none;
-  bool knows_issued_revisions =
-      false;  // revisions and release numbers used by an earlier restore of the same backup
+  bool knows_issued_revisions = false;  // revisions and release numbers used by an earlier restore of the same backup
 };
 PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,
-                                             const backup::Manifest& manifest);
+                                                             const backup::Manifest& manifest);
 
 // Replaces the node's data with the backup. All initial members of the cluster (raft.peers, or a single node) must
 // restore the same backup with the same options before any of them starts. The switch is atomic: after a crash the
@@ -86,11 +85,11 @@ PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& set
 // not set, and with conflict if a process is using it.
 //
 // The archive is restored before the switch, in one transaction. If that fails, nothing has changed.
-Result<RestoreResult> restore_data_directory(const Settings& settings, const RestoreRequest& request, const Clock& clock,
-                                   const backup::ProgressCallback& on_progress = {});
+Result<RestoreResult> restore_data_directory(const Settings& settings, const RestoreRequest& request,
+                                             const Clock& clock, const backup::ProgressCallback& on_progress = {});
 
-// The two halves of restore_data_directory(). The first only writes a directory of its own, so a node without data may be
-// running. The second replaces the data, and returns where the previous ones are; empty if there were none.
+// The two halves of restore_data_directory(). The first only writes a directory of its own, so a node without data may
+// be running. The second replaces the data, and returns where the previous ones are; empty if there were none.
 Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreRequest& request, const Clock& clock,
                                       const backup::ProgressCallback& on_progress = {});
 Result<Path> commit_restore(const Settings& settings, const DataDirectory& directory);

@@ -5,8 +5,8 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "model/roles.h"
-#include "server/node/raft_future.h"
 #include "server/node/logger.h"
+#include "server/node/raft_future.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {

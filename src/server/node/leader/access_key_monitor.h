@@ -18,8 +18,8 @@ struct AccessKeyMonitorDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const Clock& clock;
-  std::function<std::vector<Timestamp>(const std::vector<std::string>& ids)>
-      query_last_use_times;  // service::query_access_key_last_use_times()
+  // Service::query_access_key_last_use_times().
+  std::function<std::vector<Timestamp>(const std::vector<std::string>& ids)> query_last_use_times;
 };
 
 // Runs one round. Usage times are stored only if some key was used for the first time, or an hour after its stored

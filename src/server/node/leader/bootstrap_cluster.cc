@@ -87,7 +87,8 @@ Result<> propose_initialization(const BootstrapClusterOptions& options, const Ge
     mapping.set_name(initial.name);
     mapping.set_target(initial.target);
   }
-  operation.mutable_token_keys()->mutable_public_keys()->Add(options.token_public_keys.begin(), options.token_public_keys.end());
+  operation.mutable_token_keys()->mutable_public_keys()->Add(options.token_public_keys.begin(),
+                                                             options.token_public_keys.end());
   operation.set_admin_name("admin");
   TRY(const std::string hash, identity::hash_password(credentials.password));
   operation.set_admin_password_hash(keyring.encrypt(password_encryption_context(operation.admin_name()), hash));

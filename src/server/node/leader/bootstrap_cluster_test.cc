@@ -23,12 +23,12 @@ class CreateClusterTest : public testing::Test {
   }
   Result<> create(const char* configured_password = "", const std::stop_token& stop = {}) {
     return bootstrap_cluster({.log = *log_,
-                           .data_dir = data_,
-                           .clock = clock_,
-                           .admin_password = {.value = configured_password},
-                           .get_cluster_id = [this] { return cluster_id(); },
-                           .encryption_keys = keys_},
-                          stop);
+                              .data_dir = data_,
+                              .clock = clock_,
+                              .admin_password = {.value = configured_password},
+                              .get_cluster_id = [this] { return cluster_id(); },
+                              .encryption_keys = keys_},
+                             stop);
   }
   Result<std::string> stored_password() { return read_file(data_ / "admin-password"); }
 
@@ -57,8 +57,8 @@ TEST_F(CreateClusterTest, CreatesTheKeyringWithTheFirstCommand) {
   ASSERT_TRUE(create());
   ASSERT_NE(cluster_id(), "");
   EXPECT_EQ(state_->applied_position().revision, 1u);
-  EXPECT_TRUE(
-      encryption::Keyring::unwrap(state::read_wrapped_keyring_from_file(directory_.path() / "state.db").value(), keys_));
+  EXPECT_TRUE(encryption::Keyring::unwrap(state::read_wrapped_keyring_from_file(directory_.path() / "state.db").value(),
+                                          keys_));
 }
 
 TEST_F(CreateClusterTest, KeepsAnExistingCluster) {
@@ -74,23 +74,23 @@ TEST_F(CreateClusterTest, DeletesThePasswordOfAClusterFromAnotherNode) {
   bool called = false;
   const auto result =
       bootstrap_cluster({.log = *log_,
-                      .data_dir = data_,
-                      .clock = clock_,
-                      .admin_password = {},
-                      .get_cluster_id = [&]() -> std::string {
-                        if (std::exchange(called, true)) return cluster_id();
-                        const Path elsewhere = directory_.path() / "elsewhere";
-                        EXPECT_TRUE(bootstrap_cluster({.log = *log_,
-                                                    .data_dir = elsewhere,
-                                                    .clock = clock_,
-                                                    .admin_password = {.value = "the password of another node"},
-                                                    .get_cluster_id = [] { return std::string(); },
-                                                    .encryption_keys = keys_},
-                                                   {}));
-                        return "";  // not applied on this node yet
-                      },
-                      .encryption_keys = keys_},
-                     {});
+                         .data_dir = data_,
+                         .clock = clock_,
+                         .admin_password = {},
+                         .get_cluster_id = [&]() -> std::string {
+                           if (std::exchange(called, true)) return cluster_id();
+                           const Path elsewhere = directory_.path() / "elsewhere";
+                           EXPECT_TRUE(bootstrap_cluster({.log = *log_,
+                                                          .data_dir = elsewhere,
+                                                          .clock = clock_,
+                                                          .admin_password = {.value = "the password of another node"},
+                                                          .get_cluster_id = [] { return std::string(); },
+                                                          .encryption_keys = keys_},
+                                                         {}));
+                           return "";  // not applied on this node yet
+                         },
+                         .encryption_keys = keys_},
+                        {});
   EXPECT_TRUE(result);
   EXPECT_FALSE(stored_password());
   EXPECT_EQ(read_initial_admin_password(data_), std::nullopt);
@@ -117,16 +117,16 @@ TEST_F(CreateClusterTest, RetriesWithTheSameClusterAndPassword) {
   std::stop_source stop;
   // The first attempt gets a stop request after the password is stored.
   const auto first = bootstrap_cluster({.log = *log_,
-                                     .data_dir = data_,
-                                     .clock = clock_,
-                                     .admin_password = {},
-                                     .get_cluster_id =
-                                         [&] {
-                                           stop.request_stop();
-                                           return std::string();
-                                         },
-                                     .encryption_keys = keys_},
-                                    stop.get_token());
+                                        .data_dir = data_,
+                                        .clock = clock_,
+                                        .admin_password = {},
+                                        .get_cluster_id =
+                                            [&] {
+                                              stop.request_stop();
+                                              return std::string();
+                                            },
+                                        .encryption_keys = keys_},
+                                       stop.get_token());
   EXPECT_TRUE(first || first.error().code == Code::unavailable);
   const std::string before = stored_password().value();
   ASSERT_TRUE(create());

@@ -341,8 +341,8 @@ bool CanaryAnalysis::is_proven(const Cohort& cohort) const {
   return round_.step_duration && std::ranges::any_of(cohort.witnesses, [&](const Track* track) {
            return track->max_lifetime >= *round_.step_duration * 3 / 4 &&
                   std::ranges::none_of(track->ends, [&](const Termination& end) {
-                    return end.is_exposed &&
-                           end.lifetime < *round_.step_duration * 2;  // it may only have taken that long to end
+                    // It may only have taken that long to end.
+                    return end.is_exposed && end.lifetime < *round_.step_duration * 2;
                   });
          });
 }

@@ -1,8 +1,8 @@
 #include "server/node/leader/cluster_version.h"
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/raft_future.h"
 #include "server/node/logger.h"
+#include "server/node/raft_future.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {

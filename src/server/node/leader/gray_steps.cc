@@ -8,8 +8,8 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
-#include "server/node/raft_future.h"
 #include "server/node/logger.h"
+#include "server/node/raft_future.h"
 #include "server/service/checks/public_error_message.h"
 #include "server/service/configs/command_conversion.h"
 #include "store/state/apply/errors.h"

@@ -30,7 +30,7 @@ struct GrayStepperDependencies {
   std::function<Result<GuardVerdict>(const GrayRelease&)> query_guard;
   // service::check_gray_step(). Blocks.
   std::function<Result<Revision>(const GrayRelease&)> check_step;
-  GrayFleet::FleetQuery query_config_instances;                          // service::query_config_instances()
+  GrayFleet::FleetQuery query_config_instances;               // service::query_config_instances()
   std::function<std::vector<std::string>()> changed_configs;  // service::query_changed_configs()
   std::string shared_application{};
 };
@@ -65,8 +65,8 @@ class GrayStepper {
     bool guard_passed = false;                  // the last response of the guard
     std::string guard_problem{}, step_problem{}, fleet_problem{};
     std::string public_step_problem{};  // `step_problem` without values of the config
-    std::set<std::string>
-        reported{};  // values of StepOptions::wait_reason: a guard that comes and goes is reported once a step
+    // Values of StepOptions::wait_reason: a guard that comes and goes is reported once a step.
+    std::set<std::string> reported{};
   };
   // A request to a guard.
   struct GuardQuery {
@@ -106,9 +106,9 @@ class GrayStepper {
 
   const GrayStepperDependencies& dependencies_;
   const std::stop_token& stop_;
-  std::map<std::string, RolloutState> rollouts_;  // by rollout_id()
+  std::map<std::string, RolloutState> rollouts_;     // by rollout_id()
   std::map<std::string, GuardQuery> guard_queries_;  // by rollout_id()
-  std::map<std::string, GrayFleet> fleets_;  // by rollout_id()
+  std::map<std::string, GrayFleet> fleets_;          // by rollout_id()
   std::set<std::string> changed_;                    // GrayStepperDependencies::changed_configs
   std::optional<SteadyTime> changed_at_;
 };

@@ -135,8 +135,10 @@ TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
 }
 
 TEST_F(GrayStepperTest, KeepsTheStepsIfAllInstancesAreLost) {
-  fleet_.instances = {
-      {.config_address = state::kTestConfigAddress, .name = "cut-off", .is_watcher = true, .state = InstanceState::lost}};
+  fleet_.instances = {{.config_address = state::kTestConfigAddress,
+                       .name = "cut-off",
+                       .is_watcher = true,
+                       .state = InstanceState::lost}};
   start(GraySteps::defaults());
   run();
   EXPECT_TRUE(canary());

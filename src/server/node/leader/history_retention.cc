@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/raft_future.h"
 #include "server/node/logger.h"
+#include "server/node/raft_future.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {
@@ -65,8 +65,8 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
 }
 
 // Returns whether there is more to delete. `cursor`: the key at which it continues with the configs.
-Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, ElapsedTimeTracker& elapsed, std::string& cursor,
-                         const std::stop_token& stop) {
+Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, ElapsedTimeTracker& elapsed,
+                         std::string& cursor, const std::stop_token& stop) {
   const Timestamp now = dependencies.clock.wall_time();
   TRY(auto expired, dependencies.queries.find_purge_candidates(dependencies.policy, now, kPurgeBatchSize, cursor));
   cursor = expired.next_start_address;
@@ -88,7 +88,8 @@ Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, Elaps
   if (is_empty && archived == expired.archive_progress && !clock_update) return false;
 
   log::Command command = make_purge_command(expired, archived, now);
-  command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(dependencies.policy.history_ttl.count()));
+  command.mutable_purge_history()->set_outcome_ttl_ms(
+      static_cast<std::uint64_t>(dependencies.policy.history_ttl.count()));
   if (clock_update) command.mutable_purge_history()->set_elapsed_ms(static_cast<std::uint64_t>(clock_update->count()));
   RaftFuture<std::string> future;
   dependencies.log.propose(command.SerializeAsString(), kRetentionTimeout, future.make_completion_callback());

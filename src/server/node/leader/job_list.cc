@@ -86,7 +86,9 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
          .query_guard = query_guard,
          .check_step = check_step,
          .query_config_instances =
-             [&](const std::string& address) { return service::query_config_instances(context.fan_out_sources, address); },
+             [&](const std::string& address) {
+               return service::query_config_instances(context.fan_out_sources, address);
+             },
          .changed_configs = [&] { return service::query_recently_changed_configs(context.fan_out_sources); },
          .shared_application = context.settings.security.shared_application},
         stop);
@@ -99,7 +101,9 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
          .shared_application = context.settings.security.shared_application,
          .query_changed_configs = [&] { return service::query_recently_changed_configs(context.fan_out_sources); },
          .query_instances =
-             [&](const std::string& address) { return service::query_config_instances(context.fan_out_sources, address); }},
+             [&](const std::string& address) {
+               return service::query_config_instances(context.fan_out_sources, address);
+             }},
         stop);
   });
   jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
@@ -108,9 +112,11 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
       fan_out.skip_unreachable_nodes();
       return service::query_access_key_last_use_times(fan_out, ids);
     };
-    run_access_key_monitor(
-        {.log = context.log, .queries = context.queries, .clock = context.clock, .query_last_use_times = query_last_used},
-        stop);
+    run_access_key_monitor({.log = context.log,
+                            .queries = context.queries,
+                            .clock = context.clock,
+                            .query_last_use_times = query_last_used},
+                           stop);
   });
   if (context.ldap != nullptr) {
     jobs.add("check the users of the directory", [context](const std::stop_token& stop, consensus::Term) {

@@ -36,7 +36,7 @@ struct LeaderJobContext {
   service::FanOutDependencies fan_out_sources;
   NodeStats& node_stats;
   std::function<encryption::KeyringPtr()> get_keyring{};  // StateMachine::keyring()
-  ldap::Client* ldap = nullptr;  // null without LDAP
+  ldap::Client* ldap = nullptr;                           // null without LDAP
 };
 
 // Call it before LeaderJobRunner::start(). Node adds the job that creates the cluster.

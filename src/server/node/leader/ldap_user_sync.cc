@@ -10,8 +10,8 @@
 #include "base/async/deadline.h"
 #include "base/async/interruptible_sleep.h"
 #include "server/ldap/errors.h"
-#include "server/node/raft_future.h"
 #include "server/node/logger.h"
+#include "server/node/raft_future.h"
 #include "server/service/access/ldap_login.h"
 #include "store/proto/command.pb.h"
 

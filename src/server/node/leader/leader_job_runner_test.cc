@@ -174,8 +174,8 @@ TEST_F(LeaderJobsTest, EndBeforeStopReturnsAndDoNotStartAgain) {
 
 TEST_F(LeaderJobsTest, CanCallLeadFromAStopCallback) {
   jobs_.add("job", [&](const std::stop_token& stop, Term term) {
-    const std::stop_callback on_stop(
-        stop, [&] { jobs_.on_leadership_changed(false, term); });  // would deadlock if the caller held a lock
+    // Would deadlock if the caller held a lock.
+    const std::stop_callback on_stop(stop, [&] { jobs_.on_leadership_changed(false, term); });
     recorder_.write("begins");
     wait_for_stop(stop);
     recorder_.write("ends");

@@ -99,7 +99,8 @@ std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
       .wait_for_propagation =
           [&log](const std::stop_token& stop) {
             RaftFuture<void> propagated;
-            log.notify_when_propagated(log.delivered_index(), [on_done = propagated.make_completion_callback()] { on_done({}); });
+            log.notify_when_propagated(log.delivered_index(),
+                                       [on_done = propagated.make_completion_callback()] { on_done({}); });
             static_cast<void>(propagated.get(stop));  // fails only after a stop, which the sender sees itself
           }};
   return std::make_unique<notifications::Dispatcher>(make_notification_options(settings), std::move(source), clock);

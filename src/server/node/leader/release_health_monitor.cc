@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/raft_future.h"
 #include "server/node/logger.h"
+#include "server/node/raft_future.h"
 #include "server/service/configs/command_conversion.h"
 #include "store/proto/command.pb.h"
 
@@ -58,8 +58,8 @@ void ReleaseHealthMonitor::refresh_releases() {
   for (state::PublishedConfigStatus& published : *found) {
     WatchedConfig& config = watched_by_address_.at(published.address);
     if (published.revision == config.published.revision) {
-      published.failure_verdict = std::max(config.published.failure_verdict,
-                                           published.failure_verdict);  // the own one may not be committed yet
+      // The own one may not be committed yet.
+      published.failure_verdict = std::max(config.published.failure_verdict, published.failure_verdict);
       config.published = std::move(published);
     } else {
       config = {.expires_at = config.expires_at,
@@ -115,9 +115,10 @@ void ReleaseHealthMonitor::check_config(WatchedConfig& config) {
         .is_shared = split_config_address(published.address).application == dependencies_.shared_application});
   }
   config.analysis->observe(
-      fleet.instances, {.now = now,
-                        .observation_window = config.was_applying ? kMaxMonitoredReleaseAge : CanaryAnalysis::kObservationWindow,
-                        .is_warming_up = fleet.is_warming_up});
+      fleet.instances,
+      {.now = now,
+       .observation_window = config.was_applying ? kMaxMonitoredReleaseAge : CanaryAnalysis::kObservationWindow,
+       .is_warming_up = fleet.is_warming_up});
   if (const std::optional<CanaryFailure> failure = config.analysis->find_failure()) mark_failed(published, *failure);
 }
 

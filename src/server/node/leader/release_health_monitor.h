@@ -26,9 +26,10 @@ struct ReleaseHealthMonitorDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const Clock& clock;
-  std::string shared_application;                                                 // "": there is none
-  std::function<std::vector<std::string>()> query_changed_configs;                // service::query_changed_configs()
-  std::function<service::ConfigInstancesSnapshot(const std::string& address)> query_instances;  // service::query_instances()
+  std::string shared_application;                                   // "": there is none
+  std::function<std::vector<std::string>()> query_changed_configs;  // service::query_changed_configs()
+  // Service::query_instances().
+  std::function<service::ConfigInstancesSnapshot(const std::string& address)> query_instances;
 };
 
 class ReleaseHealthMonitor {
@@ -48,8 +49,8 @@ class ReleaseHealthMonitor {
   struct WatchedConfig {
     SteadyTime expires_at{};
     state::PublishedConfigStatus published{};  // revision 0: not known yet
-    std::uint64_t last_check_sequence = 0;  // the sequence number of its last check
-    bool was_applying = false;  // as reported by an instance
+    std::uint64_t last_check_sequence = 0;     // the sequence number of its last check
+    bool was_applying = false;                 // as reported by an instance
     std::unique_ptr<CanaryAnalysis> analysis{};
   };
 

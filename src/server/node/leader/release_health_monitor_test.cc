@@ -62,18 +62,18 @@ class PublishWatcherTest : public testing::Test {
   std::map<std::string, ClientInstance> instances_;  // by key
   std::stop_token stop_;
   const ReleaseHealthMonitorDependencies watching_{.log = *log_,
-                                             .queries = queries_,
-                                             .clock = clock_,
-                                             .shared_application = "application",
-                                             .query_changed_configs = [this] { return changed_; },
-                                             .query_instances =
-                                                 [this](const std::string& key) {
-                                                   surveyed_.push_back(key);
-                                                   service::ConfigInstancesSnapshot fleet{};
-                                                   if (instances_.contains(key))
-                                                     fleet.instances.push_back(instances_.at(key));
-                                                   return fleet;
-                                                 }};
+                                                   .queries = queries_,
+                                                   .clock = clock_,
+                                                   .shared_application = "application",
+                                                   .query_changed_configs = [this] { return changed_; },
+                                                   .query_instances =
+                                                       [this](const std::string& key) {
+                                                         surveyed_.push_back(key);
+                                                         service::ConfigInstancesSnapshot fleet{};
+                                                         if (instances_.contains(key))
+                                                           fleet.instances.push_back(instances_.at(key));
+                                                         return fleet;
+                                                       }};
   std::optional<ReleaseHealthMonitor> watcher_{std::in_place, watching_, stop_};
 };
 

@@ -1,8 +1,8 @@
 #include "server/node/leader/scheduled_changes.h"
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/raft_future.h"
 #include "server/node/logger.h"
+#include "server/node/raft_future.h"
 
 namespace cc::node {
 namespace {

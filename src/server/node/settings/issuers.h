@@ -13,12 +13,12 @@ namespace cc::node {
 
 struct IssuerSettings {
   std::string name;
-  std::string url;                  // the claim `iss` of its tokens
-  std::string jwks_url, jwks_file;  // at most one; neither: from the discovery document below `url`
-  std::string ca_file;              // empty: the system's CA certificates
-  std::string token_file;           // a bearer token for jwks_url; empty: none
+  std::string url;                   // the claim `iss` of its tokens
+  std::string jwks_url, jwks_file;   // at most one; neither: from the discovery document below `url`
+  std::string ca_file;               // empty: the system's CA certificates
+  std::string token_file;            // a bearer token for jwks_url; empty: none
   bool is_local_kubernetes = false;  // the node's own Kubernetes cluster; see configure_in_cluster_issuer()
-  std::string owner_claim{};        // names the owner of a workload, beside the well-known claims; empty: none
+  std::string owner_claim{};         // names the owner of a workload, beside the well-known claims; empty: none
   std::chrono::milliseconds max_lifetime = std::chrono::hours(24);  // of its tokens
 };
 

@@ -63,7 +63,7 @@ SettingDescriptor make_setting(std::string_view name, std::string_view default_v
 
 template <class Accessor>
 SettingDescriptor make_size_setting(std::string_view name, std::string_view default_value, std::string_view description,
-                               Accessor accessor) {
+                                    Accessor accessor) {
   return {.name = name,
           .default_value = default_value,
           .description = description,
@@ -87,8 +87,8 @@ SettingDescriptor with_non_empty_check(SettingDescriptor setting, const Localize
 
 // Declares a setting that rejects values outside [min, max].
 template <class Accessor, class T>
-SettingDescriptor make_range_setting(std::string_view name, std::string_view default_value, std::string_view description,
-                                Accessor accessor, T min, T max) {
+SettingDescriptor make_range_setting(std::string_view name, std::string_view default_value,
+                                     std::string_view description, Accessor accessor, T min, T max) {
   SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, min, max](Settings& s, std::string_view text) -> Result<> {
     TRYV(parse_setting_value(accessor(s), text));
@@ -102,8 +102,9 @@ SettingDescriptor make_range_setting(std::string_view name, std::string_view def
 }
 
 template <class Accessor>
-SettingDescriptor make_choice_setting(std::string_view name, std::string_view default_value, std::string_view description,
-                                 Accessor accessor, std::vector<std::string_view> choices) {
+SettingDescriptor make_choice_setting(std::string_view name, std::string_view default_value,
+                                      std::string_view description, Accessor accessor,
+                                      std::vector<std::string_view> choices) {
   SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {
     if (std::ranges::find(choices, text) == choices.end()) {

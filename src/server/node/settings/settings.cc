@@ -113,9 +113,9 @@ class SettingsFile {
   SettingsFile(Settings& settings, const std::string& path) : settings_(settings), path_(path), errors_(path) {}
 
   Result<> read(std::string_view text) {
-    TRYV(YamlFieldReader::read_document(text, errors_,
-                                        {.allow_empty = true, .wrong_type_message = errors::SettingsFileHasNoSections{}},
-                                        [&](YamlFieldReader& root) { read_section(root); }));
+    TRYV(YamlFieldReader::read_document(
+        text, errors_, {.allow_empty = true, .wrong_type_message = errors::SettingsFileHasNoSections{}},
+        [&](YamlFieldReader& root) { read_section(root); }));
     return errors_.to_result();
   }
 

@@ -160,8 +160,8 @@ struct Settings {
   bool is_production() const { return app_env == "production"; }
   Path state_file() const { return data_dir / "state.db"; }
 
-  std::map<std::string, std::string, std::less<>>
-      origin_by_setting;                 // setting → "default", or its file, variable or flag
+  // Setting → "default", or its file, variable or flag.
+  std::map<std::string, std::string, std::less<>> origin_by_setting;
   std::vector<SecretFile> secret_files;  // files that were read
 };
 
@@ -186,8 +186,8 @@ struct SettingSources {
   std::string config_path;                   // "" for CONFIG_PATH, or no file
   std::map<std::string, std::string> flags;  // setting name → text
   std::function<const char*(const char*)> get_env = [](const char* name) -> const char* { return std::getenv(name); };
-  std::vector<std::string> environment_variable_names =
-      list_environment_variables();  // "NAME=value"; only used to reject unknown settings
+  // "NAME=value"; only used to reject unknown settings.
+  std::vector<std::string> environment_variable_names = list_environment_variables();
 };
 
 // Reads and merges the sources. If raft.address is unset, it is taken from raft.peers. Fails with invalid_argument,

@@ -83,10 +83,11 @@ std::vector<SettingDescriptor> make_table() {
   static const std::string cores = std::to_string(default_thread_count());
   constexpr std::uint16_t kAnyPort = 0, kMaxPort = 65535;
   return {
-      with_env_alias(make_choice_setting("app_env", "development",
-                                    "development generates missing secrets; production refuses to start without them",
-                                    AT(app_env), {"development", "production"}),
-                     "APP_ENV"),
+      with_env_alias(
+          make_choice_setting("app_env", "development",
+                              "development generates missing secrets; production refuses to start without them",
+                              AT(app_env), {"development", "production"}),
+          "APP_ENV"),
       with_env_alias(with_non_empty_check(make_setting("data_dir", "config-center-data",
                                                        "directory that holds the log, state and secrets", AT(data_dir)),
                                           errors::GiveDataDir{}),
@@ -99,10 +100,10 @@ std::vector<SettingDescriptor> make_table() {
               AT(temp_dir)),
           "TEMP_DIR"),
       with_env_alias(make_choice_setting("log.level", "info", "log level; reloaded on SIGHUP", AT(log.level),
-                                    {"trace", "debug", "info", "warn", "error", "off"}),
+                                         {"trace", "debug", "info", "warn", "error", "off"}),
                      "LOG_LEVEL"),
       make_choice_setting("log.format", "automatic", "text, json, or automatic: text on a terminal", AT(log.format),
-                     {"automatic", "text", "json"}),
+                          {"automatic", "text", "json"}),
       make_setting(
           "log.audit_file", "",
           "append the cluster's audit records to this file as JSON lines, for a log shipper; - is standard output. "
@@ -114,22 +115,25 @@ std::vector<SettingDescriptor> make_table() {
                        "address to listen on; \"::\" for all addresses, 0.0.0.0 for all IPv4 addresses",
                        AT(server.host)),
           errors::GiveServerHost{}),
-      make_range_setting("server.port", "8848", "HTTP API port; 0 picks a free port", AT(server.port), kAnyPort, kMaxPort),
+      make_range_setting("server.port", "8848", "HTTP API port; 0 picks a free port", AT(server.port), kAnyPort,
+                         kMaxPort),
       with_default_description(
-          make_range_setting("server.workers", cores,
-                        "number of I/O threads; defaults to one per available core (CPU limit, affinity), up to 64 and "
-                        "at most one per 64MiB of memory",
-                        AT(server.workers), 1u, 256u),
+          make_range_setting(
+              "server.workers", cores,
+              "number of I/O threads; defaults to one per available core (CPU limit, affinity), up to 64 and "
+              "at most one per 64MiB of memory",
+              AT(server.workers), 1u, 256u),
           "cores"),
-      make_range_setting("server.max_connections", "100000",
-                    "maximum number of connections, capped at the open file limit minus a reserve. At the limit, a new "
-                    "connection evicts an idle one from the address that has the most. If none is idle, everything but "
-                    "health checks gets 503",
-                    AT(server.max_connections), std::uint64_t{1}, std::uint64_t{10'000'000}),
+      make_range_setting(
+          "server.max_connections", "100000",
+          "maximum number of connections, capped at the open file limit minus a reserve. At the limit, a new "
+          "connection evicts an idle one from the address that has the most. If none is idle, everything but "
+          "health checks gets 503",
+          AT(server.max_connections), std::uint64_t{1}, std::uint64_t{10'000'000}),
       make_range_setting("server.timeout", "30s", "request timeout, not counting the time a watch spends waiting",
-                    AT(server.timeout), milliseconds(100ms), milliseconds(10min)),
+                         AT(server.timeout), milliseconds(100ms), milliseconds(10min)),
       make_range_setting("server.stop_timeout", "10s", "how long to wait for in-flight requests during shutdown",
-                    AT(server.stop_timeout), milliseconds(0ms), milliseconds(10min)),
+                         AT(server.stop_timeout), milliseconds(0ms), milliseconds(10min)),
       make_range_setting(
           "server.drain", "2s",
           "how long a stopping node keeps serving after /readyz returns 503, so that load balancers can switch to "
@@ -146,11 +150,11 @@ std::vector<SettingDescriptor> make_table() {
           "503. 0: 1/8 of the node's available memory (respecting its cgroup limit), up to 256MiB",
           AT(server.transfer_memory)),
       make_size_setting("server.min_free_disk", "64MiB", "refuse changes when free space in data_dir falls below this",
-                   AT(server.min_free_disk)),
+                        AT(server.min_free_disk)),
       make_range_setting("server.header_timeout", "10s", "how long a client has to send the request headers",
-                    AT(server.header_timeout), milliseconds(100ms), milliseconds(10min)),
+                         AT(server.header_timeout), milliseconds(100ms), milliseconds(10min)),
       make_range_setting("server.idle_timeout", "5m", "close connections that have been idle this long",
-                    AT(server.idle_timeout), milliseconds(1s), milliseconds(24h)),
+                         AT(server.idle_timeout), milliseconds(1s), milliseconds(24h)),
       with_validator(
           make_setting("server.trusted_proxies", "",
                        "proxy addresses or ranges, such as 10.0.0.5,10.1.0.0/16; only these are trusted to report the "
@@ -169,9 +173,10 @@ std::vector<SettingDescriptor> make_table() {
             TRYV(http::parse_external_url(text));
             return {};
           }),
-      make_range_setting("server.max_wait", "45s",
-                    "maximum time a request waits for a change, in any protocol; keep it below your proxy's timeout",
-                    AT(server.max_wait), milliseconds(1s), milliseconds(5min)),
+      make_range_setting(
+          "server.max_wait", "45s",
+          "maximum time a request waits for a change, in any protocol; keep it below your proxy's timeout",
+          AT(server.max_wait), milliseconds(1s), milliseconds(5min)),
       make_setting("server.tls.certificate_file", "",
                    "PEM certificate chain; set it with key_file to serve the API over HTTPS",
                    AT(server.tls_certificate_file)),
@@ -199,18 +204,18 @@ std::vector<SettingDescriptor> make_table() {
               AT(database.host)),
           archive::validate_hosts),
       make_range_setting("database.port", "5432", "port for hosts that do not specify one", AT(database.port), kAnyPort,
-                    kMaxPort),
+                         kMaxPort),
       make_setting("database.username", "", "PostgreSQL user name", AT(database.username)),
       make_secret_setting("database.password", "PostgreSQL password", AT(database.password)),
       make_setting("database.database", "", "database name", AT(database.database)),
       make_choice_setting("database.sslmode", "prefer", "whether to use TLS and what to verify, as in libpq",
-                     AT(database.sslmode), {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"}),
+                          AT(database.sslmode), {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"}),
       make_setting("database.root_certificate", "", "PEM CA certificates for verify-ca and verify-full",
                    AT(database.root_certificate)),
       make_range_setting("database.pool_size", "8", "maximum number of connections from this node, across all hosts",
-                    AT(database.pool_size), 1u, 1000u),
+                         AT(database.pool_size), 1u, 1000u),
       make_range_setting("database.max_lifetime", "30m", "maximum age of a connection", AT(database.max_lifetime),
-                    milliseconds(1s), milliseconds(24h * 365)),
+                         milliseconds(1s), milliseconds(24h * 365)),
 
       make_range_setting(
           "history.releases", "100000",
@@ -235,10 +240,11 @@ std::vector<SettingDescriptor> make_table() {
       make_range_setting("cache.port", "6379", "Redis port", AT(cache.port), kAnyPort, kMaxPort),
       make_setting("cache.username", "", "Redis ACL user; empty: the default user", AT(cache.username)),
       make_secret_setting("cache.password", "Redis password; empty: none", AT(cache.password)),
-      make_range_setting("cache.pool_size", "8",
-                    "maximum number of connections to the primary. A node needs only three (for writes, monitoring and "
-                    "shared counters) and pipelines its commands, so a higher limit has no effect",
-                    AT(cache.pool_size), 3u, 1000u),
+      make_range_setting(
+          "cache.pool_size", "8",
+          "maximum number of connections to the primary. A node needs only three (for writes, monitoring and "
+          "shared counters) and pipelines its commands, so a higher limit has no effect",
+          AT(cache.pool_size), 3u, 1000u),
       with_non_empty_check(
           make_setting("cache.key_prefix", "config-center:",
                        "prefix for all keys and the channel; must be unique to each cluster", AT(cache.key_prefix)),
@@ -311,8 +317,8 @@ std::vector<SettingDescriptor> make_table() {
                        AT(raft.recover)),
           check_recovery_code),
       make_secret_setting("raft.secret",
-                     "authenticates the nodes to each other; must be at least 32 bytes and the same on all nodes",
-                     AT(raft.secret)),
+                          "authenticates the nodes to each other; must be at least 32 bytes and the same on all nodes",
+                          AT(raft.secret)),
       make_secret_setting(
           "raft.previous_secret",
           "also accepted from other nodes while you rotate raft.secret: set it to the new value first, then to the "
@@ -327,13 +333,13 @@ std::vector<SettingDescriptor> make_table() {
                    "PEM CA certificate; other nodes must present a certificate signed by this CA",
                    AT(raft.tls_ca_file)),
       make_range_setting("raft.election_timeout", "1s",
-                    "elect a new leader after this long without contact with the current one",
-                    AT(raft.election_timeout), milliseconds(50ms), milliseconds(1min)),
+                         "elect a new leader after this long without contact with the current one",
+                         AT(raft.election_timeout), milliseconds(50ms), milliseconds(1min)),
       make_range_setting("raft.heartbeat_interval", "100ms", "how often a leader sends heartbeats",
-                    AT(raft.heartbeat_interval), milliseconds(10ms), milliseconds(10s)),
+                         AT(raft.heartbeat_interval), milliseconds(10ms), milliseconds(10s)),
       make_range_setting("raft.snapshot_entries", "0",
-                    "compact the log into a snapshot after this many entries; 0: compact by size only",
-                    AT(raft.snapshot_entries), 0u, 10'000'000u),
+                         "compact the log into a snapshot after this many entries; 0: compact by size only",
+                         AT(raft.snapshot_entries), 0u, 10'000'000u),
       make_size_setting(
           "raft.copied_state", "256MiB",
           "copy the state at each log compaction if it is no larger than this, so that the node can restore it on its "
@@ -341,16 +347,16 @@ std::vector<SettingDescriptor> make_table() {
           AT(raft.copied_state)),
 
       make_secret_setting("security.jwt_secret",
-                     "signs tokens; must be at least 32 bytes. Set it on voters only, never on observers",
-                     AT(security.jwt_secret)),
+                          "signs tokens; must be at least 32 bytes. Set it on voters only, never on observers",
+                          AT(security.jwt_secret)),
       make_secret_setting(
           "security.previous_jwt_secret",
           "also accepted for tokens while you rotate security.jwt_secret: set it to the new value first, then to "
           "the old one",
           AT(security.previous_jwt_secret)),
       make_range_setting("security.jwt_expiration", "24h",
-                    "how long a login is valid; the console renews password logins for up to 7 times this long",
-                    AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
+                         "how long a login is valid; the console renews password logins for up to 7 times this long",
+                         AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
       make_secret_setting(
           "security.encryption_key",
           "encrypts secret configs, drafts and backups; must be at least 32 bytes and the same on all voters. Each "
@@ -382,8 +388,9 @@ std::vector<SettingDescriptor> make_table() {
                    "false: reject passwords stored in config-center, in all protocols, except for one hour after "
                    "config-center user reset-password. Must be the same on all nodes",
                    AT(security.local_passwords)),
-      make_range_setting("security.login_failures", "5", "number of failed logins per user and address before a lockout",
-                    AT(security.login_failures), 1u, 1000u),
+      make_range_setting("security.login_failures", "5",
+                         "number of failed logins per user and address before a lockout", AT(security.login_failures),
+                         1u, 1000u),
       make_range_setting(
           "security.login_lock", "10m",
           "maximum lockout after failed logins; the lockout starts at 1/64 of this and doubles with each further "
@@ -418,7 +425,8 @@ std::vector<SettingDescriptor> make_table() {
           "empty: off. See docs/operators/sso.md",
           AT(sso.issuer)),
       make_setting("sso.client_id", "config-center", "client ID registered with the provider", AT(sso.client_id)),
-      make_secret_setting("sso.client_secret", "client secret issued by the provider; empty: none", AT(sso.client_secret)),
+      make_secret_setting("sso.client_secret", "client secret issued by the provider; empty: none",
+                          AT(sso.client_secret)),
       make_setting("sso.name", "single sign-on", "button label on the login page", AT(sso.name)),
       make_setting("sso.scopes", "openid profile email", "scopes to request from the provider", AT(sso.scopes)),
       make_setting("sso.user_claim", "preferred_username", "claim that contains the user name", AT(sso.user_claim)),
@@ -446,7 +454,7 @@ std::vector<SettingDescriptor> make_table() {
               AT(ldap.servers)),
           check_ldap_servers),
       make_choice_setting("ldap.preset", "openldap", "default filters and attributes: openldap or active-directory",
-                     AT(ldap.preset), {"openldap", "active-directory"}),
+                          AT(ldap.preset), {"openldap", "active-directory"}),
       with_validator(make_setting("ldap.base", "", "base DN for user searches", AT(ldap.base)), check_ldap_dn),
       make_setting("ldap.bind_dn", "",
                    "service account used to read users and groups: a DN (Active Directory also accepts NAME@DOMAIN)",
@@ -484,9 +492,10 @@ std::vector<SettingDescriptor> make_table() {
               AT(ldap.group_filter)),
           check_ldap_filter),
       make_range_setting("ldap.timeout", "10s", "timeout for one login, across all servers", AT(ldap.timeout),
-                    milliseconds(100), milliseconds(60'000)),
-      make_range_setting("ldap.check_interval", "2m", "how often the leader checks for departed users and group changes",
-                    AT(ldap.check_interval), milliseconds(100), milliseconds(240'000)),
+                         milliseconds(100), milliseconds(60'000)),
+      make_range_setting("ldap.check_interval", "2m",
+                         "how often the leader checks for departed users and group changes", AT(ldap.check_interval),
+                         milliseconds(100), milliseconds(240'000)),
 
       with_validator(
           make_setting("workloads.issuers", "",
@@ -506,9 +515,9 @@ std::vector<SettingDescriptor> make_table() {
                      }),
 
       make_range_setting("limits.requests_per_user", "0",
-                    "average requests per second allowed per owner (a user and their delegated access keys, or an "
-                    "application in one environment), with short bursts of twice that. 0: unlimited",
-                    AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
+                         "average requests per second allowed per owner (a user and their delegated access keys, or an "
+                         "application in one environment), with short bursts of twice that. 0: unlimited",
+                         AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
       make_range_setting(
           "limits.requests_per_address", "0",
           "like limits.requests_per_user, but per IP address; behind a load balancer, set server.trusted_proxies. "
@@ -518,15 +527,15 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("protocols.apollo", "true", "serve Apollo clients at /apollo/ENVIRONMENT on server.port",
                    AT(protocols.apollo)),
       make_range_setting("protocols.apollo_port", "0",
-                    "additional port for Apollo clients that accept a host and port but not a path; 0: none",
-                    AT(protocols.apollo_port), std::uint16_t{0}, kMaxPort),
+                         "additional port for Apollo clients that accept a host and port but not a path; 0: none",
+                         AT(protocols.apollo_port), std::uint16_t{0}, kMaxPort),
       make_setting("protocols.apollo_environment", "", "environment to serve on the additional port",
                    AT(protocols.apollo_environment)),
       make_setting("protocols.spring", "true",
                    "serve Spring Cloud Config clients at /spring/ENVIRONMENT on server.port", AT(protocols.spring)),
       make_range_setting("protocols.spring_port", "0",
-                    "additional port for Spring Cloud Config clients that do not use a path; 0: none",
-                    AT(protocols.spring_port), std::uint16_t{0}, kMaxPort),
+                         "additional port for Spring Cloud Config clients that do not use a path; 0: none",
+                         AT(protocols.spring_port), std::uint16_t{0}, kMaxPort),
       make_setting("protocols.spring_environment", "", "environment to serve on the additional port",
                    AT(protocols.spring_environment)),
       make_setting("protocols.consul", "true", "serve the Consul KV API at /v1/kv and /v1/txn on server.port",
@@ -559,8 +568,9 @@ std::vector<SettingDescriptor> make_table() {
 
       make_setting("monitoring.enabled", "true", "serve metrics", AT(monitoring.enabled)),
       make_setting("monitoring.host", "", "address to serve metrics on; empty: server.host", AT(monitoring.host)),
-      make_range_setting("monitoring.prometheus_port", "8849", "port for metrics, /livez and /readyz; 0 picks a free port",
-                    AT(monitoring.prometheus_port), kAnyPort, kMaxPort),
+      make_range_setting("monitoring.prometheus_port", "8849",
+                         "port for metrics, /livez and /readyz; 0 picks a free port", AT(monitoring.prometheus_port),
+                         kAnyPort, kMaxPort),
       make_setting("monitoring.tls", "false", "serve metrics over HTTPS, using the server.tls certificate",
                    AT(monitoring.tls)),
       make_setting("monitoring.metrics_path", "/metrics", "URL path to serve metrics at", AT(monitoring.metrics_path)),
@@ -568,7 +578,7 @@ std::vector<SettingDescriptor> make_table() {
                    "alert rules for this node to evaluate, as a list or a file name. See docs/operators/monitoring.md",
                    AT(monitoring.alert_rules)),
       make_secret_setting("monitoring.alert_webhooks", "URLs that receive alerts from monitoring.alert_rules",
-                     AT(monitoring.alert_webhooks)),
+                          AT(monitoring.alert_webhooks)),
 
       make_setting("notifications.enabled", "true", "notify subscribers of changes. See docs/users/notifications.md",
                    AT(notifications.enabled)),
@@ -578,8 +588,8 @@ std::vector<SettingDescriptor> make_table() {
           "own machine too). Link-local addresses and metadata services are always blocked",
           AT(notifications.receivers), {"public", "private", "any"}),
       make_range_setting("notifications.give_up_after", "3d",
-                    "how long to retry a message before dropping it and marking it as failed",
-                    AT(notifications.give_up_after), milliseconds(1s), milliseconds(24h * 30)),
+                         "how long to retry a message before dropping it and marking it as failed",
+                         AT(notifications.give_up_after), milliseconds(1s), milliseconds(24h * 30)),
       make_setting("notifications.console_url", "",
                    "external URL of the console, for links in notifications; empty: sso.url",
                    AT(notifications.console_url)),
@@ -602,13 +612,14 @@ std::vector<SettingDescriptor> make_table() {
                      check_mail_server),
       make_setting("notifications.mail.username", "", "user name for the mail server; empty: none",
                    AT(notifications.mail_username)),
-      make_secret_setting("notifications.mail.password", "password for the mail server", AT(notifications.mail_password)),
+      make_secret_setting("notifications.mail.password", "password for the mail server",
+                          AT(notifications.mail_password)),
       with_validator(make_setting("notifications.mail.from", "config-center@localhost",
                                   "sender's email address, without a display name", AT(notifications.mail_from)),
                      check_mail_sender),
       make_choice_setting("notifications.mail.starttls", "required",
-                     "STARTTLS for smtp://: required, offered (if the server supports it) or never",
-                     AT(notifications.mail_start_tls), {"required", "offered", "never"}),
+                          "STARTTLS for smtp://: required, offered (if the server supports it) or never",
+                          AT(notifications.mail_start_tls), {"required", "offered", "never"}),
 
       with_validator(
           make_setting("backup.schedule.cron", "0 3 * * *", "backup schedule, in cron syntax", AT(backup.cron)),
@@ -634,8 +645,8 @@ std::vector<SettingDescriptor> make_table() {
           "how often the leader runs a trial restore, which starts a temporary node from a backup; 7d is weekly. "
           "Needs three times the size of the state in temp_dir, and memory for a second copy. 0s: never",
           AT(backup.restored_every)),
-      make_range_setting("backup.retention.max_backups", "7", "maximum number of backups to keep", AT(backup.max_backups),
-                    1u, 100'000u),
+      make_range_setting("backup.retention.max_backups", "7", "maximum number of backups to keep",
+                         AT(backup.max_backups), 1u, 100'000u),
       make_setting("backup.retention.max_age", "30d", "maximum age of backups", AT(backup.max_age)),
       make_choice_setting(
           "backup.storage.type", "local",
@@ -660,15 +671,15 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("backup.storage.ca_file", "",
                    "PEM CA certificates for the endpoint; empty: the system's CA certificates", AT(backup.ca_file)),
       make_range_setting("backup.storage.timeout", "30s",
-                    "retry an object store request that makes no progress for this long", AT(backup.timeout),
-                    milliseconds(1s), milliseconds(10min)),
+                         "retry an object store request that makes no progress for this long", AT(backup.timeout),
+                         milliseconds(1s), milliseconds(10min)),
 
       with_validator(make_setting("maintenance.schedule.cron", "0 4 * * sun",
                                   "schedule for data directory maintenance, in cron syntax", AT(maintenance.cron)),
                      backup::validate_cron),
       make_setting("maintenance.schedule.enabled", "true", "enable scheduled maintenance", AT(maintenance.enabled)),
       make_range_setting("maintenance.keep", "30d", "how long to keep data that a restore has set aside",
-                    AT(maintenance.keep), milliseconds(1h), milliseconds(24h * 3650)),
+                         AT(maintenance.keep), milliseconds(1h), milliseconds(24h * 3650)),
   };
 }
 

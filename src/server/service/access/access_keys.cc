@@ -96,7 +96,8 @@ Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, R
 }
 
 // A key with a rule has no secret.
-Result<identity::GeneratedAccessKey> make_workload_key(const ServiceContext& services, const WorkloadIdentityRule& rule) {
+Result<identity::GeneratedAccessKey> make_workload_key(const ServiceContext& services,
+                                                       const WorkloadIdentityRule& rule) {
   const identity::WorkloadVerifier* const verifier = services.user_directory->auth_policy().workload_verifier;
   if (verifier == nullptr || verifier->issuers().empty()) return fail(errors::NoWorkloadIssuers{});
   const auto& issuers = verifier->issuers();

@@ -104,9 +104,9 @@ TEST_F(AccessKeysTest, RejectsARepeatedRequestIfItsKeyIsGone) {
   ASSERT_TRUE(create(ctx, {.applications = {"shop"}}));
   const auto before = node.services().user_directory;
   replace_user_directory(
-      node.services(),
-      std::make_shared<identity::UserDirectory>(
-          identity::UserDirectory::Snapshot{.users = {before->users().begin(), before->users().end()}}, before->auth_policy()));
+      node.services(), std::make_shared<identity::UserDirectory>(
+                           identity::UserDirectory::Snapshot{.users = {before->users().begin(), before->users().end()}},
+                           before->auth_policy()));
   const auto repeated = create(ctx, {.applications = {"shop"}});
   ASSERT_FALSE(repeated);
   EXPECT_EQ(repeated.error().code, Code::conflict);

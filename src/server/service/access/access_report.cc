@@ -58,7 +58,8 @@ class AccessReport {
   }
 
  private:
-  void add_user_entry(std::vector<contract::AccessReportEntry>& result, contract::AccessReportEntry entry, const User& user) {
+  void add_user_entry(std::vector<contract::AccessReportEntry>& result, contract::AccessReportEntry entry,
+                      const User& user) {
     const identity::Caller caller = directory_.make_caller(user);
     probe_.config_teams = caller.config_teams;
     for (const GrantWithSource& held : directory_.team_memberships().grants_with_sources(user)) {
@@ -110,7 +111,8 @@ class AccessReport {
     }
   }
 
-  contract::AccessReportEntry with_permissions(contract::AccessReportEntry entry, const identity::Caller& caller) const {
+  contract::AccessReportEntry with_permissions(contract::AccessReportEntry entry,
+                                               const identity::Caller& caller) const {
     for (const ConfigAddress& target : scopes_) {
       if (caller.has_permission(Permission::read, target)) entry.read_environments.push_back(target.environment);
       if (caller.has_permission(Permission::reveal, target)) entry.reveal_environments.push_back(target.environment);
@@ -127,7 +129,7 @@ class AccessReport {
 }  // namespace
 
 Task<Result<Page<contract::AccessReportEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
-                                                              contract::AccessReportQuery query) {
+                                                                    contract::AccessReportQuery query) {
   if (!ctx.caller->has_permission_anywhere(Permission::inspect, query.environment, query.application)) {
     CO_TRYV(authorize(services, ctx, Permission::inspect, AuditAction::access_report, query.application,
                       query.environment, query.application));

@@ -11,6 +11,6 @@ namespace cc::service {
 
 // Covers the environments in which the caller has the permission `inspect` for the application.
 Task<Result<Page<contract::AccessReportEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
-                                                              contract::AccessReportQuery query);
+                                                                    contract::AccessReportQuery query);
 
 }  // namespace cc::service

@@ -60,7 +60,9 @@ std::string handle_key_usage_request(const FanOutDependencies& dependencies, con
   const Timestamp now = dependencies.clock.wall_time();
   peer::KeyUsesResponse out;
   for (const std::string& key_id : request.ids())
-    out.add_ages(dependencies.key_usage == nullptr ? 0 : encode_relative_timestamp(dependencies.key_usage->last_used_at(key_id), now));
+    out.add_ages(dependencies.key_usage == nullptr
+                     ? 0
+                     : encode_relative_timestamp(dependencies.key_usage->last_used_at(key_id), now));
   return out.SerializeAsString();
 }
 

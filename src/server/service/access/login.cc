@@ -126,7 +126,7 @@ Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const Req
   contract::LoginResponse login =
       issue_login_token(services, ctx, name, identity::kMaxSessionToTokenTtlRatio * services.token_lifetime);
   login.device_token = keeps_device_token && name == username ? std::move(device_token)
-                                                          : identity::make_device_token(name, services.jwt_secret);
+                                                              : identity::make_device_token(name, services.jwt_secret);
   co_return login;
 }
 
@@ -134,7 +134,8 @@ Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services,
                                                        std::string code, std::string code_verifier) {
   auto login_code = identity::verify_login_code(code, code_verifier, services.jwt_secret, services.clock.wall_time());
   if (!login_code)
-    login_code = identity::verify_login_code(code, code_verifier, services.previous_jwt_secret, services.clock.wall_time());
+    login_code =
+        identity::verify_login_code(code, code_verifier, services.previous_jwt_secret, services.clock.wall_time());
   if (login_code) {  // another node may just have created the user
     static_cast<void>(co_await ensure_fresh_state(
         services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
@@ -151,8 +152,8 @@ Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services,
                        login_code->issued_at + services.token_lifetime);
 }
 
-contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& username,
-                                          std::chrono::milliseconds max_lifetime) {
+contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx,
+                                          const std::string& username, std::chrono::milliseconds max_lifetime) {
   record_audit(services, ctx, username, AuditAction::login, username);
   return make_token(services, username, random_id(), services.clock.wall_time() + max_lifetime);
 }
@@ -220,7 +221,8 @@ Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestC
   CO_TRY(*payload.mutable_password_hash(),
          co_await run_on_worker(services, ctx, WorkKind::password_hash,
                                 [&](const Deadline&) { return identity::hash_password(password); }));
-  payload.set_password_hash(encrypt_credential(services, password_encryption_context(username), payload.password_hash()));
+  payload.set_password_hash(
+      encrypt_credential(services, password_encryption_context(username), payload.password_hash()));
   // The caller's token may have been revoked while the password was hashed.
   if (ctx.session) CO_TRYV(ctx.session->resolve_caller(services.user_directory, services.clock.wall_time()));
   co_return co_await commit_command(services, ctx, std::move(command));

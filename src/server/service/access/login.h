@@ -38,8 +38,8 @@ Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services,
 
 // Issues a token and audits the login. `username` must be authenticated and in the user directory. The login ends after
 // `max_lifetime`, however often it is renewed.
-contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& username,
-                                          std::chrono::milliseconds max_lifetime);
+contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx,
+                                          const std::string& username, std::chrono::milliseconds max_lifetime);
 
 // Issues a new token, valid for a full token lifetime or until the login ends. It keeps the old token's ID, so
 // log_out() revokes both. Fails with invalid_argument for an access key.

@@ -80,7 +80,8 @@ void LoginQueue::drop_expired() {
 }
 
 LoginQueue::Lane& LoginQueue::find_or_add_lane(const Attempt& attempt) {
-  const std::string name = (attempt.is_known_login ? "known " : "new ") + identity::client_network_prefix(attempt.client_ip);
+  const std::string name =
+      (attempt.is_known_login ? "known " : "new ") + identity::client_network_prefix(attempt.client_ip);
   const auto [it, is_new] = lanes_.try_emplace(name);
   Lane& lane = it->second;
   if (!is_new) return lane;

@@ -295,8 +295,8 @@ TEST_F(LoginTest, HandlesAClockThatWasSetBack) {
 TEST_F(LoginTest, EndsATokenIssuedForTheOldPasswordDuringItsChange) {
   node.state_machine().pause();
   const auto changing = node.start(set_password(node.services(), admin, "ann", "a new password", {}));
-  node.run_until(
-      [&] { return node.state_machine().has_pending_batches(); });  // committed, but not applied to the directory yet
+  // Committed, but not applied to the directory yet.
+  node.run_until([&] { return node.state_machine().has_pending_batches(); });
   node.clock().advance(1ms);
   const contract::LoginResponse late = log_in("ann", "password of ann").value();
   EXPECT_TRUE(authenticate(late));
@@ -420,8 +420,8 @@ TEST_F(LoginTest, RejectsAPasswordChangeBasedOnAnOldPassword) {
   node.state_machine().pause();
   const auto changing =
       node.start(set_password(node.services(), victim, "ann", "the victim's new one", "password of ann"));
-  node.run_until(
-      [&] { return node.state_machine().has_pending_batches(); });  // committed, but not applied to the directory yet
+  // Committed, but not applied to the directory yet.
+  node.run_until([&] { return node.state_machine().has_pending_batches(); });
   // This thread still accepts the old password.
   const auto stealing = node.start(set_password(node.services(), thief, "ann", "the thief's own", "password of ann"));
   node.run_until([&] { return node.state_machine().has_pending_batches(2); });

@@ -63,7 +63,8 @@ void Session::wake_waiters() const {
     (*wake)();
 }
 
-SteadyTime::duration clamp_to_credential_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout) {
+SteadyTime::duration clamp_to_credential_expiry(const identity::Caller& caller, Timestamp now,
+                                                SteadyTime::duration timeout) {
   if (caller.expires_at == Timestamp{}) return timeout;
   // In milliseconds: nanoseconds would overflow for keys that are valid for long.
   const auto remaining = caller.expires_at - now;
@@ -83,8 +84,9 @@ Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr&
 
 Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key,
                                                std::string_view client_ip, Timestamp now) {
-  return get_or_create(directory, key.id, identity::VerifiedCredential{.token_claims = {}, .access_key_hash = key.secret_hash},
-                       client_ip, now);
+  return get_or_create(directory, key.id,
+                       identity::VerifiedCredential{.token_claims = {}, .access_key_hash = key.secret_hash}, client_ip,
+                       now);
 }
 
 Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory,

@@ -23,7 +23,8 @@ class AccessKeyUsageTracker;
 // One credential used from one IP address, shared by all such requests. The SessionCache must outlive it.
 class Session {
  public:
-  Session(std::string_view authorization_header, std::string_view client_ip, const identity::RevokedTokens& recently_revoked)
+  Session(std::string_view authorization_header, std::string_view client_ip,
+          const identity::RevokedTokens& recently_revoked)
       : authorization_header_(authorization_header), client_ip_(client_ip), recently_revoked_(recently_revoked) {}
 
   // Returns the caller, looking it up again if the directory has changed or the credential has expired. Counts as a use
@@ -42,9 +43,9 @@ class Session {
     return {};
   }
 
-  // Registers a callback that runs when the session ends, its permissions change, or the node stops. `listener` must stay
-  // alive until remove_change_listener(). It runs during an iteration over the waiters, so it must post any work that adds or
-  // destroys one.
+  // Registers a callback that runs when the session ends, its permissions change, or the node stops. `listener` must
+  // stay alive until remove_change_listener(). It runs during an iteration over the waiters, so it must post any work
+  // that adds or destroys one.
   void add_change_listener(const std::function<void()>& listener) { change_listeners_.insert(&listener); }
   void remove_change_listener(const std::function<void()>& listener) { change_listeners_.erase(&listener); }
   std::size_t change_listener_count() const { return change_listeners_.size(); }
@@ -65,12 +66,13 @@ class Session {
   RateLimiterPtr user_limiter_, ip_limiter_;  // null if unlimited
   std::set<const std::function<void()>*> change_listeners_;
   AccessKeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
-  Timestamp next_record_at_{};  // when to record the next use of the access keys
+  Timestamp next_record_at_{};                  // when to record the next use of the access keys
 };
 using SessionPtr = std::shared_ptr<Session>;
 
 // Returns `timeout`, or the time until the caller's credential expires if that is shorter.
-SteadyTime::duration clamp_to_credential_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout);
+SteadyTime::duration clamp_to_credential_expiry(const identity::Caller& caller, Timestamp now,
+                                                SteadyTime::duration timeout);
 
 class SessionCache {
  public:
@@ -110,7 +112,8 @@ class SessionCache {
  private:
   struct Key {
     std::string_view authorization_header, client_ip;
-    // If set, `authorization_header` is an access key ID. The ID is not secret, so a header must never match such an entry.
+    // If set, `authorization_header` is an access key ID. The ID is not secret, so a header must never match such an
+    // entry.
     bool is_signed = false;
     bool operator==(const Key&) const = default;
   };
@@ -124,8 +127,8 @@ class SessionCache {
 
   std::unordered_map<Key, SessionPtr, KeyHash> sessions_;  // keys refer to strings of the values
   identity::RevokedTokens recently_revoked_;               // tokens revoked since the directory was created
-  RateLimiterRegistry* limiters_ = nullptr;  // null if there are no rate limits
-  AccessKeyUsageTracker* key_usage_ = nullptr;  // null if uses are not recorded
+  RateLimiterRegistry* limiters_ = nullptr;                // null if there are no rate limits
+  AccessKeyUsageTracker* key_usage_ = nullptr;             // null if uses are not recorded
   std::size_t max_entries_;
   // Number of entries at which unused ones are removed.
   std::size_t sweep_threshold_, revoked_sweep_threshold_;

@@ -15,7 +15,7 @@ namespace cc::service {
 // The identity that the provider has confirmed.
 struct SsoIdentity {
   std::string issuer, subject;  // together they identify a person permanently
-  std::string username;             // the name of the user, if this login creates it
+  std::string username;         // the name of the user, if this login creates it
   std::string display_name;     // may be empty
   std::vector<std::string> groups;
 };

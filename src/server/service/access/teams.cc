@@ -192,7 +192,7 @@ Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestCo
 }
 
 Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, const RequestContext& ctx,
-                                              contract::TeamMemberRequest request, bool remove) {
+                                                     contract::TeamMemberRequest request, bool remove) {
   const std::string& name = request.team.name;
   const AuditAction action = remove ? AuditAction::team_remove_member : AuditAction::team_add_member;
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name));
@@ -219,7 +219,7 @@ Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, c
 }
 
 Task<Result<CommitResult>> add_or_revoke_team_grant(ServiceContext& services, const RequestContext& ctx,
-                                             contract::TeamGrantRequest request, bool revoke) {
+                                                    contract::TeamGrantRequest request, bool revoke) {
   const std::string& name = request.team.name;
   const AccessScope& scope = request.grant.scope;
   const AuditAction action = revoke ? AuditAction::team_revoke : AuditAction::team_grant;

@@ -41,10 +41,10 @@ Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestConte
 Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestContext& ctx, std::string name);
 // To add a member, the caller must be allowed to grant each role of the team.
 Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, const RequestContext& ctx,
-                                              contract::TeamMemberRequest request, bool remove);
+                                                     contract::TeamMemberRequest request, bool remove);
 // To grant a role, the caller must be allowed to grant it to a user. A team can give up each of its roles.
 Task<Result<CommitResult>> add_or_revoke_team_grant(ServiceContext& services, const RequestContext& ctx,
-                                             contract::TeamGrantRequest request, bool revoke);
+                                                    contract::TeamGrantRequest request, bool revoke);
 Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx,
                                           contract::PutTeamRulesRequest request);
 

@@ -131,14 +131,14 @@ Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool
                                     std::pair(&scope.application, "application"), std::pair(&scope.team, "team")}) {
     if (name->empty()) continue;
     TRYV(is_revocation ? validate_name(*name, label, services.limits.max_name_bytes)
-                : validate_new_name(*name, label, services.limits.max_name_bytes));
+                       : validate_new_name(*name, label, services.limits.max_name_bytes));
   }
   if (!scope.team.empty() && !scope.application.empty()) return fail(errors::GrantApplicationAndTeam{});
   return {};
 }
 
 Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
-                                        Grant grant, bool revoke) {
+                                               Grant grant, bool revoke) {
   CO_TRYV(
       authorize_grant(services, ctx, revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, grant.scope));
   CO_TRYV(validate_user_name(user, services.limits));

@@ -19,8 +19,7 @@ namespace cc::service {
 
 Result<Page<User>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
 // Users can always read their own record.
-Result<User> read_user(ServiceContext& services, const RequestContext& ctx,
-                       const std::string& name);
+Result<User> read_user(ServiceContext& services, const RequestContext& ctx, const std::string& name);
 // Returns the user's grants that the caller may see: all if they are the caller's own, otherwise those that overlap a
 // scope that it administers or audits. The others would leak application and team names.
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user);
@@ -38,6 +37,6 @@ Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, Au
 // Checks that the names in the grant's scope are valid and can be combined.
 Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool is_revocation);
 Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
-                                        Grant grant, bool revoke);
+                                               Grant grant, bool revoke);
 
 }  // namespace cc::service

@@ -23,8 +23,8 @@ namespace cc::service {
 
 struct JournalRecord {
   AuditRecord record;
-  std::string quota_owner_id{};  // identity::Owner::id(); empty means the actor
-  std::string forwarded_by{};  // RequestContext::forwarded_by
+  std::string quota_owner_id{};      // identity::Owner::id(); empty means the actor
+  std::string forwarded_by{};        // RequestContext::forwarded_by
   std::uint64_t release_number = 0;  // the release that was revealed, if any
 };
 
@@ -70,7 +70,7 @@ class AuditJournal {
   mutable Mutex mutex_;
   CondVar changed_;
   std::deque<std::string> files_ GUARDED_BY(mutex_);  // names, oldest first
-  std::string open_file_ GUARDED_BY(mutex_);  // the file being appended to
+  std::string open_file_ GUARDED_BY(mutex_);          // the file being appended to
   std::deque<Frame> frames_ GUARDED_BY(mutex_);
   std::uint64_t record_count_ GUARDED_BY(mutex_) = 0;  // in frames_
   bool proposal_failed_ GUARDED_BY(mutex_) = false;    // the last proposal has failed

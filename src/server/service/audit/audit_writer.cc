@@ -101,7 +101,9 @@ void AuditWriter::record(AuditRecord record, std::string quota_owner_id, std::st
   record.target = sanitize_audit_text(record.target);
   record.message = sanitize_audit_text(record.message);
   if (quota_owner_id.empty()) quota_owner_id = record.actor;
-  JournalRecord entry{.record = std::move(record), .quota_owner_id = std::move(quota_owner_id), .forwarded_by = std::move(forwarded_by)};
+  JournalRecord entry{.record = std::move(record),
+                      .quota_owner_id = std::move(quota_owner_id),
+                      .forwarded_by = std::move(forwarded_by)};
   const MutexLock lock(mutex_);
   if (successes_.empty() && rejections_.records.empty()) changed_.notify_all();
   if (entry.record.action == AuditAction::login) ++stats_.logins_by_outcome[entry.record.outcome];
@@ -109,7 +111,8 @@ void AuditWriter::record(AuditRecord record, std::string quota_owner_id, std::st
   if (entry.record.outcome != "done") return add_rejection(std::move(entry));
   // The event has happened and cannot be rejected. Dropping its IP address lets it be merged as a repeat.
   if (!check_budget_locked(entry.quota_owner_id)) entry.record.client_ip.clear();
-  add_success(success_dedup_key(entry, entry.record.target, 0), entry.quota_owner_id, [&] { return entry; }, successes_);
+  add_success(
+      success_dedup_key(entry, entry.record.target, 0), entry.quota_owner_id, [&] { return entry; }, successes_);
 }
 
 void AuditWriter::record_durably(const JournalRecord& record_template, const std::vector<SecretReveal>& reveals,
@@ -358,10 +361,11 @@ void record_audit(const ServiceContext& services, const RequestContext& ctx, std
   // At a login the caller is not the actor yet.
   const bool is_caller = ctx.caller && ctx.caller->name == actor && actor != "anonymous";
   services.audit_writer.record(make_audit_record(services, ctx, actor, action, audit_target, rejection),
-                        is_caller ? ctx.quota_owner().id() : "", ctx.forwarded_by);
+                               is_caller ? ctx.quota_owner().id() : "", ctx.forwarded_by);
 }
 
-Task<Result<>> audit_secret_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<SecretReveal> reveals) {
+Task<Result<>> audit_secret_reveals(ServiceContext& services, const RequestContext& ctx,
+                                    std::vector<SecretReveal> reveals) {
   if (reveals.empty() || ctx.caller->kind != identity::Caller::Kind::user) co_return Result<>{};
   std::ranges::sort(reveals);
   reveals.erase(std::ranges::unique(reveals).begin(), reveals.end());
@@ -373,9 +377,10 @@ Task<Result<>> audit_secret_reveals(ServiceContext& services, const RequestConte
       .forwarded_by = ctx.forwarded_by};
   const auto recorded =
       co_await await_log_response(services, ctx.deadline, [&](auto, consensus::Log::ResponseCallback response) {
-        services.audit_writer.record_durably(prototype, reveals, [response = std::move(response)](Result<> written) mutable {
-          response(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
-        });
+        services.audit_writer.record_durably(
+            prototype, reveals, [response = std::move(response)](Result<> written) mutable {
+              response(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
+            });
       });
   if (recorded) co_return Result<>{};
   // The errors of the wait itself name the log, which is not involved.

@@ -43,9 +43,9 @@ namespace cc::service {
 struct AuditLimits {
   std::chrono::milliseconds flush_interval{200};  // for records that no request is waiting for
   std::size_t max_rejections_per_flush = 500;
-  std::uint64_t max_backlog_records = 200'000;  // reveals fail once the journal holds this many
+  std::uint64_t max_backlog_records = 200'000;      // reveals fail once the journal holds this many
   std::uint64_t burst_records_per_caller = 50'000;  // each owner's budget; refills at five records per second
-  std::uint64_t burst_duplicate_records = 1000;  // the part available for repeats; refills at one per minute
+  std::uint64_t burst_duplicate_records = 1000;     // the part available for repeats; refills at one per minute
 };
 
 class AuditWriter {
@@ -57,12 +57,13 @@ class AuditWriter {
   // Buffers a record until the next flush. See JournalRecord for `quota_owner_id` and `forwarded_by`.
   void record(AuditRecord record, std::string quota_owner_id = {}, std::string forwarded_by = {});
   using DoneCallback = std::move_only_function<void(Result<>)>;
-  // Writes a copy of `record_template` for each reveal. Calls `on_done` exactly once, on any thread, when they are on disk or
-  // with one of the errors of audit_secret_reveals().
-  void record_durably(const JournalRecord& record_template, const std::vector<SecretReveal>& reveals, DoneCallback on_done);
+  // Writes a copy of `record_template` for each reveal. Calls `on_done` exactly once, on any thread, when they are on
+  // disk or with one of the errors of audit_secret_reveals().
+  void record_durably(const JournalRecord& record_template, const std::vector<SecretReveal>& reveals,
+                      DoneCallback on_done);
 
-  // These apply the budget to changes, whose records the state writes. check_rate_limit() fails with exhausted if the owner
-  // has used it up.
+  // These apply the budget to changes, whose records the state writes. check_rate_limit() fails with exhausted if the
+  // owner has used it up.
   Result<> check_rate_limit(const std::string& rate_limit_key) const;
   void charge_rate_limit(const std::string& rate_limit_key, std::uint64_t record_count);
 
@@ -74,7 +75,7 @@ class AuditWriter {
   struct Status {
     std::uint64_t backlog_records = 0;
     bool is_disk_failing = false;  // a write has failed or is hanging
-    bool is_log_lagging = false;        // the backlog is full, or older than a minute
+    bool is_log_lagging = false;   // the backlog is full, or older than a minute
   };
   Status status() const;
   void flush();  // proposes all records and waits a limited time; for tests and shutdown
@@ -95,7 +96,7 @@ class AuditWriter {
   };
   struct RejectionBatch {
     std::vector<JournalRecord> records;
-    std::unordered_map<std::string, std::size_t> index;  // maps deduplication keys to indexes in `records`
+    std::unordered_map<std::string, std::size_t> index;           // maps deduplication keys to indexes in `records`
     std::unordered_map<std::string, std::size_t> count_by_owner;  // number of records, by known owner
     std::size_t anonymous_count = 0;                              // number of records of unauthenticated clients
     std::uint64_t dropped_count = 0, dropped_anonymous_count = 0;
@@ -118,8 +119,8 @@ class AuditWriter {
   mutable Mutex mutex_;
   CondVar changed_;
   std::vector<JournalRecord> reveals_ GUARDED_BY(mutex_);
-  std::vector<DoneCallback> pending_callbacks_
-      GUARDED_BY(mutex_);                                    // for `reveals_`, and for those that are being written
+  // For `reveals_`, and for those that are being written.
+  std::vector<DoneCallback> pending_callbacks_ GUARDED_BY(mutex_);
   std::vector<JournalRecord> successes_ GUARDED_BY(mutex_);  // for which no request waits
   RejectionBatch rejections_ GUARDED_BY(mutex_);
   // Maps each recent success to the record that counts its repeats, or null. The queue holds their expiry times.

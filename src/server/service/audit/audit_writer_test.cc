@@ -192,8 +192,8 @@ TEST(AuditWriter, HasOwnBudgetsForEmergenciesAndLogouts) {
   };
   EXPECT_FALSE(publish(node.admin_context()));
   EXPECT_TRUE(publish(urgent));
-  EXPECT_TRUE(
-      node.run(audit_secret_reveals(node.services(), urgent, {{.audit_target = "dev/shop/default/a.txt", .release_number = 1}})));
+  EXPECT_TRUE(node.run(audit_secret_reveals(node.services(), urgent,
+                                            {{.audit_target = "dev/shop/default/a.txt", .release_number = 1}})));
   trail.charge_rate_limit(audit_rate_limit_key(urgent, true), 2 * AuditLimits{}.burst_records_per_caller);
   EXPECT_FALSE(publish(urgent)) << "a loop of emergencies";
 
@@ -222,13 +222,13 @@ TEST(AuditWriter, GivesAllAccessKeysOfAnOwnerOneShareOfRefusals) {
 TEST(AuditWriter, RecordsCanBeQueried) {
   TestNode node;
   node.services().audit_writer.record({.time = node.clock().wall_time(),
-                                .actor = "vera",
-                                .client_ip = "10.0.0.9",
-                                .request_id = "r1",
-                                .action = "login",
-                                .target = "vera",
-                                .outcome = "unauthenticated",
-                                .message = "wrong password"});
+                                       .actor = "vera",
+                                       .client_ip = "10.0.0.9",
+                                       .request_id = "r1",
+                                       .action = "login",
+                                       .target = "vera",
+                                       .outcome = "unauthenticated",
+                                       .message = "wrong password"});
   const auto records = node.audit_records({.action = "login"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].time, node.clock().wall_time());
@@ -255,11 +255,11 @@ TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
 TEST(AuditWriter, MakesInvalidTextPrintable) {
   TestNode node;
   node.services().audit_writer.record({.time = node.clock().wall_time(),
-                                .actor = "anonymous",
-                                .action = "user.read",
-                                .target = "\xff\x1b[31m配置",
-                                .outcome = "unauthenticated",
-                                .message = "no \xc3\n"});
+                                       .actor = "anonymous",
+                                       .action = "user.read",
+                                       .target = "\xff\x1b[31m配置",
+                                       .outcome = "unauthenticated",
+                                       .message = "no \xc3\n"});
   const auto records = node.audit_records({.action = "user.read"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].target, "\\xFF\\x1B[31m配置");

@@ -66,9 +66,9 @@ Task<Result<ChangeRequest>> load_publishable_request(ServiceContext& services, c
 Task<Result<>> add_abandoned_grays(ServiceContext& services, const RequestContext& ctx, const ProposedConfig& config,
                                    log::PublishConfigs::Item& item) {
   const std::string key = config.address.to_string();
-  CO_TRY(const auto running, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_gray_releases("", true, {});
-         }));
+  CO_TRY(const auto running,
+         co_await query_state(services, ctx, WorkKind::sql_query,
+                              [&](const state::Queries& queries) { return queries.list_gray_releases("", true, {}); }));
   for (const GrayRelease& gray : running) {
     if (gray.address != key || std::ranges::count(config.gray_releases_to_abandon, gray.name) == 0) continue;
     item.add_abandon_gray_revisions(gray.start_revision);

@@ -243,9 +243,9 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const en
     if (!is_comparable(item, old)) return false;
     const std::string name = old.address.to_string();
     const MaybeEncryptedText stored{.address = name,
-                            .content = old.content,
-                            .is_secret = old.masked || secret.contains(old.address),
-                            .author = old.author};
+                                    .content = old.content,
+                                    .is_secret = old.masked || secret.contains(old.address),
+                                    .author = old.author};
     return old.remove ||
            reveal_text(keyring, ctx, stored) == decrypt_without_access_check(keyring, name, item.content());
   };
@@ -404,7 +404,8 @@ void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& sourc
       base = std::move(found->value);
     }
     contract::ProposedConfigDetails& config = response.configs[i];
-    const MaybeEncryptedText stored{.address = name, .content = proposed.content, .is_secret = secret[i] || base->is_secret};
+    const MaybeEncryptedText stored{
+        .address = name, .content = proposed.content, .is_secret = secret[i] || base->is_secret};
     config.masked = stored.is_secret && !can_reveal_secret(*ctx.caller, proposed.address);
     if (config.masked) continue;
     std::string content = reveal_text(keyring, ctx, stored).value_or("");
@@ -446,7 +447,8 @@ void put_published_changes(const RequestContext& ctx, const HistorySource& sourc
       config.masked = !reveals;
       if (config.masked) continue;
     } else {
-      summarizer.add_config(name, before->format, content_unless_secret(*before), after->format, content_unless_secret(*after));
+      summarizer.add_config(name, before->format, content_unless_secret(*before), after->format,
+                            content_unless_secret(*after));
     }
     config.diff = format_unified_diff(
         reveal_content(ctx, *before), reveal_content(ctx, *after),
@@ -614,7 +616,7 @@ Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services
     // The actor of a workload must be a key that sees the request. Each role that reads drafts may also edit them.
     for (const ProposedConfig& config : request.configs)
       identity::narrow_to_authorized_access_keys(ctx.caller, Permission::edit_draft, config.address.environment,
-                                          config.address.application);
+                                                 config.address.application);
   }
   CO_TRYV(validate_text_field(services.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
@@ -640,7 +642,7 @@ Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(Service
   const ChangeRequestFilter& filter = query.filter;
   if (!ctx.caller->has_permission_anywhere(Permission::inspect, filter.environment, filter.application)) {
     CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read_draft, AuditAction::change_request_list,
-                               filter.environment, filter.application));
+                                   filter.environment, filter.application));
   }
   CO_TRY(Page<ChangeRequest> found,
          co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {

@@ -28,7 +28,7 @@ class ChangeRequestsTest : public testing::Test {
   }
   Result<PublishResult> publish(const std::string& content) {
     return node.run(service::publish_config(node.services(), node.admin_context(),
-                                     {.address = kReviewed, .content = content, .format = {}, .comment = {}}));
+                                            {.address = kReviewed, .content = content, .format = {}, .comment = {}}));
   }
   RequestContext as(const std::string& user) { return node.make_context(node.make_bearer_token(user)); }
   Result<ChangeRequestResult> open(const std::string& user, ChangeRequestItem item) {
@@ -235,7 +235,7 @@ TEST_F(ChangeRequestsTest, RequiresPermissionAndAReasonForAnEmergency) {
   ctx.emergency_reason = "the shop is down";
   const auto publish_so = [&] {
     return node.run(service::publish_config(node.services(), ctx,
-                                     {.address = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
+                                            {.address = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
   };
   EXPECT_EQ(publish_so().error().code, Code::permission_denied);
   node.change_grant("li", {.role = Role::emergency, .scope = {.environment = "prod"}});

@@ -25,8 +25,8 @@ contract::ValidationProblem to_check_problem(const Error& error, bool is_error =
                                 std::nullopt);
 }
 
-std::vector<contract::ValidationProblem> collect_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
-                                                const Deadline& deadline) {
+std::vector<contract::ValidationProblem> collect_problems(const ContentPolicy& policy, ConfigFormat format,
+                                                          std::string_view content, const Deadline& deadline) {
   std::vector<contract::ValidationProblem> problems;
   for (const lint::Problem& found : lint_content(policy, format, content, deadline)) {
     Error error =
@@ -64,7 +64,8 @@ Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& service
   const ContentPolicy policy = make_content_policy(services, address, false);
   const bool is_encrypted = is_secret(services, address);
   const auto find = [&](const Deadline& deadline) -> Result<std::vector<contract::ValidationProblem>> {
-    std::vector<contract::ValidationProblem> problems = collect_problems(policy, result.format, request.content, deadline);
+    std::vector<contract::ValidationProblem> problems =
+        collect_problems(policy, result.format, request.content, deadline);
     if (!is_encrypted && validate_syntax(result.format, request.content))
       result.plaintext_secrets = contract::to_plaintext_secrets(find_plaintext_secrets(result.format, request.content));
     TRYV(check_deadline(deadline));

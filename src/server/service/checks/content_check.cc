@@ -29,11 +29,11 @@ bool needs_no_parser(const ContentPolicy& policy, ConfigFormat format) {
 
 Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view display_name) {
   if (content.size() <= limits.max_content_bytes) return {};
-  return fail(
-      errors::ContentTooLarge{
-          .name = display_name, .size = format_byte_size(content.size()), .limit = format_byte_size(limits.max_content_bytes)},
-      boost::json::serialize(
-          boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.max_content_bytes}}));
+  return fail(errors::ContentTooLarge{.name = display_name,
+                                      .size = format_byte_size(content.size()),
+                                      .limit = format_byte_size(limits.max_content_bytes)},
+              boost::json::serialize(
+                  boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.max_content_bytes}}));
 }
 
 Result<> validate_text_field(const SizeLimits& limits, std::string_view text, std::string_view field_name) {
@@ -47,7 +47,8 @@ Result<> validate_text_field(const SizeLimits& limits, std::string_view text, st
   return {};
 }
 
-ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
+ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address,
+                                   std::string_view content) {
   const view::PackedRelease* const published = services.view.find_packed(address.to_string());
   if (published != nullptr && !published->is_deleted()) return published->format();
   const ConfigFormat named = detect_format(address.name, content);
@@ -104,7 +105,8 @@ Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, c
   if (policy.schemas.empty() && !should_parse_on_worker(content) &&
       !services.cpu_budget.is_exhausted(services.clock, owner)) {
     Result<ContentCheckResult> checked;
-    services.cpu_budget.run_and_charge(services.clock, owner, [&] { checked = check_content(policy, format, content, display_name); });
+    services.cpu_budget.run_and_charge(services.clock, owner,
+                                       [&] { checked = check_content(policy, format, content, display_name); });
     co_return checked;
   }
   co_return co_await run_on_worker(

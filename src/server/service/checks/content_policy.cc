@@ -39,8 +39,8 @@ void escalate_refused_warnings(const ContentPolicy& policy, std::vector<lint::Pr
   for (lint::Problem& problem : problems) {
     if (!is_refused(policy, problem)) continue;
     problem.severity = lint::Severity::error;
-    append_to_message(problem,
-               errors::EnvironmentRefusesWarning{.environment = policy.address.environment, .code = problem.code});
+    append_to_message(
+        problem, errors::EnvironmentRefusesWarning{.environment = policy.address.environment, .code = problem.code});
   }
 }
 
@@ -127,8 +127,8 @@ std::vector<lint::Problem> add_format_remark(std::vector<lint::Problem> problems
   return problems;
 }
 
-std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
-                                                  schema::EvaluationBudget& budget) {
+std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, ConfigFormat format,
+                                                  std::string_view content, schema::EvaluationBudget& budget) {
   std::vector<std::string_view> texts;
   texts.reserve(policy.schemas.size());
   for (const state::Schema* entry : policy.schemas)
@@ -138,7 +138,8 @@ std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, C
 
 // A warning that the environment refuses for the default parsers is refused for every application. Its configured or
 // detected parsers only select which other warnings are shown.
-std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content) {
+std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, ConfigFormat format,
+                                                std::string_view content) {
   // Parsers of other formats are ignored.
   const bool named = !lint::filter_parsers(format, policy.parsers).empty();
   std::vector<lint::Problem> problems;
@@ -164,8 +165,8 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, Con
   return problems;
 }
 
-std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
-                                                schema::EvaluationBudget& budget) {
+std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, ConfigFormat format,
+                                                std::string_view content, schema::EvaluationBudget& budget) {
   std::vector<lint::Problem> problems = find_parser_problems(policy, format, content);
   if (policy.schemas.empty() || has_syntax_error(problems)) return problems;
   // Schema errors are added last, so that they are not lost in a long list of warnings.
@@ -188,11 +189,12 @@ std::vector<lint::Problem> find_schema_bypass(const ContentPolicy& policy, Confi
 }
 
 // Only the problems that concern the schemas. requires: `content` passes validate_syntax()
-std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
-                                                const Deadline& deadline) {
+std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, ConfigFormat format,
+                                                std::string_view content, const Deadline& deadline) {
   if (auto problems = find_schema_bypass(policy, format); !problems.empty()) return problems;
   schema::EvaluationBudget budget{.deadline = deadline};
-  if (const ConfigFormat read_as = effective_format(policy); read_as != format && has_applicable_schemas(policy, read_as)) {
+  if (const ConfigFormat read_as = effective_format(policy);
+      read_as != format && has_applicable_schemas(policy, read_as)) {
     // Invalid content has only the syntax error.
     if (!validate_syntax(read_as, content)) return add_format_remark(lint::lint_content(read_as, content), read_as);
     std::vector<lint::Problem> problems = find_schema_violations(policy, read_as, content, budget);
@@ -216,8 +218,8 @@ ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAd
                        .detected_parsers = {},
                        .refused_warnings = {}};
   if (policy.parsers.empty() && services.instances != nullptr)
-    policy.detected_parsers = resolve_parsers(
-        services.instances->detect_client_parsers(address.environment, address.application, services.clock.wall_time()));
+    policy.detected_parsers = resolve_parsers(services.instances->detect_client_parsers(
+        address.environment, address.application, services.clock.wall_time()));
   if (const auto refused = rules.refused_warnings_by_environment.find(address.environment);
       refused != rules.refused_warnings_by_environment.end())
     policy.refused_warnings = refused->second;
@@ -253,8 +255,8 @@ Result<> check_deadline(const Deadline& deadline) {
   return fail(errors::ContentCheckTimeout{});
 }
 
-Result<> check_schemas(const ContentPolicy& policy, ConfigFormat format, std::string_view content, const MessageArg& display_name,
-                       const Deadline& deadline) {
+Result<> check_schemas(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
+                       const MessageArg& display_name, const Deadline& deadline) {
   const std::vector<lint::Problem> problems = find_schema_problems(policy, format, content, deadline);
   if (problems.empty()) return {};
   TRYV(check_deadline(deadline));

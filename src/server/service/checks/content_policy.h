@@ -18,13 +18,13 @@ namespace cc::service {
 // A self-contained copy of the rules for one config, which can be passed to a worker.
 struct ContentPolicy {
   ConfigAddress address;
-  bool is_secret = false;          // messages do not quote the content, since they may appear in logs of pipelines
-  lint::ParserSpecs parsers;  // configured for the application; empty means the defaults
+  bool is_secret = false;              // messages do not quote the content, since they may appear in logs of pipelines
+  lint::ParserSpecs parsers;           // configured for the application; empty means the defaults
   lint::ParserSpecs detected_parsers;  // guessed from its clients if none are configured; may be empty
   std::vector<std::string> refused_warnings;              // codes of warnings that the environment refuses, or "all"
   std::vector<const state::Schema*> schemas{};            // schemas that the config must satisfy
   std::shared_ptr<const state::SchemaSet> all_schemas{};  // keeps `schemas` alive; null if there are none
-  std::optional<ConfigFormat> published_format{};  // unset if nothing is published or no rules apply
+  std::optional<ConfigFormat> published_format{};         // unset if nothing is published or no rules apply
   // If set, errors reveal nothing about the content, not even its keys. Used for stored secrets that the recipient may
   // not see.
   bool redact_errors = false;
@@ -45,10 +45,10 @@ lint::ParserSpecs configured_parsers(const identity::ConfigPublishRules& rules, 
 std::vector<lint::Problem> lint_content(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                         const Deadline& deadline = {});
 
-// Checks previously published content against the schemas only. Fails like enforce_content_policy(), with `display_name` as the
-// prefix of the message.
-Result<> check_schemas(const ContentPolicy& policy, ConfigFormat format, std::string_view content, const MessageArg& display_name,
-                       const Deadline& deadline = {});
+// Checks previously published content against the schemas only. Fails like enforce_content_policy(), with
+// `display_name` as the prefix of the message.
+Result<> check_schemas(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
+                       const MessageArg& display_name, const Deadline& deadline = {});
 
 // Returns the warnings, or fails with invalid_argument listing the first errors. The details hold
 // {"line","column","reason"} of the first error and, if there are several, the list "problems". Can also fail like

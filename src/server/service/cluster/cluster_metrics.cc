@@ -66,8 +66,8 @@ ClusterMetrics collect_metrics(FanOut& fan_out, std::size_t max_samples) {
 
 }  // namespace
 
-Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId only_node,
-                                                   std::size_t max_samples) {
+Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx,
+                                                   NodeId only_node, std::size_t max_samples) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::metrics_read, "metrics"));
   co_return co_await run_on_worker(services, ctx, WorkKind::fan_out,
                                    [&](const Deadline& deadline) -> Result<ClusterMetrics> {
@@ -79,8 +79,8 @@ Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, con
 }
 
 std::string handle_metrics_request(const FanOutDependencies& dependencies, const peer::MetricsQuery& request) {
-  const auto recent =
-      dependencies.metrics == nullptr ? RecentMetrics::Window() : dependencies.metrics->latest_window(request.max_samples());
+  const auto recent = dependencies.metrics == nullptr ? RecentMetrics::Window()
+                                                      : dependencies.metrics->latest_window(request.max_samples());
   const Timestamp latest = recent.start + RecentMetrics::kSampleInterval * (std::ssize(recent.samples) - 1);
   const auto age = dependencies.clock.wall_time() - latest;
   peer::MetricsResponse out;

@@ -24,10 +24,10 @@ struct ClusterMetrics {
   RecentMetrics::Window window{};
   std::vector<NodeId> responding_nodes{}, missing_nodes{};
 };
-// Returns up to `max_samples` samples of `only_node`, or of all nodes if it is empty. Requires the permission `operate`.
-// Fails with not_found if `only_node` is not a member.
-Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId only_node,
-                                                   std::size_t max_samples);
+// Returns up to `max_samples` samples of `only_node`, or of all nodes if it is empty. Requires the permission
+// `operate`. Fails with not_found if `only_node` is not a member.
+Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx,
+                                                   NodeId only_node, std::size_t max_samples);
 
 // Returns this node's serialized response to query_cluster_metrics().
 std::string handle_metrics_request(const FanOutDependencies& dependencies, const peer::MetricsQuery& request);

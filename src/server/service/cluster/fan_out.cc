@@ -16,11 +16,12 @@
 namespace cc::service {
 
 std::vector<std::string> peer_secret_environments(const NodeId& node, const consensus::Status& status,
-                                               const encryption::Keyring* keyring) {
+                                                  const encryption::Keyring* keyring) {
   const auto server = std::ranges::find(status.members, node, &consensus::Status::MemberStatus::id);
   if (keyring == nullptr || (server != status.members.end() && server->type == consensus::MemberType::voter))
     return {std::string(encryption::kAllEnvironments)};
-  const auto observer = std::ranges::find(keyring->observer_grants(), node.text(), &encryption::ObserverKeyGrant::node_id);
+  const auto observer =
+      std::ranges::find(keyring->observer_grants(), node.text(), &encryption::ObserverKeyGrant::node_id);
   return observer == keyring->observer_grants().end() ? std::vector<std::string>() : observer->environments;
 }
 
@@ -47,10 +48,10 @@ Result<std::string> handle_peer_request(const FanOutDependencies& dependencies, 
 
 FanOut::FanOut(const ServiceContext& services, Deadline deadline, const NodeId& only_node)
     : FanOut(FanOutDependencies{.clock = services.clock,
-                           .cluster = *services.raft_cluster,
-                           .instances = services.instances,
-                           .metrics = services.recent_metrics,
-                           .key_usage = services.sessions.key_usage_tracker()},
+                                .cluster = *services.raft_cluster,
+                                .instances = services.instances,
+                                .metrics = services.recent_metrics,
+                                .key_usage = services.sessions.key_usage_tracker()},
              std::move(deadline), only_node) {}
 
 FanOut::FanOut(const FanOutDependencies& local_dependencies, Deadline deadline, const NodeId& only_node)

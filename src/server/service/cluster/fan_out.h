@@ -41,7 +41,7 @@ struct FanOutDependencies {
 // Returns the environments whose secrets `node` is known to hold; encryption::kAllEnvironments stands for all.
 // `keyring` is null if contents are not encrypted.
 std::vector<std::string> peer_secret_environments(const NodeId& node, const consensus::Status& status,
-                                               const encryption::Keyring* keyring);
+                                                  const encryption::Keyring* keyring);
 // Handles a query from a peer, as the node's consensus::Log::QueryHandler. Checks no permissions, because the sender
 // has done so. `peer_environments` is the result of peer_secret_environments() for the sender.
 Result<std::string> handle_peer_request(const FanOutDependencies& dependencies, std::string_view request,
@@ -63,8 +63,7 @@ class FanOut {
     std::string site;
     std::string payload{};
     // Measured with this node's clock. Payloads contain ages instead of timestamps, because clocks differ.
-    Timestamp sent_at{},
-        received_at{};
+    Timestamp sent_at{}, received_at{};
   };
   // Builds the request for `node`, whose response must fit in `max_bytes`.
   using RequestFactory = std::function<peer::Query(const NodeId& node, std::size_t max_bytes)>;
@@ -75,8 +74,8 @@ class FanOut {
 
   bool has_remaining_nodes() const { return !remaining_nodes_.empty(); }
   void mark_node_missing(const NodeId& node);  // excludes the node from later rounds
-  void skip_unreachable_nodes();  // on the leader, marks unreachable nodes as missing
-  std::vector<NodeId> missing_nodes() const;  // sorted
+  void skip_unreachable_nodes();               // on the leader, marks unreachable nodes as missing
+  std::vector<NodeId> missing_nodes() const;   // sorted
 
  private:
   const FanOutDependencies local_sources_;

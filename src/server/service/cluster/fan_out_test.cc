@@ -54,7 +54,8 @@ class FanOutTest : public testing::Test {
   const Clock& node_clock(std::size_t id) { return id == 2 ? ahead : node.clock(); }
   void read(std::size_t at, std::string name, ReleaseNumber release_number, std::chrono::seconds ago = {},
             std::string key = kKey) {
-    const InstanceDescriptor sender{.instance_name = std::move(name), .credential_id = "key:1", .has_explicit_name = true};
+    const InstanceDescriptor sender{
+        .instance_name = std::move(name), .credential_id = "key:1", .has_explicit_name = true};
     tables.at(at).record_read(
         sender, key, {.release_number = release_number, .revision = release_number, .content_id = release_number}, true,
         {.time = node_clock(at).wall_time() - ago});
@@ -131,7 +132,8 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
   EXPECT_THAT(without(), SizeIs(0)) << "the list is still filling";
   tables[2].start(node_clock(2).wall_time() - 1h, true);
 
-  const InstanceDescriptor sender{.instance_name = "a", .credential_id = "key:1", .traits = {.reads_consul_directories = true}};
+  const InstanceDescriptor sender{
+      .instance_name = "a", .credential_id = "key:1", .traits = {.reads_consul_directories = true}};
   const Timestamp outage = node_clock(3).wall_time() - 2min;
   tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
                         {.time = outage - 1s});
@@ -142,8 +144,9 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
 }
 
 TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
-  const InstanceDescriptor sender{
-      .instance_name = "a", .credential_id = "key:1", .traits = {.protocol = "consul", .reads_consul_directories = true}};
+  const InstanceDescriptor sender{.instance_name = "a",
+                                  .credential_id = "key:1",
+                                  .traits = {.protocol = "consul", .reads_consul_directories = true}};
   const FanOutDependencies own{.clock = node.clock(), .cluster = node.cluster(), .instances = &tables[1]};
   node.cluster().status_hook = [inner = node.cluster().status_hook](consensus::Status& status) {
     inner(status);
@@ -154,10 +157,12 @@ TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
                         {.time = node_clock(3).wall_time() - 2min});
   const InstanceRegistry::RecordHandle wait =
       tables[2].record_poll(sender, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
-  EXPECT_THAT(query_config_instances(own, kKey).instances, ElementsAre(testing::Field(&ClientInstance::state, InstanceState::running)));
+  EXPECT_THAT(query_config_instances(own, kKey).instances,
+              ElementsAre(testing::Field(&ClientInstance::state, InstanceState::running)));
   EXPECT_THAT(list(admin).items, SizeIs(1)) << "the wait itself is no instance";
   tables[2].finish_poll(wait, true, false, node_clock(2).wall_time() - 11s);
-  EXPECT_THAT(query_config_instances(own, kKey).instances, ElementsAre(testing::Field(&ClientInstance::state, InstanceState::lost)));
+  EXPECT_THAT(query_config_instances(own, kKey).instances,
+              ElementsAre(testing::Field(&ClientInstance::state, InstanceState::lost)));
   down = 2;
   EXPECT_TRUE(query_config_instances(own, kKey).has_missing_nodes);
 }
@@ -165,9 +170,9 @@ TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
 TEST_F(FanOutTest, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
   const InstanceDescriptor poller{.instance_name = "192.0.2.1", .credential_id = "key:1"};
   const auto read_behind_proxy = [&](const char* address) {
-    tables[1].record_read({.instance_name = address, .credential_id = "key:1", .traits = {.poll_ip = poller.instance_name}},
-                          kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
-                          {.time = node_clock(1).wall_time()});
+    tables[1].record_read(
+        {.instance_name = address, .credential_id = "key:1", .traits = {.poll_ip = poller.instance_name}}, kKey,
+        {.release_number = 1, .revision = 1, .content_id = 1}, true, {.time = node_clock(1).wall_time()});
     return count(admin).items.at(0).state_counts;
   };
   Release release;

@@ -40,7 +40,8 @@ class RecentProbeTracker {
 // Fails with unauthenticated unless `signature` was created by identity::sign_proxy_probe() for `id`.
 Result<> authorize_propagation_probe(const ServiceContext& services, std::string_view id, std::string_view signature);
 
-// Waits until the probe is committed and all I/O threads of this node have it. Call authorize_propagation_probe() first.
+// Waits until the probe is committed and all I/O threads of this node have it. Call authorize_propagation_probe()
+// first.
 Task<Result<>> write_propagation_probe(ServiceContext& services, const RequestContext& ctx, std::string id);
 
 struct PropagationProbeResult {

@@ -49,7 +49,8 @@ Revision propagated_revision(ServiceContext& services) {
   // A wait that has ended counts, too: the log's index goes back when a node returns that is a little behind.
   const auto is_done = [propagated = services.log.site_propagated_index()](const PendingPropagation& change) {
     const auto& wait = change.pending_request;
-    return change.log_index <= propagated || (wait && (wait->response || wait->timer.expiry() <= SteadyTime::clock::now()));
+    return change.log_index <= propagated ||
+           (wait && (wait->response || wait->timer.expiry() <= SteadyTime::clock::now()));
   };
   changes.erase(changes.begin(), std::find_if(changes.rbegin(), changes.rend(), is_done).base());
   return changes.empty() ? services.view.revision() : changes.front().previous_revision;

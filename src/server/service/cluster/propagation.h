@@ -22,8 +22,8 @@ namespace cc::service {
 
 // An update of one I/O thread's view that may not have propagated yet.
 struct PendingPropagation {
-  Revision previous_revision = 0;  // the view's revision before the update
-  consensus::Index log_index = 0;  // the log entry that must propagate
+  Revision previous_revision = 0;                      // the view's revision before the update
+  consensus::Index log_index = 0;                      // the log entry that must propagate
   std::shared_ptr<PendingLogRequest> pending_request;  // shared by all waiting requests; created on demand
 };
 using PropagationQueue = std::deque<PendingPropagation>;  // oldest first

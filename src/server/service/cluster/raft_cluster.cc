@@ -21,7 +21,7 @@ class LogRaftCluster final : public RaftCluster {
     log_.change_membership(std::move(change), timeout, std::move(on_done));
   }
   void query_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
-                 consensus::Log::ResponseCallback on_response) override {
+                  consensus::Log::ResponseCallback on_response) override {
     log_.query_peer(std::move(request), timeout, std::move(on_response));
   }
 

@@ -19,7 +19,7 @@ class RaftCluster {
   virtual void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout,
                                  consensus::Log::DoneCallback on_done) = 0;
   virtual void query_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
-                         consensus::Log::ResponseCallback on_response) = 0;
+                          consensus::Log::ResponseCallback on_response) = 0;
 };
 
 std::unique_ptr<RaftCluster> make_raft_cluster(consensus::Log& log);  // `log` must outlive it

@@ -70,7 +70,7 @@ Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline,
   if (services.barrier_refcount.use_count() > kMaxBarriers) co_return fail(errors::NodeMayBeBehind{});
   const auto send_barrier = [&](consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response) {
     services.raft_cluster->read_barrier(timeout, [on_response = std::move(on_response),
-                                             barrier_ref = services.barrier_refcount](Result<> result) mutable {
+                                                  barrier_ref = services.barrier_refcount](Result<> result) mutable {
       result ? on_response(std::string()) : on_response(fail(std::move(result).error()));
     });
   };
@@ -93,7 +93,8 @@ Task<Result<>> await_client_revision(ServiceContext& services, SessionPtr sessio
   if (services.view.revision() >= revision || services.raft_cluster->is_single_node()) co_return Result<>{};
   if (const consensus::Status log = services.raft_cluster->status(); !log.stale || log.catching_up) {
     const SteadyTime wait_deadline =
-        services.clock.now() + (services.raft_cluster->is_local_node_stale() ? kStaleClientRevisionTimeout : kClientRevisionTimeout);
+        services.clock.now() +
+        (services.raft_cluster->is_local_node_stale() ? kStaleClientRevisionTimeout : kClientRevisionTimeout);
     if (co_await await_revision(services, std::move(session), wait_deadline, revision)) co_return Result<>{};
   }
   if (!services.raft_cluster->is_local_node_stale() && !services.stopping) co_return Result<>{};

@@ -12,7 +12,7 @@
 namespace cc::service {
 
 struct ReadConsistency {
-  bool linearizable = false;        // linearizable: includes everything that any node acknowledged before the request
+  bool linearizable = false;  // linearizable: includes everything that any node acknowledged before the request
   Revision min_revision = 0;  // includes at least this revision, which the client may have from another node
   bool has_requirements() const { return linearizable || min_revision != 0; }
 };

@@ -17,9 +17,9 @@ class ReadConsistencyTest : public testing::Test {
   Revision publish(const std::string& content = "x") {
     return node
         .run(service::publish_config(node.services(), node.admin_context(),
-                              {.address = ConfigAddress::parse("dev/shop/default/a").value(),
-                               .content = content,
-                               .format = ConfigFormat::text}))
+                                     {.address = ConfigAddress::parse("dev/shop/default/a").value(),
+                                      .content = content,
+                                      .format = ConfigFormat::text}))
         .value()
         .revision;
   }
@@ -113,7 +113,8 @@ TEST_F(ReadConsistencyTest, RejectsAStrongReadWithoutALeader) {
 TEST_F(ReadConsistencyTest, EndsAnUnansweredBarrierWithItsRequest) {
   node.cluster().hold_barriers = true;
   const RequestContext ctx = node.admin_context();
-  const auto ended = node.run(await_consistency(node.services(), ctx.session, node.clock().now(), {.linearizable = true}));
+  const auto ended =
+      node.run(await_consistency(node.services(), ctx.session, node.clock().now(), {.linearizable = true}));
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code, Code::timeout);
 }

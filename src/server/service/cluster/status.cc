@@ -149,8 +149,8 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
                      .access_keys = counts.access_keys,
                      .audit_records = counts.audit_records};
   }
-  status.cluster.stale =
-      services.raft_cluster->is_local_node_stale();  // as responses are marked: the status of the log ignores the lease
+  // As responses are marked: the status of the log ignores the lease.
+  status.cluster.stale = services.raft_cluster->is_local_node_stale();
   co_await fetch_peer_statuses(services, ctx, status.cluster);
   for (const contract::MemberInfo& member : status.cluster.members) {
     if (!member.reachable.has_value()) status.missing_nodes.push_back(member.node);
@@ -158,9 +158,9 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
   if (!request.include_checksum) co_return status;
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::cluster_checksum, "state"));
   // Not WorkKind::scan: at its low priority, a busy node would never finish in time. Only operators get here.
-  CO_TRY(const auto checksum, co_await query_state(services, ctx, WorkKind::sql_query, [](const state::Queries& queries) {
-           return queries.compute_checksum();
-         }));
+  CO_TRY(const auto checksum,
+         co_await query_state(services, ctx, WorkKind::sql_query,
+                              [](const state::Queries& queries) { return queries.compute_checksum(); }));
   status.checksum = contract::StateChecksum{
       .revision = checksum.revision, .applied_index = checksum.applied_index, .sha256 = checksum.sha256};
   co_return status;

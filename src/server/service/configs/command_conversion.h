@@ -15,8 +15,8 @@ namespace cc::service {
 
 using WarningsByAddress = std::map<std::string, std::vector<lint::Problem>>;
 
-// Checks the draft of `address` and adds it to a publish command. Errors refer to it as `display_name`. Adds its warnings to
-// `warnings` if the caller may see it.
+// Checks the draft of `address` and adds it to a publish command. Errors refer to it as `display_name`. Adds its
+// warnings to `warnings` if the caller may see it.
 //
 // Unchecked content cannot be published, because the commit fails with conflict if the draft changes in between. Unless
 // `force` is set, it also fails if the config has changed since the draft was created.

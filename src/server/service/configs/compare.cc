@@ -130,9 +130,9 @@ KeyDiff to_compared_key(ChangedKey row, bool is_masked) {
 }
 
 // compare_keys(), with the `mask` and `naming` of diff_keys().
-std::optional<std::vector<KeyDiff>> diff_keys_masked(ConfigFormat left_format, std::string_view left, ConfigFormat right_format,
-                                                     std::string_view right, bool is_secret, const Deadline& deadline,
-                                                     std::string_view mask,
+std::optional<std::vector<KeyDiff>> diff_keys_masked(ConfigFormat left_format, std::string_view left,
+                                                     ConfigFormat right_format, std::string_view right, bool is_secret,
+                                                     const Deadline& deadline, std::string_view mask,
                                                      const KeyMatching::NameNormalizer& naming = {}) {
   // The key of a line is a part of its text.
   if (is_secret && !(can_flatten(left_format) && can_flatten(right_format))) return std::nullopt;
@@ -275,8 +275,9 @@ Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits)
   return {};
 }
 
-std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left, ConfigFormat right_format,
-                                                 std::string_view right, bool is_secret, const Deadline& deadline) {
+std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left,
+                                                 ConfigFormat right_format, std::string_view right, bool is_secret,
+                                                 const Deadline& deadline) {
   return diff_keys_masked(left_format, left, right_format, right, is_secret, deadline, "");
 }
 

@@ -24,8 +24,9 @@ Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits)
 
 // Returns the rows of diff_keys(), with the values replaced by kSecretMask if `is_secret`. Returns nullopt for secret
 // XML or text, or if `deadline` passes.
-std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left, ConfigFormat right_format,
-                                                 std::string_view right, bool is_secret, const Deadline& deadline = {});
+std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left,
+                                                 ConfigFormat right_format, std::string_view right, bool is_secret,
+                                                 const Deadline& deadline = {});
 
 // Replaces both releases with shorter copies that have the same diff, if possible. Counts as revealing them. Either may
 // be null.

@@ -73,7 +73,8 @@ log::Command make_publish_command(const ServiceContext& services, const RequestC
 
 }  // namespace
 
-Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx, PublishRequest request) {
+Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx,
+                                           PublishRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
   CO_TRYV(authorize_secret_flag_change(services, ctx, address, request.secret));
@@ -84,7 +85,8 @@ Task<Result<PublishResult>> publish_config(ServiceContext& services, const Reque
   CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
   if (!request.allow_empty) CO_TRYV(check_content_not_cleared(services, address, request.content));
   if (request.secret.value_or(is_secret(services, address))) CO_TRYV(check_not_masked(request.content, address.name));
-  const ConfigFormat format = request.format ? *request.format : default_config_format(services, address, request.content);
+  const ConfigFormat format =
+      request.format ? *request.format : default_config_format(services, address, request.content);
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   WarningsByAddress warnings;
@@ -193,7 +195,7 @@ Task<Result<PublishResult>> delete_config(ServiceContext& services, const Reques
 Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,
                                                            state::ConfigFilter filter, PageRequest page) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_list, filter.environment,
-                             filter.application));
+                                 filter.application));
   filter.decrypt_content = [&, keyring = services.keyring](std::string_view address, ReleaseNumber release_number,
                                                            std::string_view content) -> std::optional<std::string> {
     if (!can_decrypt(keyring.get(), address)) return std::nullopt;

@@ -27,25 +27,23 @@ struct PublishedConfig {
   std::string format;
   bool deleted = false;
   // The config has never existed before. After a restore, its release number can still be higher than 1.
-  bool is_first_release =
-      false;
+  bool is_first_release = false;
   std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
   std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
-  std::string rollout_skip_reason{};  // why it was exempt from the rollout that its environment requires
+  std::string rollout_skip_reason{};         // why it was exempt from the rollout that its environment requires
 };
 
 struct PublishResult {
   std::vector<PublishedConfig> published;
   Revision revision = 0;
-  bool created = false;    // it is the first release of a config
-  bool replayed = false;   // the result of an earlier request with the same idempotency key
+  bool created = false;       // it is the first release of a config
+  bool replayed = false;      // the result of an earlier request with the same idempotency key
   bool is_emergency = false;  // published despite missing approvals or a freeze time
-  bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
+  bool dry_run = false;       // the change would be accepted; nothing was changed, and `published` is empty
   std::vector<std::string> other_gray_release_addresses{};  // other configs affected by the same gray release operation
   // In a dry run, the configs that have gray releases. Only `address` and `gray_releases` are set.
-  std::vector<PublishedConfig>
-      shadowed_by_gray{};
-  std::optional<RolloutStatus> rollout{};  // has no name in a dry run
+  std::vector<PublishedConfig> shadowed_by_gray{};
+  std::optional<RolloutStatus> rollout{};         // has no name in a dry run
   std::vector<std::string> abandoned_rollouts{};  // names of the rollouts that it has replaced
 };
 
@@ -53,7 +51,7 @@ struct PublishRequest {
   ConfigAddress address;
   std::string content;
   std::optional<ConfigFormat> format;  // defaults to default_config_format()
-  std::optional<bool> secret;  // defaults to the current flag, even that of a deleted config
+  std::optional<bool> secret;          // defaults to the current flag, even that of a deleted config
   std::string comment;
   std::optional<ExpectedRevision> expected_revision;
   bool force = false;                // makes a new release of the same content, so that watchers are notified again

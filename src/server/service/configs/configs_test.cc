@@ -20,11 +20,11 @@ const ConfigAddress kAddress = ConfigAddress::parse("dev/shop/default/applicatio
 Result<PublishResult> publish(TestNode& node, const RequestContext& ctx, const std::string& content,
                               std::optional<Revision> expected = {}, const ConfigAddress& address = kAddress) {
   return node.run(service::publish_config(node.services(), ctx,
-                                   {.address = address,
-                                    .content = content,
-                                    .format = std::nullopt,
-                                    .comment = "why",
-                                    .expected_revision = expected}));
+                                          {.address = address,
+                                           .content = content,
+                                           .format = std::nullopt,
+                                           .comment = "why",
+                                           .expected_revision = expected}));
 }
 
 Code result_code(const auto& result) {
@@ -134,11 +134,11 @@ TEST(Publish, LimitsSizeAndComment) {
   ASSERT_EQ(result_code(large), Code::exhausted);
   EXPECT_THAT(large.error().details_json, HasSubstr("\"limit_bytes\":100"));  // HTTP then responds with 413
   const auto long_comment = node.run(service::publish_config(node.services(), node.admin_context(),
-                                                      {.address = kAddress,
-                                                       .content = "",
-                                                       .format = std::nullopt,
-                                                       .comment = std::string(4097, 'x'),
-                                                       .expected_revision = {}}));
+                                                             {.address = kAddress,
+                                                              .content = "",
+                                                              .format = std::nullopt,
+                                                              .comment = std::string(4097, 'x'),
+                                                              .expected_revision = {}}));
   EXPECT_EQ(result_code(long_comment), Code::invalid_argument);
 }
 
@@ -164,9 +164,9 @@ TEST(Publish, RejectsAnUnknownEnvironment) {
 TEST(PublishDraft, UsesItsContentAndFormatAndDeletesIt) {
   TestNode node;
   const RequestContext admin = node.admin_context();
-  ASSERT_TRUE(
-      node.run(save_draft(node.services(), admin,
-                          {.address = kAddress, .content = "{}", .format = ConfigFormat::json, .expected_revision = {}})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), admin,
+                 {.address = kAddress, .content = "{}", .format = ConfigFormat::json, .expected_revision = {}})));
   const auto change =
       node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = "from draft"}));
   ASSERT_TRUE(change) << change.error().message;
@@ -426,7 +426,7 @@ TEST(Publish, ReplacesContentWithBlankContentOnlyWithForce) {
                                            {{"version", 1}, {"key", "dev/shop/default/application.yaml"}}));
   }
   EXPECT_TRUE(node.run(service::publish_config(node.services(), node.admin_context(),
-                                        {.address = kAddress, .content = "", .allow_empty = true})));
+                                               {.address = kAddress, .content = "", .allow_empty = true})));
   EXPECT_TRUE(publish(node, node.admin_context(), "\n")) << "it is blank already";
 }
 

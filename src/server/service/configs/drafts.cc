@@ -18,7 +18,8 @@
 namespace cc::service {
 namespace {
 
-Result<ConfigFormat> load_draft_format(const state::Queries& queries, const ConfigAddress& address, ConfigFormat fallback) {
+Result<ConfigFormat> load_draft_format(const state::Queries& queries, const ConfigAddress& address,
+                                       ConfigFormat fallback) {
   auto draft = queries.get_draft(address);
   if (draft) return draft->format;
   if (draft.error().code != Code::not_found) return fail(std::move(draft).error());
@@ -34,7 +35,8 @@ Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& c
   co_return reveal_draft(services.keyring.get(), ctx, std::move(draft), is_secret(services, address));
 }
 
-Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request) {
+Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx,
+                                          SaveDraftRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_save, address));
   CO_TRYV(validate_content_size(services.limits, request.content, address.name));
@@ -65,7 +67,8 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
                                    *request.format, request.content, address.name);
   if (!check_result && check_result.error().code != Code::invalid_argument) co_return fail(check_result.error());
   // Other users can read the draft: values that were decrypted for its author are encrypted again.
-  if (published && published->revealed_copy && authorize_secret_reveal(ctx, published->address_text, published->number)) {
+  if (published && published->revealed_copy &&
+      authorize_secret_reveal(ctx, published->address_text, published->number)) {
     CO_TRY(request.content,
            co_await run_on_worker(
                services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
@@ -75,7 +78,7 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
                  const encryption::Document after{.format = check_result ? *request.format : ConfigFormat::text,
                                                   .content = request.content};
                  return encryption::reencrypt_revealed_values(*keyring, address, before, after,
-                                                             encryption::PlaintextPolicy::allow, deadline);
+                                                              encryption::PlaintextPolicy::allow, deadline);
                }));
   }
   const std::string md5 = md5_hex(request.content);
@@ -93,18 +96,19 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return DraftWriteResult{.address = address.to_string(),
-                        .md5 = md5,
-                        .revision = outcome->revision(),
-                        .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
-                        .replayed = outcome->is_duplicate(),
-                        .validation_error = check_result ? std::nullopt : std::optional(check_result.error()),
-                        .warnings = check_result ? std::move(check_result->warnings) : std::vector<lint::Problem>()};
+  co_return DraftWriteResult{
+      .address = address.to_string(),
+      .md5 = md5,
+      .revision = outcome->revision(),
+      .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
+      .replayed = outcome->is_duplicate(),
+      .validation_error = check_result ? std::nullopt : std::optional(check_result.error()),
+      .warnings = check_result ? std::move(check_result->warnings) : std::vector<lint::Problem>()};
 }
 
 Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
-                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected_revision,
-                                        bool force) {
+                                             const ConfigAddress& address,
+                                             std::optional<ExpectedRevision> expected_revision, bool force) {
   CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_discard, address));
   log::Command command;
   log::DiscardDraft& payload = *command.mutable_discard_draft();
@@ -119,7 +123,7 @@ Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const Req
 Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
                                       PageRequest page) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read_draft, AuditAction::draft_list, filter.environment,
-                             filter.application));
+                                 filter.application));
   filter.decrypt_content = [keyring = services.keyring](std::string_view address, ReleaseNumber,
                                                         std::string_view content) {
     return decrypt_without_access_check(keyring.get(), address, content);  // for sizes and checksums

@@ -21,8 +21,7 @@ struct SaveDraftRequest {
   std::string content;
   std::optional<ConfigFormat> format;  // defaults to that of the draft, then of the config, then of the name
   // The draft's revision. If unset, there must be no draft or only the caller's own.
-  std::optional<ExpectedRevision>
-      expected_revision;
+  std::optional<ExpectedRevision> expected_revision;
   std::optional<ReleaseNumber> base_release;  // the release that was edited; defaults to the latest
   bool force = false;                         // also replaces another user's draft
   bool allow_empty = false;                   // accepts blank content for a config that has content
@@ -39,10 +38,11 @@ struct DraftWriteResult {
 
 // Masks a secret draft unless the caller wrote it or may reveal it.
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
-Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request);
+Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx,
+                                          SaveDraftRequest request);
 Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
-                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected_revision,
-                                        bool force);
+                                             const ConfigAddress& address,
+                                             std::optional<ExpectedRevision> expected_revision, bool force);
 // Lists the drafts that the caller may see, without content. Sizes and checksums of secret drafts may be masked.
 Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
                                       PageRequest page);

@@ -14,7 +14,7 @@ struct ExpectedRevision {
     return expected;
   }
 
-  Revision revision;  // 0 means that the object must not exist
+  Revision revision;       // 0 means that the object must not exist
   bool match_any = false;  // any revision, but it must exist
 };
 

@@ -138,8 +138,8 @@ Result<ValueEffects> compute_effects(const RequestContext& ctx, const Release& c
   if (current.deleted == content.has_value())
     effects.insert({content ? EffectKind::added : EffectKind::removed, "/", "", "", ""});
   if (current.deleted) return effects;
-  const auto rows = diff_keys(current.format, read_content_for_validation(ctx, current), content ? format : current.format,
-                              content.value_or(""), deadline);
+  const auto rows = diff_keys(current.format, read_content_for_validation(ctx, current),
+                              content ? format : current.format, content.value_or(""), deadline);
   if (!rows) return fail(errors::PipelineCheckTimeout{});
   const bool has_notations = format == ConfigFormat::yaml || format == ConfigFormat::json;
   for (const ChangedKey& row : *rows) {
@@ -274,7 +274,8 @@ class PipelineCheck {
     if (!draft) return fail(draft.error());
     if (!caller_.matches_actor(draft->author)) {
       if (!is_access_key(draft->author)) return std::nullopt;
-      if ((draft->secret || current.is_secret) && !authorize_secret_reveal(ctx_, current.address_text, 0)) return std::nullopt;
+      if ((draft->secret || current.is_secret) && !authorize_secret_reveal(ctx_, current.address_text, 0))
+        return std::nullopt;
     }
     if (file.draft_md5.empty()) return open(file.stored);
     return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
@@ -400,7 +401,7 @@ std::string release_source_json(const RequestContext& ctx) {
 bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
   if (ctx.ci_pipeline_run) {
     return !ctx.ci_pipeline_run->force && (command.has_publish_configs() || command.has_put_change_request() ||
-                                    command.put_gray_release().has_content());
+                                           command.put_gray_release().has_content());
   }
   // force=true does not skip unchanged contents. Rollbacks and imports have an action.
   const log::PublishConfigs& publishing = command.publish_configs();

@@ -9,8 +9,8 @@
 
 namespace cc::service {
 
-// Returns ReleaseInfo::provenance_json for this request: the source in the job's token, or else the one that the request
-// states. Returns "" for a user who names no commit, which counts as a manual change.
+// Returns ReleaseInfo::provenance_json for this request: the source in the job's token, or else the one that the
+// request states. Returns "" for a user who names no commit, which counts as a manual change.
 std::string release_source_json(const RequestContext& ctx);
 
 // Returns true if the command carries content from a pipeline and is not forced. An access key's publish through /v1

@@ -20,7 +20,7 @@ struct WriteOperation {
   ConfigAddress address;
   bool is_deletion = false;  // has no effect if the config does not exist
   std::string content;
-  std::optional<ConfigFormat> format;  // defaults to default_config_format()
+  std::optional<ConfigFormat> format;         // defaults to default_config_format()
   std::optional<std::uint64_t> consul_flags;  // Consul flags; unchanged if unset
   std::optional<ExpectedRevision> expected_revision;
   std::optional<Revision> draft_revision{};  // revision of a draft, which is published instead of `content`

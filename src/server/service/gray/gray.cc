@@ -93,10 +93,10 @@ Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestCont
   const auto encrypt = [&, keyring = services.keyring, published = services.view.find(change.address.to_string())](
                            const Deadline& deadline) -> Result<> {
     if (!validate_syntax(format, content)) return {};  // invalid content is refused later
-    TRY(content, reencrypt_previously_encrypted_values(*keyring, ctx, *published, format, content, encryption::PlaintextPolicy::allow,
-                                        deadline));
-    TRY(content,
-        reencrypt_previously_encrypted_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
+    TRY(content, reencrypt_previously_encrypted_values(*keyring, ctx, *published, format, content,
+                                                       encryption::PlaintextPolicy::allow, deadline));
+    TRY(content, reencrypt_previously_encrypted_values(*keyring, ctx, *gray, format, content,
+                                                       to_plaintext_policy(change.force), deadline));
     return {};
   };
   co_return co_await run_on_worker(services, ctx, WorkKind::parse, encrypt);
@@ -165,7 +165,8 @@ log::EndGrayRelease make_end_gray_command(const ConfigAddress& address, std::str
 // The gray release in the state; without a name if there is none.
 Task<Result<GrayRelease>> stored_gray_release(ServiceContext& services, const RequestContext& ctx,
                                               const ConfigAddress& address, std::string_view name) {
-  CO_TRY(const auto releases, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+  CO_TRY(const auto releases,
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address.to_string(), false, {});
          }));
   const auto gray = std::ranges::find(releases, name, &GrayRelease::name);
@@ -249,7 +250,8 @@ Task<Result<log::Outcome>> propose_end(ServiceContext& services, const RequestCo
 void redact_gray_release(const ServiceContext& services, const RequestContext& ctx, GrayRelease& release) {
   if (release.secret) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(release.address));
-    const ReleasePtr gray = authorize_metadata_reveal(ctx, address) ? find_gray(services, address, release.name) : nullptr;
+    const ReleasePtr gray =
+        authorize_metadata_reveal(ctx, address) ? find_gray(services, address, release.name) : nullptr;
     const bool is_visible = gray && gray->revision == release.content_revision;
     release.size = is_visible ? gray->content.size() : 0;
     release.md5 = is_visible ? gray->md5 : "";
@@ -382,7 +384,7 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
                                                           std::string address, bool is_prefix) {
   const ConfigAddressParts scope = split_config_address(address);
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::gray_list, scope.environment,
-                             scope.application));
+                                 scope.application));
   CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address, is_prefix, make_visibility_filter(ctx, Permission::read));
          }));

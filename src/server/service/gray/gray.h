@@ -22,7 +22,7 @@ struct GrayChange {
   ConfigAddress address;
   std::string name;
   std::optional<std::string> content{};  // required at the start
-  std::optional<ConfigFormat> format{};        // absent: the format of the config
+  std::optional<ConfigFormat> format{};  // absent: the format of the config
   std::optional<GrayRule> rule{};        // the rule without slots
   std::optional<std::uint32_t> share{};  // number of slots; absent at the start: all
   std::optional<std::string> comment{};

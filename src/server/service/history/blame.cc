@@ -112,7 +112,8 @@ class HistoryWalker {
       if (!page.cursor.empty()) continue;
       if (is_first(change)) return finish(nullptr);
       const bool archive_unavailable = options_.has_archive && found.source == archive::ResultSource::local_node;
-      return finish(archive_unavailable ? contract::kUnknownReasonHistoryUnavailable : contract::kUnknownReasonHistoryDeleted);
+      return finish(archive_unavailable ? contract::kUnknownReasonHistoryUnavailable
+                                        : contract::kUnknownReasonHistoryDeleted);
     }
   }
 
@@ -210,7 +211,8 @@ Result<ChangeAttribution> trace_origin(HistoryWalker& walker, const HistorySourc
   while (change.rolled_back_from) {
     const auto restored = source.load_release(address, *change.rolled_back_from);
     if (!restored && restored.error().code == Code::not_found)
-      return ChangeAttribution{.unknown_reason = contract::kUnknownReasonHistoryDeleted, .release_number = *change.rolled_back_from};
+      return ChangeAttribution{.unknown_reason = contract::kUnknownReasonHistoryDeleted,
+                               .release_number = *change.rolled_back_from};
     TRYV(restored);
     TRY(KeyBlame found, trace_value(walker, restored->value, to_last_change(*restored->value), value));
     change = std::move(found.last_change);

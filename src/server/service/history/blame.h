@@ -24,8 +24,7 @@ struct KeyBlame {
   contract::ChangeAttribution last_change{};
   std::optional<std::string> previous_value{};  // the value before that change, unless its release is secret
   // If `last_change` is a rollback, the change that it restored.
-  std::optional<contract::ChangeAttribution>
-      restored_change{};
+  std::optional<contract::ChangeAttribution> restored_change{};
 };
 // Finds the last change of `key` in a published or gray release. The document must contain the key, and the caller must
 // already be authorized to see it.

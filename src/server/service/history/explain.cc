@@ -82,8 +82,8 @@ bool reads_other_configs(const IdentifiedInstance& instance, const contract::Exp
 // The server does not know in which order the instance merges them: those of the application come first, by name.
 // Configs without keys are left out.
 Task<Result<ClientPropertySources>> select_instance_configs(ServiceContext& services, const RequestContext& ctx,
-                                                    const contract::ExplainKeyRequest& query,
-                                                    const std::set<std::string>& configs) {
+                                                            const contract::ExplainKeyRequest& query,
+                                                            const std::set<std::string>& configs) {
   constexpr std::size_t kMaxConfigs = 100;
   std::vector<std::string> keys(configs.begin(), configs.end());
   std::ranges::sort(keys, {}, [&](const std::string& key) {
@@ -209,7 +209,8 @@ void list_merged_configs(const PropertySources& sources, contract::ExplainKeyRes
     if (is_content_masked(release)) {
       out.unreadable_sources.push_back({.name = release.address_text, .reason = contract::kUnreadableReasonSecret});
     } else if (std::ranges::any_of(source.config->documents, has_encrypted_directive)) {
-      out.unreadable_sources.push_back({.name = release.address_text, .reason = contract::kUnreadableReasonEncryptedDirective});
+      out.unreadable_sources.push_back(
+          {.name = release.address_text, .reason = contract::kUnreadableReasonEncryptedDirective});
     }
   }
 }
@@ -318,7 +319,7 @@ Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, Req
 }  // namespace
 
 Task<Result<ClientPropertySources>> select_spring_property_sources(ServiceContext& services, const RequestContext& ctx,
-                                                  const contract::ExplainKeyRequest& query) {
+                                                                   const contract::ExplainKeyRequest& query) {
   PropertySourcesRequest request{
       .environment = query.environment, .applications = {query.application}, .cluster = query.cluster};
   if (query.profiles) request.profiles = parse_name_list(*query.profiles);
@@ -326,10 +327,11 @@ Task<Result<ClientPropertySources>> select_spring_property_sources(ServiceContex
   CO_TRYV(authorize_property_sources(services, ctx, request));
   CO_TRY(PropertySources sources, co_await load_property_sources_for_display(services, ctx, request));
   const std::string& shared = services.user_directory->auth_policy().shared_application;
-  ClientPropertySources found{.sources = sources,
-                      .has_hidden_shared_configs =
-                          !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
-                      .omitted_config_names = exclude_resolved_config_names(std::move(omitted), sources)};
+  ClientPropertySources found{
+      .sources = sources,
+      .has_hidden_shared_configs =
+          !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
+      .omitted_config_names = exclude_resolved_config_names(std::move(omitted), sources)};
   found.merge_properties = [all_sources = std::move(sources)] { return merge_property_sources(all_sources); };
   co_return found;
 }

@@ -42,8 +42,8 @@ class HistorySource {
 
   enum class HistoryGapPolicy : unsigned char { ignore, reject };
   // Returns the release that was published at `as_of`, or 0 if the config did not exist. Fails with not_found if the
-  // history does not reach back that far. With HistoryGapPolicy::reject, also fails if a later restore may have dropped that
-  // release, or if an imported history starts after `as_of`.
+  // history does not reach back that far. With HistoryGapPolicy::reject, also fails if a later restore may have dropped
+  // that release, or if an imported history starts after `as_of`.
   Result<ReleaseNumber> release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
                                           HistoryGapPolicy gap_policy = HistoryGapPolicy::ignore) const;
 

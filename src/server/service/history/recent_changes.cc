@@ -45,9 +45,10 @@ state::RecentChangeFilter make_change_filter(const identity::Caller& caller,
 contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, const encryption::Keyring* keyring,
                                                     std::uint64_t& remaining_bytes,
                                                     const state::ChangedConfig& config) {
-  const bool is_hidden =
-      config.is_secret && !authorize_metadata_reveal(ctx, ConfigAddress::from_parts(split_config_address(config.address)));
-  auto summary = make_config_diff_summary(config.address, config.old_release_number, config.new_release_number, is_hidden);
+  const bool is_hidden = config.is_secret && !authorize_metadata_reveal(
+                                                 ctx, ConfigAddress::from_parts(split_config_address(config.address)));
+  auto summary =
+      make_config_diff_summary(config.address, config.old_release_number, config.new_release_number, is_hidden);
   summary.superseded = config.superseded;
   if (is_hidden || !config.before || !config.after) return summary;
   auto before = encryption::decrypt_release(keyring, config.before);
@@ -109,8 +110,8 @@ void add_instance_counts(const CountInstancesResult& counts, contract::RecentCha
 
 }  // namespace
 
-contract::ConfigDiffSummary make_config_diff_summary(std::string address, ReleaseNumber before_release, ReleaseNumber after_release,
-                                                bool is_hidden) {
+contract::ConfigDiffSummary make_config_diff_summary(std::string address, ReleaseNumber before_release,
+                                                     ReleaseNumber after_release, bool is_hidden) {
   using contract::ConfigDiffKind;
   contract::ConfigDiffSummary summary{};
   summary.name = std::move(address);
@@ -149,7 +150,7 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& s
                                                                contract::RecentChangesQuery query) {
   using Response = Page<contract::RecentChange>;
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::revision_list, query.environment,
-                             query.application));
+                                 query.application));
   if (query.page.limit <= PageRequest::kMaxLimit) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   std::set<Revision> ended_gray_revisions;  // no instance can have these
   const auto read = [&, keyring = services.keyring](const state::Queries& queries) -> Result<Response> {

@@ -17,7 +17,7 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& s
 void summarize_key_changes(const RequestContext& ctx, const Release& before, const Release& after, bool is_secret,
                            std::size_t max_keys, contract::ConfigDiffSummary& out);
 // Returns a summary without keys. Release number 0 means that the config does not exist on that side.
-contract::ConfigDiffSummary make_config_diff_summary(std::string address, ReleaseNumber before_release, ReleaseNumber after_release,
-                                                bool is_hidden);
+contract::ConfigDiffSummary make_config_diff_summary(std::string address, ReleaseNumber before_release,
+                                                     ReleaseNumber after_release, bool is_hidden);
 
 }  // namespace cc::service

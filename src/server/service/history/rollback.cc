@@ -570,7 +570,7 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
     const bool is_hidden = (item.is_secret() || undone->is_secret) && !can_reveal_secret(*ctx.caller, current.address);
     contract::ConfigDiffSummary summary =
         make_config_diff_summary(current.address_text, current.deleted ? 0 : current.number,
-                            item.restored ? item.restored->number : 0, is_hidden);
+                                 item.restored ? item.restored->number : 0, is_hidden);
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
     if (!is_hidden && !current.deleted && item.restored) {
@@ -729,7 +729,7 @@ Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const Re
   const std::string prefix = rollback_prefix(request.target);
   const ConfigAddressParts scope = split_config_address(prefix);
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
-                             scope.application));
+                                 scope.application));
   CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;

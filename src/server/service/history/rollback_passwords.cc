@@ -39,7 +39,7 @@ struct PasswordSide {
 struct LocatedValue {
   std::string name, value;  // `name`: for should_report_as_secret()
   std::size_t document = 0;
-  std::string key{};                // if the format has flat keys
+  std::string key{};                     // if the format has flat keys
   std::optional<TextAssignment> text{};  // otherwise
 };
 
@@ -107,10 +107,8 @@ std::vector<LocatedValue> locate_values(const FlatDocuments& documents) {
   for (std::size_t i = 0; i < documents.size(); ++i) {
     const ValuesByKey by_key = index_by_key(documents[i].keys);
     for (const FlatKeyValue& entry : documents[i].keys)
-      values.push_back({.name = effective_key_name(by_key, entry.key),
-                        .value = entry.value,
-                        .document = i,
-                        .key = entry.key});
+      values.push_back(
+          {.name = effective_key_name(by_key, entry.key), .value = entry.value, .document = i, .key = entry.key});
   }
   return values;
 }
@@ -212,7 +210,8 @@ class PasswordSearch {
     const bool is_file =
         trim(current).contains('\n') && trim(old.value).contains('\n') && !current.contains("-----BEGIN ");
     if (is_file && !is_embedded_) {
-      const OldPasswords inside = PasswordSearch({ConfigFormat::text, current}, {ConfigFormat::text, old.value}, true).found;
+      const OldPasswords inside =
+          PasswordSearch({ConfigFormat::text, current}, {ConfigFormat::text, old.value}, true).found;
       if (has_kind(inside, Kind::ambiguous)) return add_single(Kind::ambiguous, old);
       if (!inside.empty()) replacement = substitute_passwords(old.value, inside);
       if (!inside.empty() && replacement == old.value) return add_single(Kind::added, old);
@@ -258,7 +257,8 @@ bool is_changed_credential_file(const std::string& name, std::string_view latest
 
 }  // namespace
 
-std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target) {
+std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx, const Release& latest,
+                                                      const Release& target) {
   const std::string &current = reveal_content(ctx, latest), &earlier = reveal_content(ctx, target);
   std::map<OldPassword::Kind, std::vector<std::string>> names;
   if (is_changed_credential_file(latest.address.name, current, earlier)) {

@@ -13,7 +13,8 @@ namespace cc::service {
 struct RequestContext;
 
 // Returns warnings that name the affected keys, but no values. The caller must be allowed to see both releases.
-std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target);
+std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx, const Release& latest,
+                                                      const Release& target);
 
 // Returns `target` with its passwords replaced by those of `latest`. Passwords without a counterpart are left as they
 // are. Fails with conflict if the pairing is ambiguous or a value cannot be rewritten.

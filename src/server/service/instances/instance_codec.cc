@@ -27,11 +27,11 @@ class InstanceRecordDecoder {
     }
     for (const peer::InstancesResponse::Traits& item : in.traits()) {
       const RequestedScopeNames names{.nacos_tenant = item.tenant(),
-                                 .nacos_group = item.group(),
-                                 .nacos_data_id = item.data_id(),
-                                 .spring_label = item.label(),
-                                 .spring_applications = item.applications(),
-                                 .datacenter = item.datacenter()};
+                                      .nacos_group = item.group(),
+                                      .nacos_data_id = item.data_id(),
+                                      .spring_label = item.label(),
+                                      .spring_applications = item.applications(),
+                                      .datacenter = item.datacenter()};
       traits_.push_back(
           std::make_shared<const ClientTraits>(ClientTraits{.protocol = item.protocol(),
                                                             .user_agent = item.user_agent(),
@@ -71,7 +71,8 @@ class InstanceRecordDecoder {
     out.last_seen_at = time(in.last_seen_at());
     out.last_alive_at = time(in.last_alive_at());
     out.watching_since = time(in.watching_since());
-    for (int i = 0; i + 2 < in.active_periods_size() && out.active_periods.size() < InstanceRecord::kMaxActivePeriods; i += 3)
+    for (int i = 0; i + 2 < in.active_periods_size() && out.active_periods.size() < InstanceRecord::kMaxActivePeriods;
+         i += 3)
       out.active_periods.push_back({.start = time(in.active_periods(i)),
                                     .end = time(in.active_periods(i + 1)),
                                     .aborted = in.active_periods(i + 2) != 0});
@@ -91,14 +92,15 @@ class InstanceRecordDecoder {
     const auto last = static_cast<ReportedApplyState>(in.last_state());
     if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::refused)
       return false;
-    out.reports = std::make_shared<const ApplyReportSummary>(ApplyReportSummary{.last_state = last,
-                                                                          .reported_at = time(in.reported_at()),
-                                                                          .has_revision = in.has_revision(),
-                                                                          .reported_content = content(in.content()),
-                                                                          .applied_content = content(in.applied()),
-                                                                          .refused_content = content(in.refused()),
-                                                                          .refusal_reason = in.reason(),
-                                                                          .refused_at = time(in.refused_at())});
+    out.reports =
+        std::make_shared<const ApplyReportSummary>(ApplyReportSummary{.last_state = last,
+                                                                      .reported_at = time(in.reported_at()),
+                                                                      .has_revision = in.has_revision(),
+                                                                      .reported_content = content(in.content()),
+                                                                      .applied_content = content(in.applied()),
+                                                                      .refused_content = content(in.refused()),
+                                                                      .refusal_reason = in.reason(),
+                                                                      .refused_at = time(in.refused_at())});
     return true;
   }
   DeliveredContentPtr content(std::uint32_t number) const {
@@ -121,7 +123,8 @@ std::uint64_t encode_relative_timestamp(Timestamp time, Timestamp now) {
 
 Timestamp decode_relative_timestamp(std::uint64_t encoded_age_ms, Timestamp now) {
   constexpr std::uint64_t kMaxAge = std::uint64_t{1} << 48;  // avoids an overflow
-  return encoded_age_ms == 0 ? Timestamp{} : now + kAgeOffset - std::chrono::milliseconds(std::min(encoded_age_ms, kMaxAge));
+  return encoded_age_ms == 0 ? Timestamp{}
+                             : now + kAgeOffset - std::chrono::milliseconds(std::min(encoded_age_ms, kMaxAge));
 }
 
 std::uint32_t InstanceRecordEncoder::intern(const DeliveredContentPtr& content) {

@@ -41,7 +41,7 @@ class InstanceRecordEncoder {
   const Timestamp now_;
   const bool omit_details_;
   std::size_t encoded_bytes_ = 0;
-  std::string previous_key_, previous_owner_;  // the last record key, split before its owner
+  std::string previous_key_, previous_owner_;                          // the last record key, split before its owner
   std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // shared contents and traits added so far
 };
 

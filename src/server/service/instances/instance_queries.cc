@@ -40,8 +40,9 @@ class InstanceScanner {
   void run(const Query& query, const std::function<bool(MergedInstance&)>& visitor) {
     fetch(query, [&](const std::vector<Group>& groups) {
       const std::map<std::string, Group> linked = fetch_linked(groups);
-      const InstanceMergeContext scope{
-          .now = clock_.wall_time(), .is_coverage_incomplete = coverage().is_incomplete(), .last_node_started_at = last_start_};
+      const InstanceMergeContext scope{.now = clock_.wall_time(),
+                                       .is_coverage_incomplete = coverage().is_incomplete(),
+                                       .last_node_started_at = last_start_};
       for (const Group& group : groups) {
         const auto link = linked.empty() ? linked.end() : linked.find(linked_record_key(group));
         auto instance = merge_instance_records(
@@ -213,7 +214,8 @@ bool can_see_reason(const ServiceContext& services, const RequestContext& ctx, c
   const ConfigAddress config = ConfigAddress::from_parts(split_config_address(address));
   if ((refused.content_id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config))
     return false;
-  if (refused.is_secret || is_secret(services, config)) return authorize_secret_reveal(ctx, address, refused.release_number);
+  if (refused.is_secret || is_secret(services, config))
+    return authorize_secret_reveal(ctx, address, refused.release_number);
   return refused.content_id != 0 || can_reveal_secret(caller, config);
 }
 
@@ -417,7 +419,8 @@ std::string handle_instances_request(const FanOutDependencies& dependencies, con
   return out.SerializeAsString();
 }
 
-std::string handle_changed_configs_request(const FanOutDependencies& dependencies, const peer::ChangedConfigsQuery& request) {
+std::string handle_changed_configs_request(const FanOutDependencies& dependencies,
+                                           const peer::ChangedConfigsQuery& request) {
   constexpr std::size_t kFieldHeaderBytes = 4;  // the tag and the length of a field, at most
   if (dependencies.instances == nullptr) return {};
   peer::ChangedConfigsResponse out;

@@ -47,7 +47,7 @@ struct InstanceQueryRange {
 
 struct InstancePage : InstanceQueryCoverage {
   std::vector<MergedInstance> items{};  // sorted by config address, then name_or_ip()
-  std::string next_cursor{};  // empty on the last page
+  std::string next_cursor{};            // empty on the last page
 };
 // Returns up to `limit` instances of the configs that the caller may read. `limit` must be positive. The reason for a
 // refusal can quote the content, so it is only included if the caller may see that.
@@ -71,8 +71,9 @@ struct CountInstancesResult : InstanceQueryCoverage {
 Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx,
                                                    std::vector<std::string> addresses);
 
-// Returns the addresses that are known to have no instances, as in ConfigInstancesSnapshot::is_known_to_have_no_instances(). Gives up if the
-// nodes do not respond quickly. Checks no permissions, because a caller may publish without being allowed to read.
+// Returns the addresses that are known to have no instances, as in
+// ConfigInstancesSnapshot::is_known_to_have_no_instances(). Gives up if the nodes do not respond quickly. Checks no
+// permissions, because a caller may publish without being allowed to read.
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
                                                            std::vector<std::string> addresses);
 
@@ -108,6 +109,7 @@ std::vector<std::string> query_recently_changed_configs(const FanOutDependencies
 
 std::string handle_instances_request(const FanOutDependencies& dependencies, const peer::InstancesQuery& request,
                                      const std::vector<std::string>& peer_environments);
-std::string handle_changed_configs_request(const FanOutDependencies& dependencies, const peer::ChangedConfigsQuery& request);
+std::string handle_changed_configs_request(const FanOutDependencies& dependencies,
+                                           const peer::ChangedConfigsQuery& request);
 
 }  // namespace cc::service

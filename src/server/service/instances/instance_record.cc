@@ -41,7 +41,8 @@ const InstanceRecord& most_detailed_record(RecordSpan records) {
 }
 
 bool is_directory_reader(RecordSpan records) {
-  return std::ranges::any_of(records, [](const InstanceRecord& record) { return record.traits->reads_consul_directories; });
+  return std::ranges::any_of(records,
+                             [](const InstanceRecord& record) { return record.traits->reads_consul_directories; });
 }
 
 // --- the content ---
@@ -233,7 +234,8 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   out.protocol = detailed.traits->protocol;
   out.requested_names = detailed.traits->requested_names;
   out.identity = detailed.identity;
-  out.principal_name = detailed.credential_id().substr(0, detailed.credential_id().find(kRecordKeyApplicationSeparator));
+  out.principal_name =
+      detailed.credential_id().substr(0, detailed.credential_id().find(kRecordKeyApplicationSeparator));
   out.is_anonymous = detailed.traits->is_anonymous;
   out.access_key_application = detailed.traits->access_key_application;
   out.node_index = std::ranges::max_element(records, {}, [](const InstanceRecord& record) {
@@ -257,7 +259,8 @@ void merge_seen_times(RecordSpan records, MergedInstance& out) {
 
 }  // namespace
 
-std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view credential_id) {
+std::string make_instance_record_key(std::string_view address, std::string_view instance_name,
+                                     std::string_view credential_id) {
   std::string record_key;
   record_key.reserve(address.size() + instance_name.size() + credential_id.size() + 3);
   for (const std::string_view part : {address, instance_name, credential_id})
@@ -275,7 +278,8 @@ std::string_view InstanceRecord::instance_name() const {
 }
 
 std::string_view InstanceRecord::credential_id() const {
-  const std::string_view rest = std::string_view(record_key).substr(config_address().size() + instance_name().size() + 2);
+  const std::string_view rest =
+      std::string_view(record_key).substr(config_address().size() + instance_name().size() + 2);
   return rest.substr(0, rest.find('\n'));
 }
 
@@ -284,7 +288,8 @@ std::string linked_record_key(std::span<const InstanceRecord> records) {
   if (is_directory_reader(records))
     return make_instance_record_key(kConsulDirectoryWildcard, record.instance_name(), record.credential_id());
   const std::string& proxy = record.traits->poll_ip;
-  return proxy.empty() ? std::string() : make_instance_record_key(record.config_address(), proxy, record.credential_id());
+  return proxy.empty() ? std::string()
+                       : make_instance_record_key(record.config_address(), proxy, record.credential_id());
 }
 
 std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRecord> records,

@@ -1,6 +1,6 @@
 // What one node knows about one instance of one config, and how the records of all nodes are merged into a
-// cc::ClientInstance. Behind a load balancer, an instance reads, waits and reports on different nodes. So a record holds only
-// observations, and all conclusions are drawn when merging.
+// cc::ClientInstance. Behind a load balancer, an instance reads, waits and reports on different nodes. So a record
+// holds only observations, and all conclusions are drawn when merging.
 #pragma once
 
 #include <chrono>
@@ -30,7 +30,7 @@ inline constexpr std::chrono::minutes kApolloRenotifyWindow{5};
 // Identifies the content that an instance has received. Shared among records.
 struct DeliveredContent {
   ReleaseNumber release_number = 0;
-  Revision revision = 0;  // the change that delivered it to the instance
+  Revision revision = 0;    // the change that delivered it to the instance
   Revision content_id = 0;  // see content_id(); 0 if only the revision is known
   std::string gray_name{};
   bool is_secret = false;  // also set if it has encrypted values
@@ -48,7 +48,7 @@ struct RequestedScopeNames {
   // Nacos names. A record stores only those that are mapped, since the others are part of its address.
   std::string nacos_tenant{}, nacos_group{}, nacos_data_id{};
   std::string spring_label{}, spring_applications{};  // Spring names; empty without a label
-  std::string datacenter{};  // a Consul name
+  std::string datacenter{};                           // a Consul name
   bool operator==(const RequestedScopeNames&) const = default;
 };
 
@@ -72,17 +72,18 @@ inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseud
 struct ApplyReportSummary {
   ReportedApplyState last_state = ReportedApplyState::none;
   Timestamp reported_at{};
-  bool has_revision = false;  // if false, the report refers to whatever the instance had at the time
+  bool has_revision = false;               // if false, the report refers to whatever the instance had at the time
   DeliveredContentPtr reported_content{};  // this node's best guess if the report had no revision
-  DeliveredContentPtr applied_content{};  // the last one applied; may be null
-  DeliveredContentPtr refused_content{};  // the last one refused; may be null
+  DeliveredContentPtr applied_content{};   // the last one applied; may be null
+  DeliveredContentPtr refused_content{};   // the last one refused; may be null
   std::string refusal_reason{};
   Timestamp refused_at{};
 };
 
 // Returns a key such as "prod/shop/default/a.yaml\nshop-1\nkey:7\n". It includes the credential, so that no caller can
 // modify another's record. It omits the protocol, so that a sidecar can report for an Apollo client.
-std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view credential_id);
+std::string make_instance_record_key(std::string_view address, std::string_view instance_name,
+                                     std::string_view credential_id);
 // In the record key of a shared config, this separator and the instance's application may follow the owner, because
 // several applications on one machine can have the same credential or none.
 inline constexpr char kRecordKeyApplicationSeparator = '\t';
@@ -102,7 +103,7 @@ struct InstanceRecord {
   std::shared_ptr<const ClientTraits> traits{};
   InstanceIdentity identity{};
 
-  DeliveredContentPtr current_content{};  // what the instance has read or claims to have; may be null
+  DeliveredContentPtr current_content{};    // what the instance has read or claims to have; may be null
   Timestamp received_at{}, confirmed_at{};  // the first and the last request that showed current_content
   DeliveredContentPtr previous_content{};   // the one before; may be null
   // Other content that the instance was notified of, and may have read from another node. May be null.
@@ -115,14 +116,15 @@ struct InstanceRecord {
   Timestamp watching_since{};
   // Oldest first. The first period absorbs those that are dropped, so a gap between two periods is always real.
   boost::container::static_vector<ActivePeriod, kMaxActivePeriods> active_periods{};
-  boost::container::static_vector<Timestamp, kMaxInitialReads> initial_read_times{};  // reads between waits, oldest first
+  // Reads between waits, oldest first.
+  boost::container::static_vector<Timestamp, kMaxInitialReads> initial_read_times{};
   std::uint32_t open_wait_count = 0;  // if there are any, the last period lasts until now
 
   std::uint16_t node_index = 0;  // identifies the source node during a merge
   DetailLevel detail_level = DetailLevel::report_only;
   bool has_explicit_name = false;
   bool has_read = false;
-  bool is_proxy = false;  // another record's ClientTraits::poll_ip refers to this one
+  bool is_proxy = false;               // another record's ClientTraits::poll_ip refers to this one
   bool backs_off_after_abort = false;  // an Apollo client that polls without reporting its IP address
 
   // These return views into record_key.
@@ -147,14 +149,14 @@ struct MergedInstance : cc::ClientInstance {
   RequestedScopeNames requested_names{};
   DeliveredContent running_content{};  // earlier content if it refused the latest; empty if unknown
   std::optional<Refusal> refusal{};    // the last one
-  bool was_replaced = false;  // it stopped more than kInstanceReplacementThreshold after its last delivery
+  bool was_replaced = false;           // it stopped more than kInstanceReplacementThreshold after its last delivery
 };
 
 // Describes how complete the nodes' records are.
 struct InstanceMergeContext {
   Timestamp now{};
   bool is_coverage_incomplete = false;  // a node is missing or still warming up
-  Timestamp last_node_started_at{};  // the latest start of any node; earlier requests may be unknown
+  Timestamp last_node_started_at{};     // the latest start of any node; earlier requests may be unknown
 };
 // Merges `records`, which must be non-empty and have the same key. `linked_records` holds the records for their
 // linked_record_key(). Returns nullopt if the instance stopped more than kLostInstanceTtl ago, or if the records only

@@ -27,8 +27,9 @@ std::string descriptor_record_key(std::string_view address, const InstanceDescri
   if (descriptor.shared_application.empty() ||
       split_config_address(address).application != descriptor.shared_application)
     return make_instance_record_key(address, descriptor.instance_name, descriptor.credential_id);
-  return make_instance_record_key(address, descriptor.instance_name,
-                                  descriptor.credential_id + kRecordKeyApplicationSeparator + descriptor.traits.application);
+  return make_instance_record_key(
+      address, descriptor.instance_name,
+      descriptor.credential_id + kRecordKeyApplicationSeparator + descriptor.traits.application);
 }
 
 bool is_partial(const InstanceIdentity& instance) {
@@ -130,9 +131,9 @@ struct InstanceRegistry::Table {
   std::map<std::string, Entry::Owner, std::less<>> owners GUARDED_BY(mutex);
   std::set<std::pair<std::size_t, std::string_view>> shares GUARDED_BY(mutex);  // number of entries, and their owner
   std::array<DeliveredContentPtr, 256> contents GUARDED_BY(mutex);              // recent ones, for sharing
-  std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);  // by address
-  std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes
-      GUARDED_BY(mutex);  // last seen, by application_prefix()
+  std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);      // by address
+  // Last seen, by application_prefix().
+  std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes GUARDED_BY(mutex);
 };
 
 InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, const std::string& owner_name,
@@ -222,7 +223,8 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
       is_runtime_due = true;
     }
   }
-  if (is_runtime_due && record.detail_level != RecordDetail::report_only && record.config_address() != kConsulDirectoryWildcard) {
+  if (is_runtime_due && record.detail_level != RecordDetail::report_only &&
+      record.config_address() != kConsulDirectoryWildcard) {
     const ClientLanguage runtime = detect_client_language(record.traits->protocol, record.traits->user_agent);
     runtimes[std::string(application_prefix(record.config_address()))][runtime] = now.time;
   }
@@ -342,19 +344,21 @@ void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::st
                            .traits = descriptor.traits,
                            .shared_application = descriptor.shared_application};
   proxy.traits.poll_ip.clear();
-  Entry& proxy_entry = table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, observed_at);
+  Entry& proxy_entry =
+      table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, observed_at);
   proxy_entry.record.is_proxy = true;
   proxy_entry.marked_proxy_at = observed_at.time;
 }
 
 InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor,
-                                                       const view::PackedRelease* release, PollRequest poll,
-                                                       TimeAndRevision observed_at) {
+                                                             const view::PackedRelease* release, PollRequest poll,
+                                                             TimeAndRevision observed_at) {
   using Kind = PollRequest::Kind;
   const bool exists = release != nullptr && !release->is_deleted();
   const bool is_start = exists && poll.known_revision == 0;
   const bool is_wait = poll.kind == Kind::subscription || (poll.kind == Kind::long_poll && !is_start);
-  std::string record_key = descriptor_record_key(release != nullptr ? release->address() : kConsulDirectoryWildcard, descriptor);
+  std::string record_key =
+      descriptor_record_key(release != nullptr ? release->address() : kConsulDirectoryWildcard, descriptor);
 
   const MutexLock lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
@@ -377,11 +381,12 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
 }
 
 void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
-                                     ReportedApplyState apply_state, Revision revision, const std::string& reason,
-                                     TimeAndRevision observed_at) {
+                                           ReportedApplyState apply_state, Revision revision, const std::string& reason,
+                                           TimeAndRevision observed_at) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
   const MutexLock lock(table_->mutex);
-  InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, observed_at).record;
+  InstanceRecord& record =
+      table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, observed_at).record;
   record.last_alive_at = observed_at.time;
   ApplyReportSummary reports = record.reports ? *record.reports : ApplyReportSummary{};
   // A report on an earlier content, which was overtaken.
@@ -463,8 +468,8 @@ std::optional<Timestamp> InstanceRegistry::canary_started_at(RecordHandle handle
   const Timestamp since = matches(record.current_content)    ? record.received_at
                           : matches(record.notified_content) ? record.notified_at
                                                              : now;
-  const auto directory_entry =
-      table_->entries.find(make_instance_record_key(kConsulDirectoryWildcard, record.instance_name(), record.credential_id()));
+  const auto directory_entry = table_->entries.find(
+      make_instance_record_key(kConsulDirectoryWildcard, record.instance_name(), record.credential_id()));
   if (directory_entry != table_->entries.end())
     directory_entry->canary = std::make_unique<Entry::Canary>(std::string(record.config_address()), since);
   return since;
@@ -513,8 +518,8 @@ std::string InstanceRegistry::visit_records(std::string_view prefix, std::string
       if (const ConfigAddressParts scope = split_config_address(record.config_address());
           !is_in_scopes(scopes, scope.environment, scope.application)) {
         if (wants_directories) return "";
-        it = table_->entries.upper_bound(std::string(application_prefix(record.config_address())) +
-                                         "/\xff");  // skips the application
+        // Skips the application.
+        it = table_->entries.upper_bound(std::string(application_prefix(record.config_address())) + "/\xff");
         continue;
       }
       // The readers that its waits belong to have expired, so it must stand for them.
@@ -538,7 +543,8 @@ std::vector<std::string> InstanceRegistry::recently_changed_configs(Timestamp no
 }
 
 std::vector<std::string_view> InstanceRegistry::detect_client_parsers(std::string_view environment,
-                                                               std::string_view application, Timestamp now) const {
+                                                                      std::string_view application,
+                                                                      Timestamp now) const {
   std::vector<std::string_view> result;
   const MutexLock lock(table_->mutex);
   const auto scope = table_->runtimes.find(fmt::format("{}/{}", environment, application));

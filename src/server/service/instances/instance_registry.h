@@ -36,21 +36,22 @@ struct InstanceDescriptor {
   bool has_explicit_name = false;
   ClientTraits traits{};
   InstanceIdentity instance{};  // incomplete with GrayVisibility::unlabelled or any; reads fill in the rest
-  std::string shared_application{};  // empty if `credential_id` stands for one application: see kRecordKeyApplicationSeparator
+  // Empty if `credential_id` stands for one application: see kRecordKeyApplicationSeparator.
+  std::string shared_application{};
 };
 
 // Describes how an instance checks a config for changes.
 struct PollRequest {
   enum class Kind : unsigned char {
-    immediate,  // gets a response without waiting
-    long_poll,  // waits unless the instance does not have the config yet
+    immediate,     // gets a response without waiting
+    long_poll,     // waits unless the instance does not have the config yet
     subscription,  // always stays open
   };
   // The `known_revision` of an instance that has some content, but does not show that it is current.
   static constexpr Revision kStaleRevisionSentinel = 1;
 
   Kind kind = Kind::long_poll;
-  Revision known_revision = 0;  // the instance has all changes up to this one, or nothing if 0
+  Revision known_revision = 0;                 // the instance has all changes up to this one, or nothing if 0
   bool is_revision_from_notification = false;  // it was notified of these changes, but may not have read them
 };
 
@@ -90,13 +91,15 @@ class InstanceRegistry {
   // `is_initial_read` means that the request did not claim to have any content already.
   void record_read(const InstanceDescriptor& descriptor, std::string_view address, const DeliveredContent& content,
                    bool is_initial_read, TimeAndRevision observed_at);
-  // `release` is the published release or a tombstone, or null for kConsulDirectoryWildcard. To bound memory while `max_records`
-  // evicted records are still pinned, it records nothing for the largest owners and returns a null handle.
+  // `release` is the published release or a tombstone, or null for kConsulDirectoryWildcard. To bound memory while
+  // `max_records` evicted records are still pinned, it records nothing for the largest owners and returns a null
+  // handle.
   RecordHandle record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release, PollRequest poll,
-                     TimeAndRevision observed_at);
+                           TimeAndRevision observed_at);
   // See contract::ReportedConfig for `revision`. `reason` must be short and printable.
   void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
-                     ReportedApplyState apply_state, Revision revision, const std::string& reason, TimeAndRevision observed_at);
+                           ReportedApplyState apply_state, Revision revision, const std::string& reason,
+                           TimeAndRevision observed_at);
 
   // The result is valid until the handle is released.
   static std::string_view config_address(RecordHandle handle);
@@ -110,15 +113,13 @@ class InstanceRegistry {
   // If GrayReleases::is_initial_canary() holds for the instance, returns when it received its content, or `now` if that
   // is unknown. For a kConsulDirectoryWildcard handle, pass the release of canary_config_address().
   std::optional<Timestamp> canary_started_at(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
-  // For a kConsulDirectoryWildcard handle, returns the config for which canary_started_at() last found the instance to be a
-  // canary, or "".
+  // For a kConsulDirectoryWildcard handle, returns the config for which canary_started_at() last found the instance to
+  // be a canary, or "".
   std::string canary_config_address(RecordHandle handle) const;
   // `client_aborted` means that the client ended the wait, and `config_changed` that the config changed during it.
   void finish_poll(RecordHandle handle, bool client_aborted, bool config_changed, Timestamp now);
   // Returns the number of aborted waits. The counter wraps around.
-  std::uint32_t aborted_wait_count() const {
-    return abort_count_.load(std::memory_order_relaxed);
-  }
+  std::uint32_t aborted_wait_count() const { return abort_count_.load(std::memory_order_relaxed); }
 
   using Visitor = std::function<bool(const InstanceRecord&)>;
   // Calls `visitor`, in key order, for the records in `scopes` whose keys start with `prefix` and follow `after_key`.
@@ -131,7 +132,7 @@ class InstanceRegistry {
   // Guesses from their User-Agent which parsers an application's clients use (see documents/lint/parser.h). Returns
   // none if any client is unrecognized.
   std::vector<std::string_view> detect_client_parsers(std::string_view environment, std::string_view application,
-                                               Timestamp now) const;
+                                                      Timestamp now) const;
 
  private:
   struct Table;
@@ -147,7 +148,7 @@ DeliveredContent resolve_delivered_content(const view::PackedRelease& release, c
 class ReadDeduplicator {
  public:
   struct ReadKey {
-    std::uint64_t requester_id = 0;   // see next_requester_id()
+    std::uint64_t requester_id = 0;         // see next_requester_id()
     std::size_t address_instance_hash = 0;  // hashes the address and the instance, since instances can share a reader
     Revision revision = 0;
     std::uint32_t aborted_wait_count = 0;  // from the registry; the first read after an aborted wait may be a restart

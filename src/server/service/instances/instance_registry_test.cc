@@ -72,8 +72,9 @@ class ThreeNodeInstanceTest : public testing::Test {
     const auto records = records_at(make_instance_record_key(kConfig, sender.instance_name, sender.credential_id));
     if (records.empty()) return std::nullopt;
     const std::string link = linked_record_key(records);
-    return merge_instance_records(records, link.empty() ? std::vector<InstanceRecord>() : records_at(link),
-                                  {.now = now, .is_coverage_incomplete = is_incomplete, .last_node_started_at = last_start});
+    return merge_instance_records(
+        records, link.empty() ? std::vector<InstanceRecord>() : records_at(link),
+        {.now = now, .is_coverage_incomplete = is_incomplete, .last_node_started_at = last_start});
   }
   MergedInstance merged() const { return find().value(); }
   InstanceState state() const { return merged().state; }

@@ -36,7 +36,8 @@ RequestedScopeNames keep_mapped_names(const NameMappings& mappings, RequestedSco
   if (names.nacos_group.empty()) return names;
   if (names.nacos_tenant.empty()) names.nacos_tenant = kNacosPublicNamespace;
   clear_unmapped(NameMappingKind::nacos_namespace, names.nacos_tenant);
-  if (!mappings.has_nacos_group_patterns(names.nacos_group)) clear_unmapped(NameMappingKind::nacos_group, names.nacos_group);
+  if (!mappings.has_nacos_group_patterns(names.nacos_group))
+    clear_unmapped(NameMappingKind::nacos_group, names.nacos_group);
   clear_unmapped(NameMappingKind::nacos_data_id, names.nacos_data_id);
   return names;
 }
@@ -50,7 +51,8 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
       .instance_name = is_named                     ? std::string(requester.instance_name.substr(0, kMaxName))
                        : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
                                                     : std::string(requester.client_ip),
-      .credential_id = is_anonymous ? "network " + identity::client_network_prefix(requester.client_ip) : requester.caller.name,
+      .credential_id =
+          is_anonymous ? "network " + identity::client_network_prefix(requester.client_ip) : requester.caller.name,
       .quota_owner = requester.caller.quota_owner(requester.client_ip),
       .has_explicit_name = !requester.instance_name.empty(),
       .traits = {.protocol = std::string(requester.protocol),
@@ -106,8 +108,8 @@ void assign_instance_application(InstanceIdentity& instance, const identity::Cal
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
   const ConfigAddressParts parts = split_config_address(release.address());
   return caller.has_permission(Permission::read, parts.environment, parts.application) &&
-         (!release.is_secret() ||
-          (caller.kind != identity::Caller::Kind::anonymous && can_reveal_secret(caller, ConfigAddress::from_parts(parts))));
+         (!release.is_secret() || (caller.kind != identity::Caller::Kind::anonymous &&
+                                   can_reveal_secret(caller, ConfigAddress::from_parts(parts))));
 }
 
 void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
@@ -167,7 +169,7 @@ struct InstanceWaitGuard::State {
       const view::PackedRelease* const release =
           may_have_changed ? services.view.find_packed(InstanceRegistry::config_address(handle)) : nullptr;
       services.instances->finish_poll(handle, aborted,
-                                         release != nullptr && release->last_change_revision() > start_revision, now);
+                                      release != nullptr && release->last_change_revision() > start_revision, now);
     }
   }
 
@@ -183,7 +185,7 @@ InstanceWaitGuard::InstanceWaitGuard(InstanceWaitGuard&&) noexcept = default;
 InstanceWaitGuard& InstanceWaitGuard::operator=(InstanceWaitGuard&&) noexcept = default;
 
 void InstanceWaitGuard::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
-                                  const view::PackedRelease* release, PollRequest poll) {
+                                       const view::PackedRelease* release, PollRequest poll) {
   if (!state_) state_ = std::make_unique<State>(services);
   auto& handles = state_->handles;
   if (handles.size() >= kMaxConfigsPerWait) return;
@@ -195,7 +197,7 @@ void InstanceWaitGuard::acquire_handle(ServiceContext& services, const InstanceD
 }
 
 void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester, std::string_view address,
-                         PollRequest poll) {
+                              PollRequest poll) {
   const view::PackedRelease* const release = services.view.find_packed(address);
   if (services.instances != nullptr && release != nullptr &&
       counts_as_instance(requester, *release, poll.kind != PollRequest::Kind::immediate))
@@ -203,7 +205,7 @@ void InstanceWaitGuard::track(ServiceContext& services, const Requester& request
 }
 
 void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester,
-                         std::span<const view::WatchKey> watch_keys, PollRequest::Kind kind) {
+                              std::span<const view::WatchKey> watch_keys, PollRequest::Kind kind) {
   if (services.instances == nullptr ||
       (requester.is_possibly_admin_tool && requester.caller.kind == identity::Caller::Kind::user))
     return;
@@ -231,8 +233,8 @@ void InstanceWaitGuard::set_response_pending(bool is_pending) {
 }
 
 void InstanceWaitGuard::record_event(std::string_view address,
-                                void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle, const view::PackedRelease&,
-                                                                 Timestamp)) {
+                                     void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle,
+                                                                      const view::PackedRelease&, Timestamp)) {
   if (!state_) return;
   ServiceContext& services = state_->services;
   const view::PackedRelease* const release = services.view.find_packed(address);
@@ -265,8 +267,9 @@ std::optional<std::chrono::milliseconds> InstanceWaitGuard::max_wait_duration() 
   for (const InstanceRegistry::RecordHandle handle : state_->handles) {
     const std::string_view address = InstanceRegistry::config_address(handle);
     const view::PackedRelease* const release =
-        address == kConsulDirectoryWildcard ? services.view.find_packed(services.instances->canary_config_address(handle))
-                                 : services.view.find_packed(address);
+        address == kConsulDirectoryWildcard
+            ? services.view.find_packed(services.instances->canary_config_address(handle))
+            : services.view.find_packed(address);
     if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
   }
   if (!latest) return std::nullopt;
@@ -289,7 +292,7 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
     const view::PackedRelease* const release = services.view.find_packed(config.address);
     if (release == nullptr || release->is_deleted() || !can_read_content(*ctx.caller, *release)) continue;
     services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason,
-                                      request_stamp(services));
+                                            request_stamp(services));
   }
   return {};
 }

@@ -37,7 +37,7 @@ struct Requester {
   // nor do publishers unless they wait for changes.
   bool is_possibly_admin_tool = false;
   bool reads_consul_directories = false;  // see ClientTraits
-  bool polls_without_ip = false;   // see ClientTraits::poll_ip
+  bool polls_without_ip = false;          // see ClientTraits::poll_ip
   RequestedScopeNames requested_names{};
 };
 
@@ -58,16 +58,19 @@ inline std::uint64_t get_requester_id(const RequestContext& ctx) {
 }
 // Returns true if record_instance_read() is due, which is about once a second for the same arguments. `requester_id`
 // identifies the session or connection.
-inline bool should_record_instance_read(ServiceContext& services, std::uint64_t requester_id, std::uint64_t instance_hash,
-                                        std::string_view address, Revision revision, Timestamp now) {
-  return services.instances != nullptr && services.read_deduplicator.should_record(
-                                              {.requester_id = requester_id,
-                                               .address_instance_hash = std::hash<std::string_view>()(address) ^ instance_hash,
-                                               .revision = revision,
-                                               .aborted_wait_count = services.instances->aborted_wait_count()},
-                                              now);
+inline bool should_record_instance_read(ServiceContext& services, std::uint64_t requester_id,
+                                        std::uint64_t instance_hash, std::string_view address, Revision revision,
+                                        Timestamp now) {
+  return services.instances != nullptr &&
+         services.read_deduplicator.should_record(
+             {.requester_id = requester_id,
+              .address_instance_hash = std::hash<std::string_view>()(address) ^ instance_hash,
+              .revision = revision,
+              .aborted_wait_count = services.instances->aborted_wait_count()},
+             now);
 }
-// Records that the instance receives `release`. `is_initial_read` means that it did not claim to have any content already.
+// Records that the instance receives `release`. `is_initial_read` means that it did not claim to have any content
+// already.
 void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
                           bool is_initial_read);
 // Like record_instance_read(), for the current contents of `addresses`.
@@ -110,8 +113,8 @@ class InstanceWaitGuard {
   struct State;
   void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
                       const view::PackedRelease* release, PollRequest poll);
-  void record_event(std::string_view address,
-                    void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle, const view::PackedRelease&, Timestamp));
+  void record_event(std::string_view address, void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle,
+                                                                               const view::PackedRelease&, Timestamp));
 
   std::unique_ptr<State> state_;
 };

@@ -18,12 +18,13 @@ std::vector<std::string> global_key_patterns(const std::vector<EnvironmentSpecif
   return it != entries.end() ? it->patterns : std::vector<std::string>();
 }
 
-Task<Result<EnvironmentKeyPatternsResponse>> find_environment_keys(ServiceContext& services, const RequestContext& ctx) {
+Task<Result<EnvironmentKeyPatternsResponse>> find_environment_keys(ServiceContext& services,
+                                                                   const RequestContext& ctx) {
   CO_TRY(std::vector<EnvironmentSpecificKeyPatterns> entries,
          co_await query_state(services, ctx, WorkKind::sql_query,
                               [](const state::Queries& queries) { return queries.list_environment_key_patterns(); }));
   EnvironmentKeyPatternsResponse found{.patterns = global_key_patterns(entries),
-                                .is_default = entries.empty() || !entries.front().application.empty()};
+                                       .is_default = entries.empty() || !entries.front().application.empty()};
   for (EnvironmentSpecificKeyPatterns& entry : entries) {
     if (!entry.application.empty() && ctx.caller->has_permission_anywhere(Permission::read, "", entry.application))
       found.applications.push_back(std::move(entry));
@@ -34,7 +35,7 @@ Task<Result<EnvironmentKeyPatternsResponse>> find_environment_keys(ServiceContex
 }  // namespace
 
 std::vector<std::string> environment_specific_key_patterns(const std::vector<EnvironmentSpecificKeyPatterns>& entries,
-                                                  const std::string& application) {
+                                                           const std::string& application) {
   std::vector<std::string> patterns = global_key_patterns(entries);
   const auto it = std::ranges::find(entries, application, &EnvironmentSpecificKeyPatterns::application);
   if (!application.empty() && it != entries.end())
@@ -42,14 +43,14 @@ std::vector<std::string> environment_specific_key_patterns(const std::vector<Env
   return patterns;
 }
 
-Task<Result<EnvironmentKeyPatternsResponse>> read_environment_key_patterns(ServiceContext& services, const RequestContext& ctx) {
+Task<Result<EnvironmentKeyPatternsResponse>> read_environment_key_patterns(ServiceContext& services,
+                                                                           const RequestContext& ctx) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::environment_keys_list));
   co_return co_await find_environment_keys(services, ctx);
 }
 
-Task<Result<PutResult<EnvironmentKeyPatternsResponse>>> put_environment_key_patterns(ServiceContext& services,
-                                                                      const RequestContext& ctx,
-                                                                      contract::PutEnvironmentKeyPatternsRequest request) {
+Task<Result<PutResult<EnvironmentKeyPatternsResponse>>> put_environment_key_patterns(
+    ServiceContext& services, const RequestContext& ctx, contract::PutEnvironmentKeyPatternsRequest request) {
   auto& [application, patterns] = request;
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::environment_keys_update,
                     application.empty() ? "*" : application, "", application));

@@ -16,14 +16,14 @@ namespace cc::service {
 using contract::EnvironmentKeyPatternsResponse;
 
 // Omits the applications that the caller may not read.
-Task<Result<EnvironmentKeyPatternsResponse>> read_environment_key_patterns(ServiceContext& services, const RequestContext& ctx);
+Task<Result<EnvironmentKeyPatternsResponse>> read_environment_key_patterns(ServiceContext& services,
+                                                                           const RequestContext& ctx);
 // Returns all patterns after the change.
-Task<Result<PutResult<EnvironmentKeyPatternsResponse>>> put_environment_key_patterns(ServiceContext& services,
-                                                                      const RequestContext& ctx,
-                                                                      contract::PutEnvironmentKeyPatternsRequest request);
+Task<Result<PutResult<EnvironmentKeyPatternsResponse>>> put_environment_key_patterns(
+    ServiceContext& services, const RequestContext& ctx, contract::PutEnvironmentKeyPatternsRequest request);
 
 // Returns the global patterns, followed by those of `application`.
 std::vector<std::string> environment_specific_key_patterns(const std::vector<EnvironmentSpecificKeyPatterns>& entries,
-                                                  const std::string& application);
+                                                           const std::string& application);
 
 }  // namespace cc::service

@@ -47,7 +47,8 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
     log::SaveDraft& draft = *item.mutable_draft();
     to_proto(planned.target_address, *draft.mutable_address());
     draft.set_format(std::string(to_string(planned.format)));
-    set_command_content(services.keyring.get(), planned.target_address, planned.content, md5_hex(planned.content), draft);
+    set_command_content(services.keyring.get(), planned.target_address, planned.content, md5_hex(planned.content),
+                        draft);
     draft.set_base_release(planned.base_release);
     if (!request.force) to_proto(ExpectedRevision(planned.draft_revision), *draft.mutable_expected());
     item.set_source_address(planned.source_address.to_string());
@@ -58,7 +59,8 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
 }
 
 // Hashes the release numbers and patterns that a promotion is computed from. Omits contents, which may be secret.
-std::string promotion_fingerprint(const PromotionResult& promotion, const std::vector<EnvironmentSpecificKeyPatterns>& keys) {
+std::string promotion_fingerprint(const PromotionResult& promotion,
+                                  const std::vector<EnvironmentSpecificKeyPatterns>& keys) {
   std::string inputs;
   for (const PromotedConfig& config : promotion.configs) {
     inputs += fmt::format("{} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
@@ -143,7 +145,8 @@ ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest
 
 // Returns the error that the change request would cause.
 Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx,
-                                    const contract::PromotionChangeRequestOptions& options, const PromotionResult& promotion) {
+                                    const contract::PromotionChangeRequestOptions& options,
+                                    const PromotionResult& promotion) {
   ChangeRequestUpdate change = make_promotion_update(options, promotion);
   if (change.configs.empty()) co_return Result<>{};
   ctx.dry_run = true;

@@ -22,8 +22,8 @@ class Promote : public testing::Test {
     put(kPromotedTo, "pool: 10\ndb.url: prod\n");
   }
   void put(const ConfigAddress& address, const std::string& content, std::optional<bool> secret = {}) {
-    const auto done = node.run(
-        publish_config(node.services(), node.admin_context(), {.address = address, .content = content, .secret = secret}));
+    const auto done = node.run(publish_config(node.services(), node.admin_context(),
+                                              {.address = address, .content = content, .secret = secret}));
     EXPECT_TRUE(done) << done.error().message;
   }
   Result<PromotionResult> plan(PromotionRequest request = {.from = "dev/shop", .to = "prod"}) {
@@ -81,11 +81,11 @@ TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
 
 TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
   const auto propose = [&](std::string title) {
-    return node.run(
-        promote_configs(node.services(), node.admin_context(),
-                        {.from = "dev/shop",
-                         .to = "prod",
-                         .change_request = contract::PromotionChangeRequestOptions{.edit = {.title = std::move(title)}}}));
+    return node.run(promote_configs(
+        node.services(), node.admin_context(),
+        {.from = "dev/shop",
+         .to = "prod",
+         .change_request = contract::PromotionChangeRequestOptions{.edit = {.title = std::move(title)}}}));
   };
   EXPECT_EQ(propose(std::string(300, 'x')).error().code, Code::invalid_argument);
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
@@ -99,11 +99,11 @@ TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
 
 TEST_F(Promote, UpdatesItsChangeRequestWhoseDraftsAreRemovedWhenItIsPublished) {
   for (const std::uint64_t number : {0u, 1u}) {
-    const auto proposed = node.run(promote_configs(
-        node.services(), node.admin_context(),
-        {.from = "dev/shop",
-         .to = "prod",
-         .change_request = contract::PromotionChangeRequestOptions{.number = number, .edit = {.title = "Release 2.1"}}}));
+    const auto proposed = node.run(promote_configs(node.services(), node.admin_context(),
+                                                   {.from = "dev/shop",
+                                                    .to = "prod",
+                                                    .change_request = contract::PromotionChangeRequestOptions{
+                                                        .number = number, .edit = {.title = "Release 2.1"}}}));
     ASSERT_TRUE(proposed) << proposed.error().message;
     EXPECT_EQ(proposed->change_request.value().number, 1u);
   }
@@ -154,8 +154,8 @@ TEST_F(Promote, ReplacesAnOlderDraftWithSelectedKeysOnlyWithForce) {
 TEST_F(Promote, RejectsSelectedKeysBetweenTwoFormats) {
   const ConfigAddress from{"dev", "shop", "default", "a.conf"}, to{"prod", "shop", "default", "a.conf"};
   const auto publish_as = [&](const ConfigAddress& address, const std::string& content, ConfigFormat format) {
-    ASSERT_TRUE(node.run(
-        publish_config(node.services(), node.admin_context(), {.address = address, .content = content, .format = format})));
+    ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
+                                        {.address = address, .content = content, .format = format})));
   };
   publish_as(from, "a: 1\n", ConfigFormat::yaml);
   publish_as(to, "a=2\n", ConfigFormat::properties);

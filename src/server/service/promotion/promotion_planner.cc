@@ -102,7 +102,7 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
 }  // namespace
 
 Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
-                        PromotionJob& job) {
+                           PromotionJob& job) {
   auto draft = queries.get_draft(job.target_address);
   if (!draft && draft.error().code == Code::not_found) {  // the draft was discarded in the meantime
     job.draft.reset();
@@ -120,7 +120,8 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& result
   }
   PromotedConfig config{
       .source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
-  if (job.draft) config.draft = contract::PromotionTargetDraft{job.draft->author, job.draft->revision, job.draft->saved_at};
+  if (job.draft)
+    config.draft = contract::PromotionTargetDraft{job.draft->author, job.draft->revision, job.draft->saved_at};
   const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
   if (target) config.target_release = target->number;
   if (!job.source) {
@@ -187,7 +188,8 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
         if (!selected_keys_.matches_key_or_parent_list(entry.key)) continue;
         any = true;
         for (std::size_t i = 0; i < request_.keys.size(); ++i)
-          if (!matched_keys_.contains(i) && KeyPatterns(std::span(&request_.keys[i], 1)).matches_key_or_parent_list(entry.key))
+          if (!matched_keys_.contains(i) &&
+              KeyPatterns(std::span(&request_.keys[i], 1)).matches_key_or_parent_list(entry.key))
             matched_keys_.insert(i);
       }
     }
@@ -252,8 +254,9 @@ void PromotionPlanner::mark_rules_used(const ConfigAddress& address, const TextP
 }
 
 Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
-                                                                  const ReleasePtr& target, bool hide_values,
-                                                                  PromotedConfig& config, PromotionResult& promotion) {
+                                                                         const ReleasePtr& target, bool hide_values,
+                                                                         PromotedConfig& config,
+                                                                         PromotionResult& promotion) {
   TRY(TargetText target_text, load_target_text(job, target));
   std::string content = reveal_content(ctx_, source);
   if (keyring_ != nullptr && !hide_values && encryption::has_encrypted_values(content) &&
@@ -268,8 +271,8 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
   const bool same_format = target_text.content && target_text.format == source.format;
   TRY(TextPromotionResult promoted,
       promote_config_text(source.format, job.target_address.name, content,
-                   same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules,
-                   deadline_));
+                          same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules,
+                          deadline_));
   mark_rules_used(job.target_address, promoted);
   if (promoted.is_config_omitted) return std::nullopt;
   for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
@@ -306,20 +309,20 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
     }
   }
   return PlannedPromotionWrite{.target_address = job.target_address,
-                        .source_address = job.source_address,
-                        .source_release = source.number,
-                        .format = source.format,
-                        .content = std::move(promoted.content),
-                        .base_release = target_text.base_release,
-                        .is_secret = config.secret,
-                        .draft_revision = job.draft ? job.draft->revision : 0};
+                               .source_address = job.source_address,
+                               .source_release = source.number,
+                               .format = source.format,
+                               .content = std::move(promoted.content),
+                               .base_release = target_text.base_release,
+                               .is_secret = config.secret,
+                               .draft_revision = job.draft ? job.draft->revision : 0};
 }
 
 Result<> PromotionPlanner::check_format_change(const Release& source, const TargetText& target_text,
                                                const PromotionRules& rules) const {
   std::string retained_key;
   const std::pair<ConfigFormat, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
-                                                       {target_text.format, *target_text.content}};
+                                                             {target_text.format, *target_text.content}};
   for (const auto& [format, content] : texts) {
     const auto documents = can_flatten(format) ? flatten_config(format, content) : Result<FlatDocuments>();
     if (!documents) continue;

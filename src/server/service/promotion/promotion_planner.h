@@ -21,7 +21,7 @@ namespace cc::service {
 
 // Loads the caller's own draft into job.draft, or clears that if it was discarded since it was listed. Blocks.
 Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
-                        PromotionJob& job);
+                           PromotionJob& job);
 
 // Plans one promotion. It blocks, so use it on a worker. Not thread-safe. The constructor's arguments must outlive it.
 class PromotionPlanner {
@@ -36,7 +36,9 @@ class PromotionPlanner {
         deadline_(deadline) {}
 
   // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
-  void set_environment_specific_key_patterns(const std::vector<std::string>& patterns) { environment_keys_ = KeyPatterns(patterns); }
+  void set_environment_specific_key_patterns(const std::vector<std::string>& patterns) {
+    environment_keys_ = KeyPatterns(patterns);
+  }
   // Adds the job's config to `result`. Fails with timeout after the deadline.
   Result<> plan(const PromotionJob& job, PromotionResult& result);
   // Call after all jobs. Fails with not_found if a key or value in the request matched no config.
@@ -55,13 +57,14 @@ class PromotionPlanner {
   Result<TargetText> load_target_text(const PromotionJob& job, const ReleasePtr& target) const;
   // Returns nullopt if the user has omitted the config.
   Result<std::optional<PlannedPromotionWrite>> plan_text(const PromotionJob& job, const Release& source,
-                                                  const ReleasePtr& target, bool hide_values, PromotedConfig& config,
-                                                  PromotionResult& promotion);
+                                                         const ReleasePtr& target, bool hide_values,
+                                                         PromotedConfig& config, PromotionResult& promotion);
   PromotionRules make_rules(const PromotionJob& job, bool is_secret, bool hide_values) const;
   void mark_rules_used(const ConfigAddress& address, const TextPromotionResult& promoted);
   // With different formats, no content of the target can be kept.
   Result<> check_format_change(const Release& source, const TargetText& target_text, const PromotionRules& rules) const;
-  Result<> compare_with_target(const ReleasePtr& target, const PlannedPromotionWrite& planned, PromotedConfig& config) const;
+  Result<> compare_with_target(const ReleasePtr& target, const PlannedPromotionWrite& planned,
+                               PromotedConfig& config) const;
 
   const RequestContext& ctx_;
   const PromotionRequest& request_;

@@ -127,10 +127,10 @@ Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceC
         errors::PromotionConfigsNotFound{.scope = source_scope.prefix, .names = format_alternatives(request.configs)});
   }
   if (size > services.limits.max_transfer_bytes) {
-    return fail(
-        errors::PromotionTooLarge{.size = format_byte_size(size), .limit = format_byte_size(services.limits.max_transfer_bytes)},
-        boost::json::serialize(
-            boost::json::object{{"size_bytes", size}, {"limit_bytes", services.limits.max_transfer_bytes}}));
+    return fail(errors::PromotionTooLarge{.size = format_byte_size(size),
+                                          .limit = format_byte_size(services.limits.max_transfer_bytes)},
+                boost::json::serialize(
+                    boost::json::object{{"size_bytes", size}, {"limit_bytes", services.limits.max_transfer_bytes}}));
   }
   for (auto& [address, job] : jobs) {
     job.can_reveal_source = can_reveal_secret(*ctx.caller, job.source_address);

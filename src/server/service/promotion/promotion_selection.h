@@ -31,7 +31,7 @@ struct PromotionJob {
 // The parsed form of "staging", "staging/shop", "staging/shop/default" or a config address.
 struct PromotionScope {
   ConfigAddress partial_address;  // an empty application, cluster or name matches all
-  std::string prefix;  // the common prefix of the addresses
+  std::string prefix;             // the common prefix of the addresses
 };
 Result<PromotionScope> parse_promotion_scope(const std::string& scope, const SizeLimits& limits);
 std::string replace_environment(const std::string& environment, std::string_view address);

@@ -36,8 +36,8 @@ class FlatConfigCache {
   explicit FlatConfigCache(std::size_t max_bytes = kDefaultMaxBytes) : configs_(max_bytes) {}
 
   // Returns the flattened release, parsing it on a `work_kind` worker unless that is cheap. Concurrent requests with
-  // WorkKind::config_read share one parse, and never wait for other kinds. Fails with exhausted if the keys are too large (see
-  // flatten_config()).
+  // WorkKind::config_read share one parse, and never wait for other kinds. Fails with exhausted if the keys are too
+  // large (see flatten_config()).
   //
   // The release must be published and readable by the caller. Secret access is checked on every call, even on a hit.
   Task<Result<FlatConfigPtr>> get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,

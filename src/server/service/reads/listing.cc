@@ -148,8 +148,8 @@ ConfigListingPtr get_config_listing(ServiceContext& services, const RequestConte
   return listing;
 }
 
-ListedReleasesPtr get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
-                                   const ConfigListing& listing) {
+ListedReleasesPtr get_listed_releases(const ServiceContext& services, const RequestContext& ctx,
+                                      std::string_view prefix, const ConfigListing& listing) {
   ListedReleasesPtr releases = listing.releases.lock();
   if (!releases) {
     listing.releases = releases = std::make_shared<const std::vector<view::PackedReleasePtr>>(

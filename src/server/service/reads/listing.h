@@ -27,7 +27,7 @@ struct ConfigListing {
 
   // The other members are for the functions below.
   bool is_truncated = false;                 // the search was not finished, and no other member is set
-  std::vector<std::string> gray_addresses;  // the configs that have gray releases
+  std::vector<std::string> gray_addresses;   // the configs that have gray releases
   std::vector<ConfigAddress> secret_scopes;  // one address from each application that may have secrets
   std::vector<SecretReveal> secret_reveals;  // the listed releases that are secret or decrypted
   std::map<std::string, std::uint64_t, std::less<>> count_by_environment;  // numbers of listed configs
@@ -36,12 +36,13 @@ struct ConfigListing {
 };
 using ConfigListingPtr = std::shared_ptr<const ConfigListing>;
 
-// Returns true if get_config_listing() would take too long for an I/O thread. See http::Request::try_defer_to_background().
+// Returns true if get_config_listing() would take too long for an I/O thread. See
+// http::Request::try_defer_to_background().
 bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
 ConfigListingPtr get_config_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
 // `listing` must come from get_config_listing() with the same arguments, and the view must not have changed since.
-ListedReleasesPtr get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
-                                   const ConfigListing& listing);
+ListedReleasesPtr get_listed_releases(const ServiceContext& services, const RequestContext& ctx,
+                                      std::string_view prefix, const ConfigListing& listing);
 // Must be called when the contents are sent. Records the reveal of their secrets, and updates the metrics.
 void record_listing_read(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing);
 

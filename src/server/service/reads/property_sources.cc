@@ -49,7 +49,7 @@ std::size_t count_combinations(const PropertySourcesRequest& request) {
 
 // With the shared application, if the caller may read it.
 PropertySourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx,
-                              const PropertySourcesRequest& request) {
+                                      const PropertySourcesRequest& request) {
   const std::array<std::string_view, 1> requested_cluster{request.cluster};
   const std::vector<std::string> clusters = cluster_search_order(requested_cluster);
   const auto list_directories = [&](const std::string& application) {
@@ -58,8 +58,9 @@ PropertySourceQuery make_source_query(const ServiceContext& services, const Requ
       directories.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
     return directories;
   };
-  PropertySourceQuery query{
-      .profiles = request.profiles, .config_base_names = request.config_base_names, .extra_config_names = request.config_names};
+  PropertySourceQuery query{.profiles = request.profiles,
+                            .config_base_names = request.config_base_names,
+                            .extra_config_names = request.config_names};
   const std::string& shared = services.user_directory->auth_policy().shared_application;
   if (!readable_shared_application(services, ctx, request.environment).empty())
     query.shared_prefixes = list_directories(shared);
@@ -85,7 +86,7 @@ bool has_placeholders(const PropertySource& source) {
 }
 
 ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, const LoadedConfigs& loaded,
-                                    const std::function<bool(const std::string&)>& exists) {
+                                            const std::function<bool(const std::string&)>& exists) {
   ResolvedPropertySources found;
   for (SelectedDocument& entry : selection.documents) {
     const FlatConfigPtr& config = loaded.at(entry.address);
@@ -94,8 +95,7 @@ ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, c
         .add_parameter(std::to_string(entry.document_index));
     found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
   }
-  std::erase_if(selection.searched_configs,
-                [&](const SearchedConfig& position) { return !exists(position.address); });
+  std::erase_if(selection.searched_configs, [&](const SearchedConfig& position) { return !exists(position.address); });
   found.config_precedences = std::move(selection.searched_configs);
   for (const SearchedConfig& position : found.config_precedences) {
     found.cache_key.add_parameter(position.address).add_version(position.cumulative_document_count);
@@ -244,17 +244,18 @@ class SourceSearch {
   const LoadConfig load_;
   LoadedConfigs loaded_;
   std::map<std::string, ReleasePtr> loaded_caller_specific_;
-  std::map<std::string, ViewLookup> missing_;           // those that the last selection has lacked
+  std::map<std::string, ViewLookup> missing_;                   // those that the last selection has lacked
   std::optional<Result<ResolvedPropertySourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
-  std::map<std::string, ViewLookup> lookups_;           // all that workers have asked for
-  std::vector<std::pair<const std::string, ViewLookup>*>
-      pending_lookups_;  // those of lookups_ that were not looked up yet
+  std::map<std::string, ViewLookup> lookups_;                   // all that workers have asked for
+  // Those of lookups_ that were not looked up yet.
+  std::vector<std::pair<const std::string, ViewLookup>*> pending_lookups_;
 };
 
 ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
   ResponseCacheKey name(request.environment);
   name.add_parameter(request.cluster).add_parameter(shared);
-  for (const auto* names : {&request.applications, &request.profiles, &request.config_base_names, &request.config_names}) {
+  for (const auto* names :
+       {&request.applications, &request.profiles, &request.config_base_names, &request.config_names}) {
     name.add_parameter(std::to_string(names->size()));
     for (const std::string& item : *names)
       name.add_parameter(item);
@@ -263,7 +264,7 @@ ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std:
 }
 
 std::uint64_t property_sources_generation(const view::ConfigView& view, const PropertySourcesRequest& request,
-                                 std::string_view shared) {
+                                          std::string_view shared) {
   const auto application_generation = [&](std::string_view application) {
     return view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application));
   };
@@ -277,7 +278,8 @@ ReleasePtr source_for_caller(const ServiceContext& services, const RequestContex
   return decrypt_values_if_permitted(*ctx.caller, find_source_release(services, ctx, address));
 }
 
-bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx, const ResolvedPropertySources& selected) {
+bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx,
+                         const ResolvedPropertySources& selected) {
   return std::ranges::all_of(selected.caller_specific_releases, [&](const auto& used) {
     return view::is_same_release(source_for_caller(services, ctx, used.first), used.second);
   });
@@ -287,13 +289,15 @@ std::size_t retained_bytes(const ResolvedPropertySources& selected) {
   // The names in `sources` and `config_precedences` are also in the key.
   return selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
          selected.sources.size() * (sizeof(PropertySource) + SizeLimits{}.max_address_bytes()) +
-         (selected.config_precedences.size() + selected.caller_specific_releases.size()) * kEstimatedResponseBytesPerItem;
+         (selected.config_precedences.size() + selected.caller_specific_releases.size()) *
+             kEstimatedResponseBytesPerItem;
 }
 
-void add_to_inventory(ConfigNameList& available_configs, const view::PackedRelease& config, const InstanceIdentity& instance,
-                      bool has_keys) {
+void add_to_inventory(ConfigNameList& available_configs, const view::PackedRelease& config,
+                      const InstanceIdentity& instance, bool has_keys) {
   constexpr std::size_t kMaxInventoryNames = 4 * kMaxNames;  // with the variants of profiles and clusters
-  available_configs.latest_revision = std::max(available_configs.latest_revision, view::effective_revision(config, instance));
+  available_configs.latest_revision =
+      std::max(available_configs.latest_revision, view::effective_revision(config, instance));
   if (!has_keys) return;
   available_configs.is_complete = available_configs.is_complete && available_configs.names.size() < kMaxInventoryNames;
   if (available_configs.names.size() < kMaxInventoryNames)
@@ -340,12 +344,13 @@ std::string_view readable_shared_application(const ServiceContext& services, con
 }
 
 std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
-                                 const PropertySourcesRequest& request) {
-  return property_sources_generation(services.view, request, readable_shared_application(services, ctx, request.environment));
+                                          const PropertySourcesRequest& request) {
+  return property_sources_generation(services.view, request,
+                                     readable_shared_application(services, ctx, request.environment));
 }
 
 ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
-                                     const PropertySourcesRequest& request) {
+                                           const PropertySourcesRequest& request) {
   const std::string& application = request.applications.back();
   if (request.profiles.size() > kMaxNames ||
       !ctx.caller->has_permission(Permission::read, request.environment, application))
@@ -363,8 +368,9 @@ ConfigNameList list_available_config_names(ServiceContext& services, const Reque
 
 std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
                                                 const PropertySourcesRequest& request) {
-  return select_extra_config_names(
-      available_configs.names, request.profiles == kDefaultSpringProfiles ? std::vector<std::string>() : request.profiles);
+  return select_extra_config_names(available_configs.names, request.profiles == kDefaultSpringProfiles
+                                                                ? std::vector<std::string>()
+                                                                : request.profiles);
 }
 
 std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
@@ -381,7 +387,8 @@ std::vector<std::string> apply_config_selection(ServiceContext& services, const 
   // Callers without a login do not learn the names of secret configs.
   if (ctx.caller->kind == identity::Caller::Kind::anonymous) return {};
   std::vector<std::string> others = mergeable_config_names(available_configs, request);
-  if (available_configs.is_complete && others.size() <= kMaxNames && std::ranges::none_of(available_configs.names, is_spring_application_config)) {
+  if (available_configs.is_complete && others.size() <= kMaxNames &&
+      std::ranges::none_of(available_configs.names, is_spring_application_config)) {
     request.config_names = std::move(others);
     return {};
   }
@@ -406,7 +413,7 @@ std::vector<std::string> parse_name_list(std::string_view list) {
 }
 
 bool is_property_source_lookup_expensive(ServiceContext& services, const RequestContext& ctx,
-                            const PropertySourcesRequest& request) {
+                                         const PropertySourcesRequest& request) {
   if (count_combinations(request) > kMaxQuickCombinations) return true;
   if (!services.cpu_budget.is_exhausted(services.clock, ctx.quota_owner())) return false;
   const std::string_view shared = readable_shared_application(services, ctx, request.environment);
@@ -414,7 +421,8 @@ bool is_property_source_lookup_expensive(ServiceContext& services, const Request
                                       property_sources_generation(services.view, request, shared));
 }
 
-Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx,
+                                    const PropertySourcesRequest& request) {
   if (request.applications.empty() || request.profiles.empty() ||
       (request.config_base_names.empty() && request.config_names.empty()) || request.config_names.size() > kMaxNames ||
       request.applications.size() + request.profiles.size() + request.config_base_names.size() > kMaxNames) {
@@ -435,7 +443,7 @@ Result<> authorize_property_sources(ServiceContext& services, const RequestConte
 }
 
 Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
-                                                 const PropertySourcesRequest& request) {
+                                                                  const PropertySourcesRequest& request) {
   ResolvedPropertySourcesPtr selected;
   // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
   std::optional<ResponseQueueTicket> ticket;
@@ -459,9 +467,11 @@ Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext
     auto searching = ticket ? search.run_on_workers(&*ticket) : search.run_inline();
     CO_TRY(selected, co_await std::move(searching));
     if (selected) {
-      services.sources_cache.put(name.request_key(), generation, selected, retained_bytes(*selected), ctx.quota_owner());
+      services.sources_cache.put(name.request_key(), generation, selected, retained_bytes(*selected),
+                                 ctx.quota_owner());
     } else {
-      CO_TRYV(co_await ticket.emplace(services, ctx.quota_owner(), services.property_source_queues).await_turn(ctx.deadline));
+      CO_TRYV(co_await ticket.emplace(services, ctx.quota_owner(), services.property_source_queues)
+                  .await_turn(ctx.deadline));
     }
   }
   if (!selected->sources.empty()) services.read_counts->add(request.environment);
@@ -481,7 +491,7 @@ Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, co
 }
 
 Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
-                                                       const PropertySourcesRequest& request) {
+                                                                const PropertySourcesRequest& request) {
   SourceSearch search(services, ctx, request, load_config_for_display);
   CO_TRY(ResolvedPropertySourcesPtr selected, co_await search.run_inline());
   if (!selected) {

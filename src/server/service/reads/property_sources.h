@@ -27,10 +27,10 @@ struct PropertySourcesRequest {
   std::string environment;
   // The last one wins. The shared application is added with the lowest precedence.
   std::vector<std::string> applications;
-  std::string cluster;  // empty means `default`
+  std::string cluster;                                         // empty means `default`
   std::vector<std::string> profiles = kDefaultSpringProfiles;  // the last one wins
-  std::vector<std::string> config_base_names{"application"};  // without profile and extension; the last one wins
-  std::vector<std::string> config_names{};               // see PropertySourceQuery
+  std::vector<std::string> config_base_names{"application"};   // without profile and extension; the last one wins
+  std::vector<std::string> config_names{};                     // see PropertySourceQuery
 };
 
 // Splits a list such as "dev, eu". Keeps only the first occurrence of each name.
@@ -39,13 +39,13 @@ std::vector<std::string> parse_name_list(std::string_view list);
 // The configs that the caller's instance gets from the last application of a request, in its cluster and in `default`.
 struct ConfigNameList {
   std::vector<std::string> names;  // only configs that can be flattened
-  Revision latest_revision = 0;  // the latest change of any config there, including deletions
-  bool is_complete = true;  // false if there are too many to list
+  Revision latest_revision = 0;    // the latest change of any config there, including deletions
+  bool is_complete = true;         // false if there are too many to list
 };
-// Safe to call before authorize_property_sources(): the result is empty if the caller may not read the application, or there are
-// too many profiles.
+// Safe to call before authorize_property_sources(): the result is empty if the caller may not read the application, or
+// there are too many profiles.
 ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
-                                     const PropertySourcesRequest& request);
+                                           const PropertySourcesRequest& request);
 // Returns the PropertySourcesRequest::config_names that select the whole inventory.
 std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
                                                 const PropertySourcesRequest& request);
@@ -68,7 +68,8 @@ using PropertySources = std::vector<PropertySource>;  // the first wins
 // Returns true if resolve_property_sources() could take too long for an I/O thread (see
 // http::Request::try_defer_to_background()). The cost also depends on imports, so any uncached selection counts as
 // expensive once the owner's CpuBudget is exhausted.
-bool is_property_source_lookup_expensive(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
+bool is_property_source_lookup_expensive(ServiceContext& services, const RequestContext& ctx,
+                                         const PropertySourcesRequest& request);
 
 // Returns the name of the shared application, or "" if there is none or the caller may not read it.
 std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
@@ -76,10 +77,11 @@ std::string_view readable_shared_application(const ServiceContext& services, con
 // Returns a number that increases whenever a config that the request could select changes, and sometimes for other
 // changes.
 std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
-                                 const PropertySourcesRequest& request);
+                                          const PropertySourcesRequest& request);
 
 // Checks the permission to read all the applications, and audits a denial. Also rejects invalid or too many names.
-Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request);
+Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx,
+                                    const PropertySourcesRequest& request);
 
 struct ResolvedPropertySources {
   PropertySources sources;
@@ -88,7 +90,7 @@ struct ResolvedPropertySources {
   std::vector<SearchedConfig> config_precedences;
   // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
   std::vector<ReleasePtr> releases;
-  ResponseCacheKey cache_key;  // covers `sources` and `config_precedences`
+  ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
   bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
   // The examined configs that differ between callers, with the release used for each. A cached selection is only reused
@@ -99,16 +101,17 @@ using ResolvedPropertySourcesPtr = std::shared_ptr<const ResolvedPropertySources
 // Selects and parses the sources, or returns them from the cache. Fails if one is a secret that the caller may not see,
 // because an application must not start without it. Call authorize_property_sources() first.
 Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
-                                                 const PropertySourcesRequest& request);
+                                                                  const PropertySourcesRequest& request);
 
 // Flattens a release for a user who is inspecting what a client receives. Does not count as a read, and leaves values
 // encrypted. A secret config that the caller may not see is masked (see is_masked()) and has one empty document. The
 // caller must be allowed to read the config.
 Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
                                                     ReleasePtr release);
-// Like resolve_property_sources(), but loads the configs with load_config_for_display(). Call authorize_property_sources() first.
+// Like resolve_property_sources(), but loads the configs with load_config_for_display(). Call
+// authorize_property_sources() first.
 Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
-                                                       const PropertySourcesRequest& request);
+                                                                const PropertySourcesRequest& request);
 
 // Estimates the cost of merging the sources, for get_or_build_response().
 std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders);

@@ -15,8 +15,9 @@ using testing::IsEmpty;
 class PropertySourcesTest : public testing::Test {
  protected:
   void publish_test_config(std::string_view key, std::string content) {
-    ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                                 {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
+    ASSERT_TRUE(
+        node.run(publish_config(node.services(), node.admin_context(),
+                                {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
   }
   PropertySources sources(const PropertySourcesRequest& request) {
     EXPECT_TRUE(authorize_property_sources(node.services(), node.admin_context(), request));
@@ -75,7 +76,7 @@ TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
   publish_test_config("dev/shop/default/application-dev.yml", "hosts: [z]\nempty: []\nport: 2\n");
   const auto found = sources({.environment = "dev", .applications = {"shop"}, .profiles = {"dev"}});
   EXPECT_THAT(merge_property_sources(found), ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"},
-                                                FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
+                                                         FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
   EXPECT_EQ(max_source_revision(found), node.view().find("dev/shop/default/application-dev.yml")->revision);
 }
 

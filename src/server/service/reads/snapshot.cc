@@ -96,13 +96,13 @@ std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& servic
 }
 
 PropertySourcesRequest make_property_sources_request(ServiceContext& services, const RequestContext& ctx,
-                                            const contract::ConfigSnapshotRequest& request) {
+                                                     const contract::ConfigSnapshotRequest& request) {
   ConfigNameList inventory;
   return build_sources_request(request, services, ctx, inventory);
 }
 
 Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
-                                           const contract::ConfigSnapshotRequest& request) {
+                                                  const contract::ConfigSnapshotRequest& request) {
   constexpr std::size_t kMaxConfigs = 100;
   CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
   // Parsing can take a worker. If a config changes meanwhile, the sources may be of two revisions.
@@ -119,8 +119,9 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
       co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
     CO_TRYV(check_snapshot_exists(services, ctx, request, inventory, *selected));
     SnapshotCursor cursor = make_snapshot_cursor(services, ctx, *selected, inventory.latest_revision);
-    co_return ConfigSnapshot{
-        .property_sources = std::move(selected), .cursor = std::move(cursor), .view_revision = services.view.revision()};
+    co_return ConfigSnapshot{.property_sources = std::move(selected),
+                             .cursor = std::move(cursor),
+                             .view_revision = services.view.revision()};
   }
   co_return fail(errors::SourceSelectionTimeout{});
 }
@@ -168,7 +169,7 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
 }
 
 Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                                const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot) {
+                                      const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot) {
   const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
   const std::set<std::string> received =
       parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);

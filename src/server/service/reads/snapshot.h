@@ -17,7 +17,7 @@
 namespace cc::service {
 
 struct SnapshotCursor {
-  Revision revision = 0;  // a node at this revision has the whole snapshot and all earlier deletions
+  Revision revision = 0;         // a node at this revision has the whole snapshot and all earlier deletions
   std::string release_hashes{};  // a short hash of each release in the snapshot
   std::string timeline_id{};
 
@@ -34,11 +34,11 @@ struct ConfigSnapshot {
 
 // Returns the request that take_config_snapshot() would resolve, for is_property_source_lookup_expensive().
 PropertySourcesRequest make_property_sources_request(ServiceContext& services, const RequestContext& ctx,
-                                            const contract::ConfigSnapshotRequest& request);
+                                                     const contract::ConfigSnapshotRequest& request);
 // Requires the permission to read the application. Fails with not_found if it has no config with keys, or a requested
 // config is missing. Starts over if a config changes during parsing, so the result never mixes revisions.
 Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
-                                           const contract::ConfigSnapshotRequest& request);
+                                                  const contract::ConfigSnapshotRequest& request);
 // Returns the response body. Can be slow for large snapshots.
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
                                          bool expand_placeholders);
@@ -53,6 +53,6 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
 // Turns the report in `request` into reports on the configs of `snapshot`, which must be current. A refusal applies to
 // the releases that are not in the applied snapshot. Releases that the client has not received yet get no report.
 Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                                const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot);
+                                      const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot);
 
 }  // namespace cc::service

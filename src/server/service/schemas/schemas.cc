@@ -106,7 +106,8 @@ Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const Reque
   CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_put, request.address_pattern));
   CO_TRYV(validate(request.address_pattern));
   CO_TRYV(validate_nfc(address_pattern, "pattern"));
-  if (format_from_extension(request.address_pattern.name) == ConfigFormat::xml) co_return fail(errors::SchemaNotForXml{});
+  if (format_from_extension(request.address_pattern.name) == ConfigFormat::xml)
+    co_return fail(errors::SchemaNotForXml{});
   PutSchemaResponse saved{.pattern = address_pattern};
   const auto configs = published_configs(services, ctx, address_pattern);
   const auto directory = services.user_directory;  // copied, since it may be replaced while the worker runs
@@ -129,7 +130,8 @@ Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const Reque
 }
 
 Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx,
-                                         const ConfigAddress& address_pattern, std::optional<ExpectedRevision> expected_revision) {
+                                         const ConfigAddress& address_pattern,
+                                         std::optional<ExpectedRevision> expected_revision) {
   CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_delete, address_pattern));
   log::Command command;
   command.mutable_delete_schema()->set_pattern(address_pattern.to_string());
@@ -152,10 +154,12 @@ Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestCon
       items, page, [](const SchemaInfo& info) { return info.pattern; }, [](const SchemaInfo&) { return true; });
 }
 
-Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address_pattern) {
+Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx,
+                                  const ConfigAddress& address_pattern) {
   const std::string text = address_pattern.to_string();
   TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_read,
-                          literal_scope_part(address_pattern.environment), literal_scope_part(address_pattern.application)));
+                              literal_scope_part(address_pattern.environment),
+                              literal_scope_part(address_pattern.application)));
   const state::Schema* const found = services.schemas->items.find(text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
   return *found;
@@ -182,7 +186,7 @@ Task<Result<std::string>> generate_schema(ServiceContext& services, const Reques
   for (const std::string& address_pattern : address_patterns) {
     CO_TRY(const ConfigAddress scope, ConfigAddress::parse(address_pattern));
     CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_propose,
-                               literal_scope_part(scope.environment), literal_scope_part(scope.application)));
+                                   literal_scope_part(scope.environment), literal_scope_part(scope.application)));
     const auto found = published_configs(services, ctx, address_pattern);
     if (found.empty()) {
       co_return fail(errors::SchemaSampleNotFound{.pattern = address_pattern});

@@ -31,11 +31,13 @@ using contract::SchemaInfo;
 Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx,
                                            PutSchemaRequest request);
 Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx,
-                                         const ConfigAddress& address_pattern, std::optional<ExpectedRevision> expected_revision);
+                                         const ConfigAddress& address_pattern,
+                                         std::optional<ExpectedRevision> expected_revision);
 
 // Lists the schemas of scopes in which the caller may read configs.
 Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
-Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address_pattern);
+Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx,
+                                  const ConfigAddress& address_pattern);
 
 // One schema that combines all schemas of a config; {} if there are none.
 struct EffectiveSchema {
@@ -45,8 +47,8 @@ struct EffectiveSchema {
 Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx,
                                               const ConfigAddress& address);
 
-// Infers a schema that all published configs matching `address_patterns` satisfy. Fails with not_found if a pattern matches no
-// config that the caller may read.
+// Infers a schema that all published configs matching `address_patterns` satisfy. Fails with not_found if a pattern
+// matches no config that the caller may read.
 Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx,
                                           std::vector<std::string> address_patterns);
 

@@ -31,13 +31,14 @@ class Schemas : public testing::Test {
   Result<PutSchemaResponse> put(RequestContext ctx, std::string_view pattern, std::string_view schema,
                                 bool dry_run = false) {
     ctx.dry_run = dry_run;
-    return node.run(put_schema(node.services(), ctx,
-                               {.address_pattern = key(pattern), .content = std::string(schema), .expected_revision = {}}));
+    return node.run(
+        put_schema(node.services(), ctx,
+                   {.address_pattern = key(pattern), .content = std::string(schema), .expected_revision = {}}));
   }
   Result<PublishResult> publish(std::string content, std::optional<bool> secret = {}) {
     return node.run(
         service::publish_config(node.services(), node.admin_context(),
-                         {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
+                                {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
   }
 
   TestNode node;
@@ -66,9 +67,9 @@ TEST_F(Schemas, ApplyAllMatchingSchemas) {
 
 TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto refused =
-      node.run(service::publish_config(node.services(), node.admin_context(),
-                                {.address = kAddress, .content = "port: eighty\n", .format = ConfigFormat::text}));
+  const auto refused = node.run(
+      service::publish_config(node.services(), node.admin_context(),
+                              {.address = kAddress, .content = "port: eighty\n", .format = ConfigFormat::text}));
   EXPECT_THAT(refused.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
@@ -76,7 +77,7 @@ TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
 TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   const auto publish_as = [&](std::string_view name, ConfigFormat format, const std::string& content) {
     return node.run(service::publish_config(node.services(), node.admin_context(),
-                                     {.address = key(name), .content = content, .format = format}));
+                                            {.address = key(name), .content = content, .format = format}));
   };
   const std::string nested = "server:\n  port: eighty\n";
   ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", ConfigFormat::text, nested));
@@ -91,9 +92,10 @@ TEST_F(Schemas, ApplyInTheFormatOfTheName) {
       << "the next version would not be checked";
   const ConfigAddress plain = key("dev/shop/default/plain");
   ASSERT_TRUE(node.run(delete_config(node.services(), node.admin_context(), plain, "", std::nullopt)));
-  EXPECT_FALSE(publish_as("dev/shop/default/plain", ConfigFormat::text, nested)) << "a deletion does not end the schema";
-  const auto again = node.run(
-      service::publish_config(node.services(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
+  EXPECT_FALSE(publish_as("dev/shop/default/plain", ConfigFormat::text, nested))
+      << "a deletion does not end the schema";
+  const auto again = node.run(service::publish_config(node.services(), node.admin_context(),
+                                                      {.address = plain, .content = "server:\n  port: 80\n"}));
   EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
   const auto unreadable = publish_as("dev/shop/default/b.yaml", ConfigFormat::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);

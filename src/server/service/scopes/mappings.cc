@@ -24,15 +24,15 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_mapping(ServiceContext& services, const RequestContext& ctx, AuditAction action, NameMappingKind kind,
-                           std::string_view name) {
+Result<> authorize_mapping(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                           NameMappingKind kind, std::string_view name) {
   return authorize(services, ctx, Permission::manage_environments, action, fmt::format("{}/{}", to_string(kind), name));
 }
 
 // The names of clusters and configs among the targets that the caller knows from no config. They refer to `mappings`.
 std::set<std::pair<NameMappingKind, std::string_view>> foreign_targets(const ServiceContext& services,
-                                                                   const identity::Caller& caller,
-                                                                   const std::vector<NameMappingEntry>& mappings) {
+                                                                       const identity::Caller& caller,
+                                                                       const std::vector<NameMappingEntry>& mappings) {
   std::set<std::pair<NameMappingKind, std::string_view>> foreign;
   if (caller.has_permission(Permission::read)) return foreign;
   // An import must know where to put configs that do not exist yet.
@@ -61,15 +61,16 @@ class MappingSimulator {
     ConfigAddress address = ConfigAddress::from_parts(split_config_address(instance.config_address));
     if (instance.protocol == "nacos") {
       const auto either = [](const std::string& name, const std::string& part) { return name.empty() ? part : name; };
-      address =
-          mappings.resolve_nacos_address(either(sent.nacos_tenant, address.environment),
-                                         either(sent.nacos_group, address.application), either(sent.nacos_data_id, address.name));
+      address = mappings.resolve_nacos_address(either(sent.nacos_tenant, address.environment),
+                                               either(sent.nacos_group, address.application),
+                                               either(sent.nacos_data_id, address.name));
     } else if (!sent.spring_label.empty()) {
       address.cluster = mappings.resolve(NameMappingKind::spring_label, sent.spring_label);
       auto [it, is_new] = clusters_.try_emplace({address.environment, sent.spring_applications, address.cluster});
       if (is_new) {
         const std::vector<std::string> applications = parse_name_list(sent.spring_applications);
-        it->second = co_await is_config_cluster_served(services_, ctx_, address.environment, applications, address.cluster);
+        it->second =
+            co_await is_config_cluster_served(services_, ctx_, address.environment, applications, address.cluster);
       }
       if (!it->second) co_return "";
       if (!is_published(address)) address.cluster = kDefaultCluster;
@@ -146,7 +147,7 @@ Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const Reques
 }
 
 Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
-                                                       NameMappingEntry mapping) {
+                                                           NameMappingEntry mapping) {
   constexpr std::size_t kPageSize = 1000, kMaxLosses = 1000, kMaxListedInstances = 5;
   const auto current = services.mappings;
   const NameMappings changed = current->with_mapping(mapping);
@@ -182,7 +183,7 @@ Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& servi
 }
 
 Task<bool> is_config_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                             const std::vector<std::string>& applications, const std::string& cluster) {
+                                    const std::vector<std::string>& applications, const std::string& cluster) {
   if (cluster.empty() || cluster == kDefaultCluster || is_default_git_branch(cluster)) co_return true;
   for (const std::string& application : applications) {
     if (!services.view.list_by_prefix(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty())

@@ -25,10 +25,10 @@ Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const Reques
 // Returns the instances that would lose a config if `mapping` were saved, or deleted if its target is empty. The caller
 // must already be authorized for that change.
 Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
-                                                       NameMappingEntry mapping);
+                                                           NameMappingEntry mapping);
 
 // Returns true if a Spring client of `applications` would be served when its label maps to `cluster`.
 Task<bool> is_config_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                             const std::vector<std::string>& applications, const std::string& cluster);
+                                    const std::vector<std::string>& applications, const std::string& cluster);
 
 }  // namespace cc::service

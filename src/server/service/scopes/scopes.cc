@@ -117,7 +117,7 @@ Task<Result<std::optional<Application>>> find_application(ServiceContext& servic
 }
 
 Task<Result<std::optional<ConfigCluster>>> find_cluster(ServiceContext& services, const RequestContext& ctx,
-                                                  const ConfigClusterRef& cluster) {
+                                                        const ConfigClusterRef& cluster) {
   CO_TRY(const auto items, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_clusters(cluster.environment, cluster.application);
          }));
@@ -134,9 +134,9 @@ Result<> validate_cluster_name(const ConfigClusterRef& cluster, const SizeLimits
 // Whether releases or audit records of a deleted application with this name can still be read. Its deletion has the
 // latest of its audit records.
 Task<Result<bool>> has_history(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
-  CO_TRY(const bool published, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.has_releases(name);
-         }));
+  CO_TRY(const bool published,
+         co_await query_state(services, ctx, WorkKind::sql_query,
+                              [&](const state::Queries& queries) { return queries.has_releases(name); }));
   if (published) co_return true;
   const AuditFilter deletion{
       .action = std::string(to_string(AuditAction::application_delete)), .target = name, .outcome = "done"};
@@ -538,8 +538,8 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
   co_return result;
 }
 
-Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
-                                          std::string application, PageRequest page) {
+Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx,
+                                                std::string environment, std::string application, PageRequest page) {
   CO_TRYV(authorize_list(services, ctx, AuditAction::cluster_list));
   CO_TRY(auto items, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_clusters(environment, application);
@@ -551,8 +551,8 @@ Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const 
   });
 }
 
-Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster,
-                                             std::optional<std::string> description) {
+Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx,
+                                                   ConfigClusterRef cluster, std::optional<std::string> description) {
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_put, cluster_path(cluster),
                     cluster.environment, cluster.application));
   CO_TRYV(validate_cluster_name(cluster, services.limits));
@@ -565,17 +565,18 @@ Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, con
   payload.set_name(cluster.name);
   if (description) payload.set_description(*description);
   const ConfigCluster fallback{.environment = cluster.environment,
-                         .application = cluster.application,
-                         .name = cluster.name,
-                         .description = payload.description(),
-                         .created_at = services.clock.wall_time()};
+                               .application = cluster.application,
+                               .name = cluster.name,
+                               .description = payload.description(),
+                               .created_at = services.clock.wall_time()};
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   const auto stored = co_await find_cluster(services, ctx, cluster);
   co_return PutResult<ConfigCluster>{
       .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
 }
 
-Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster) {
+Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx,
+                                          ConfigClusterRef cluster) {
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_delete, cluster_path(cluster),
                     cluster.environment, cluster.application));
   CO_TRYV(validate_cluster_name(cluster, services.limits));

@@ -39,8 +39,7 @@ struct CopyEnvironmentResult : contract::CopyEnvironmentResponse {
 Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx,
                                                      contract::CopyEnvironmentRequest request);
 // Fails with conflict if the environment is not empty.
-Task<Result<CommitResult>> delete_environment(ServiceContext& services, const RequestContext& ctx,
-                                              std::string name);
+Task<Result<CommitResult>> delete_environment(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 // Lists only the applications that the caller may see.
 Task<Result<Page<Application>>> list_applications(ServiceContext& services, const RequestContext& ctx,
@@ -56,10 +55,11 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
                                                          contract::DeleteApplicationRequest request);
 
 // An empty `environment` or `application` matches all.
-Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
-                                          std::string application, PageRequest page);
-Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster,
-                                             std::optional<std::string> description);
-Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ConfigClusterRef cluster);
+Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx,
+                                                std::string environment, std::string application, PageRequest page);
+Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx,
+                                                   ConfigClusterRef cluster, std::optional<std::string> description);
+Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx,
+                                          ConfigClusterRef cluster);
 
 }  // namespace cc::service

@@ -62,15 +62,17 @@ void set_command_content(const encryption::Keyring* keyring, const ConfigAddress
 }
 
 Result<std::string> reencrypt_previously_encrypted_values(const encryption::Keyring& keyring, const RequestContext& ctx,
-                                           const Release& previous_release, ConfigFormat format, std::string content,
-                                           encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
+                                                          const Release& previous_release, ConfigFormat format,
+                                                          std::string content,
+                                                          encryption::PlaintextPolicy plaintext_policy,
+                                                          const Deadline& deadline) {
   if (!previous_release.revealed_copy) return content;
   const encryption::Document old{.format = previous_release.format,
                                  .content = previous_release.content.unchecked_bytes()};
   const encryption::Document updated{.format = format, .content = content};
   if (authorize_secret_reveal(ctx, previous_release.address_text, previous_release.number))
     return encryption::reencrypt_revealed_values(keyring, previous_release.address, old, updated, plaintext_policy,
-                                                deadline);
+                                                 deadline);
   // The caller sees no key of a secret config, and the error would name one.
   if (plaintext_policy == encryption::PlaintextPolicy::reject && !previous_release.is_secret)
     TRYV(encryption::check_no_plaintext_downgrade(previous_release.address, old, updated, deadline));
@@ -78,13 +80,13 @@ Result<std::string> reencrypt_previously_encrypted_values(const encryption::Keyr
 }
 
 Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx,
-                                              const ReleasePtr& published, const ConfigAddress& address, ConfigFormat format,
-                                              std::string content, encryption::PlaintextPolicy plaintext_policy,
-                                              const Deadline& deadline) {
+                                              const ReleasePtr& published, const ConfigAddress& address,
+                                              ConfigFormat format, std::string content,
+                                              encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
   if (keyring == nullptr) return content;
   if (published) {
-    TRY(content,
-        reencrypt_previously_encrypted_values(*keyring, ctx, *published, format, std::move(content), plaintext_policy, deadline));
+    TRY(content, reencrypt_previously_encrypted_values(*keyring, ctx, *published, format, std::move(content),
+                                                       plaintext_policy, deadline));
     TRYV(check_deadline(deadline));
   }
   if (encryption::has_encrypted_values(content))
@@ -97,7 +99,8 @@ Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& servi
                                                            ConfigFormat format, std::string& content,
                                                            encryption::PlaintextPolicy plaintext_policy) {
   const ConfigAddress& address = policy.address;
-  CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, format, content, display_name));
+  CO_TRY(ContentCheckResult check_result,
+         co_await check_content_async(services, ctx, policy, format, content, display_name));
   const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
   if (services.keyring) check_result.base_revision = latest != nullptr ? latest->revision() : 0;
   if (!services.keyring ||
@@ -124,14 +127,15 @@ Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestCont
                            bool is_config_secret) {
   stored_draft.secret = stored_draft.secret || is_config_secret;
   if (stored_draft.secret) mark_response_private(ctx);
-  if (!stored_draft.secret || ctx.caller->matches_actor(stored_draft.author) || authorize_secret_reveal(ctx, stored_draft.address, 0))
+  if (!stored_draft.secret || ctx.caller->matches_actor(stored_draft.author) ||
+      authorize_secret_reveal(ctx, stored_draft.address, 0))
     return encryption::decrypt_draft(keyring, std::move(stored_draft));
   mask_draft(stored_draft);
   return stored_draft;
 }
 
-Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
-                                           bool is_config_secret) {
+Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                           Draft stored_draft, bool is_config_secret) {
   if ((stored_draft.secret || is_config_secret) && !ctx.caller->matches_actor(stored_draft.author))
     begin_secret_validation(ctx, stored_draft.address, 0);
   return encryption::decrypt_draft(keyring, std::move(stored_draft));
@@ -140,7 +144,8 @@ Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, c
 std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx,
                                        const MaybeEncryptedText& stored) {
   if (stored.is_secret) {
-    if (!ctx.caller->matches_actor(stored.author) && !authorize_secret_reveal(ctx, stored.address, stored.release_number))
+    if (!ctx.caller->matches_actor(stored.author) &&
+        !authorize_secret_reveal(ctx, stored.address, stored.release_number))
       return std::nullopt;
     mark_response_private(ctx);
   }

@@ -25,8 +25,8 @@ void set_command_content(const encryption::Keyring* keyring, const ConfigAddress
                          std::string md5, log::SaveDraft& out);
 // Adds the warnings to the history, except for secret configs.
 void set_command_warnings(bool is_secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::Item& out);
-// Lets the state skip configs whose content is already published, where can_skip_unchanged_publish() allows it. Call it after
-// adding all configs to `command`.
+// Lets the state skip configs whose content is already published, where can_skip_unchanged_publish() allows it. Call it
+// after adding all configs to `command`.
 void enable_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, log::PublishConfigs& command);
 // Marks secret content as unchanged if it equals the published one, because the state can only compare ciphertext.
 // `check_result` must describe the plaintext.
@@ -40,14 +40,16 @@ constexpr encryption::PlaintextPolicy to_plaintext_policy(bool allow_plaintext) 
 // callers only have the ciphertext, which is kept. In either case, PlaintextPolicy::reject fails with invalid_argument
 // if plaintext replaces an encrypted value. `content` must pass validate_syntax(). Blocks.
 Result<std::string> reencrypt_previously_encrypted_values(const encryption::Keyring& keyring, const RequestContext& ctx,
-                                           const Release& previous_release, ConfigFormat format, std::string content,
-                                           encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline);
-// Calls reencrypt_previously_encrypted_values() with `published`, unless that is null, and validates the encrypted values in the
-// result. Blocks.
+                                                          const Release& previous_release, ConfigFormat format,
+                                                          std::string content,
+                                                          encryption::PlaintextPolicy plaintext_policy,
+                                                          const Deadline& deadline);
+// Calls reencrypt_previously_encrypted_values() with `published`, unless that is null, and validates the encrypted
+// values in the result. Blocks.
 Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx,
-                                              const ReleasePtr& published, const ConfigAddress& address, ConfigFormat format,
-                                              std::string content, encryption::PlaintextPolicy plaintext_policy,
-                                              const Deadline& deadline);
+                                              const ReleasePtr& published, const ConfigAddress& address,
+                                              ConfigFormat format, std::string content,
+                                              encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline);
 // Checks `content`, then updates it with preserve_encrypted_values() on a worker. The returned checksums describe the
 // updated content. `display_name` prefixes error messages.
 Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx,
@@ -62,8 +64,8 @@ Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& servi
 Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
                            bool is_config_secret);
 // Decrypts the draft even if it is hidden from the caller. Call end_secret_validation() afterwards.
-Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
-                                           bool is_config_secret);
+Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                           Draft stored_draft, bool is_config_secret);
 
 struct MaybeEncryptedText {
   std::string_view address, content;

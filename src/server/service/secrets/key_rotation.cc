@@ -69,8 +69,8 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
   }
   status.key_count = ids.size() / kEncryptionKeyIdBytes;
   status.uses_current_key = encryption::is_wrapped_only_by(stored.wrapped_keyring, services.encryption_key);
-  status.old_keys_retired =
-      status.key_count == 1 && keyring.key_count() == 1 && !(services.has_retired_encryption_keys && services.has_retired_encryption_keys());
+  status.old_keys_retired = status.key_count == 1 && keyring.key_count() == 1 &&
+                            !(services.has_retired_encryption_keys && services.has_retired_encryption_keys());
   return status;
 }
 
@@ -141,7 +141,8 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
                                                   .replayed = outcome.is_duplicate()};
 }
 
-std::string encrypt_credential(const ServiceContext& services, std::string_view encryption_context, std::string_view plaintext) {
+std::string encrypt_credential(const ServiceContext& services, std::string_view encryption_context,
+                               std::string_view plaintext) {
   return services.keyring ? services.keyring->encrypt(encryption_context, plaintext) : std::string(plaintext);
 }
 

@@ -23,8 +23,9 @@ Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& 
 Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services,
                                                                           const RequestContext& ctx);
 
-// Encrypts a password hash or an access key for storage. See model/encrypted_content.h for `encryption_context`. Without a keyring
-// it returns the plaintext, which the state rejects if the cluster has one.
-std::string encrypt_credential(const ServiceContext& services, std::string_view encryption_context, std::string_view plaintext);
+// Encrypts a password hash or an access key for storage. See model/encrypted_content.h for `encryption_context`.
+// Without a keyring it returns the plaintext, which the state rejects if the cluster has one.
+std::string encrypt_credential(const ServiceContext& services, std::string_view encryption_context,
+                               std::string_view plaintext);
 
 }  // namespace cc::service

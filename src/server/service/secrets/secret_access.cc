@@ -24,7 +24,7 @@ struct SecretAccessLog {
   std::set<SecretReveal> revealed{};       // by a user; for other callers no records are written
   std::vector<SecretReveal> unrecorded{};  // those of `revealed` that are not on a disk yet
   std::string validating{};                // the hidden config that is being checked; "": none
-  std::string denied{};  // a hidden config that the request tried to reveal, if any
+  std::string denied{};                    // a hidden config that the request tried to reveal, if any
   std::optional<Error> decryption_error{};
   bool is_closed = false;
 };
@@ -128,7 +128,8 @@ const std::string& read_content_for_validation(const RequestContext& ctx, const 
   return release.content.unchecked_bytes();
 }
 
-const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy) {
+const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release,
+                                               ContentPolicy& policy) {
   if (fail_if_undecryptable(ctx, release)) return mask_text();
   if (needs_reveal(release)) {
     policy.is_secret = true;
@@ -192,7 +193,7 @@ Task<Result<>> flush_reveal_audit(ServiceContext& services, const RequestContext
 }
 
 Task<Result<>> finalize_reveal_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
-                                   bool is_validation_error) {
+                                     bool is_validation_error) {
   if (sent_release != nullptr) CO_TRYV(check_decryptable(*sent_release));
   if (sent_release != nullptr && !was_revealed(ctx.secret_accesses, *sent_release))
     co_return fail(errors::SecretNotOpened{.key = sent_release->address_text});

@@ -49,16 +49,18 @@ const std::string& read_content_for_validation(const RequestContext& ctx, const 
 // Call once no further error or warning can disclose the content.
 void end_secret_validation(const RequestContext& ctx);
 bool is_validating_hidden_content(const RequestContext& ctx);
-// Like read_content_for_validation(), but makes `policy` redact the errors, including those embedded in a successful response.
-// Does not need end_secret_validation().
-const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy);
+// Like read_content_for_validation(), but makes `policy` redact the errors, including those embedded in a successful
+// response. Does not need end_secret_validation().
+const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release,
+                                               ContentPolicy& policy);
 
 // Returns true, and records the access, if the caller may see the secrets of `address`. Use it for secrets other than a
 // Release's content, such as a checksum, comment or cached response. `release_number` is 0 if no release is involved.
 bool authorize_secret_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
 // Like authorize_secret_reveal(), for an application's encrypted values outside of any config.
 bool authorize_value_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application);
-// Like authorize_secret_reveal(), but for work that continues without the permission. See read_content_for_validation().
+// Like authorize_secret_reveal(), but for work that continues without the permission. See
+// read_content_for_validation().
 void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
 // Prevents caching and compression of a response with a secret that needs no audit record, such as the caller's own
 // draft.
@@ -77,6 +79,6 @@ Task<Result<>> flush_reveal_audit(ServiceContext& services, const RequestContext
 // request cannot reveal further secrets afterwards. `sent_release` is the response body, or null. `is_validation_error`
 // means that the response rejects content or another argument.
 Task<Result<>> finalize_reveal_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
-                                   bool is_validation_error);
+                                     bool is_validation_error);
 
 }  // namespace cc::service

@@ -65,7 +65,8 @@ ReleasePtr mask_secrets_unless_permitted(const identity::Caller& caller, Release
 }
 
 ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePtr release) {
-  return release && release->revealed_copy && can_reveal_secret(caller, release->address) ? release->revealed_copy : release;
+  return release && release->revealed_copy && can_reveal_secret(caller, release->address) ? release->revealed_copy
+                                                                                          : release;
 }
 
 ReleasePtr without_decrypted_values(ReleasePtr release) {
@@ -95,7 +96,8 @@ Result<ReleasePtr> reveal_or_mask_secrets(ServiceContext& services, const Reques
 
 Result<ReleasePtr> reveal_secrets_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
   if (!release || !(release->is_secret || release->revealed_copy) || release->deleted) return release;
-  if (release->is_secret) TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
+  if (release->is_secret)
+    TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
   TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
   return authorize_secret_reveal(ctx, release->address_text, release->number) && release->revealed_copy
              ? release->revealed_copy
@@ -113,7 +115,8 @@ Result<> authorize_secret_flag_change(ServiceContext& services, const RequestCon
   return authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address);
 }
 
-bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx,
+                                const ConfigAddress& address) {
   return !is_secret(services, address) || can_reveal_secret(*ctx.caller, address);
 }
 

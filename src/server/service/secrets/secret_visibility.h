@@ -36,11 +36,11 @@ ReleasePtr without_decrypted_values(ReleasePtr release);
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
 ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release);
 
-// Combines mask_secrets_unless_permitted() and decrypt_values_if_permitted() for a response with content, and records the
-// reveal. Fails with unauthenticated if an anonymous caller reads a secret config.
+// Combines mask_secrets_unless_permitted() and decrypt_values_if_permitted() for a response with content, and records
+// the reveal. Fails with unauthenticated if an anonymous caller reads a secret config.
 Result<ReleasePtr> reveal_or_mask_secrets(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
-// Like reveal_or_mask_secrets(), but fails instead of masking. Used for protocols whose clients would take kSecretMask for the
-// content.
+// Like reveal_or_mask_secrets(), but fails instead of masking. Used for protocols whose clients would take kSecretMask
+// for the content.
 Result<ReleasePtr> reveal_secrets_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
 
 // Returns true if the config is secret, or was secret when it was deleted.
@@ -50,7 +50,8 @@ Result<> authorize_secret_flag_change(ServiceContext& services, const RequestCon
                                       std::optional<bool> new_secret_flag);
 // Returns true if publishing unchanged content may be skipped. It must not be for a caller who may not see the content,
 // because the result would confirm a guess.
-bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
+bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx,
+                                const ConfigAddress& address);
 // Returns true if the draft belongs to a secret config, or makes its config secret.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft);
 // A draft is never hidden from its author.

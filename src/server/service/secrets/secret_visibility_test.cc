@@ -24,7 +24,8 @@ class SecretVisibilityTest : public testing::Test {
     EXPECT_TRUE(publish_as(node.admin_context(), "a=1\n"));
   }
   Result<PublishResult> publish_as(const RequestContext& ctx, const std::string& content) {
-    return node.run(publish_config(node.services(), ctx, {.address = kSecretAddress, .content = content, .secret = true}));
+    return node.run(
+        publish_config(node.services(), ctx, {.address = kSecretAddress, .content = content, .secret = true}));
   }
   RequestContext as(const std::string& user) { return node.make_context(node.make_bearer_token(user)); }
   std::string read_as(const std::string& user) {
@@ -143,14 +144,15 @@ TEST_F(SecretVisibilityTest, KeepsADraftSecretWhenItsConfigIsNoLongerSecret) {
       node.services(), node.admin_context(),
       {.address = kSecretAddress, .content = "a=5\n", .format = {}, .expected_revision = {}, .base_release = {}})));
   ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                               {.address = kSecretAddress, .content = "b=1\n", .secret = false})));
+                                      {.address = kSecretAddress, .content = "b=1\n", .secret = false})));
   EXPECT_EQ(read_as("paul"), "b=1\n");
   EXPECT_EQ(node.run(read_draft(node.services(), as("paul"), kSecretAddress)).value().content, kSecretMask);
 }
 
 TEST_F(SecretVisibilityTest, LetsOnlyUsersWithAccessMakeASecretConfigPublic) {
   const auto publish_openly = [&](const RequestContext& ctx) {
-    return node.run(publish_config(node.services(), ctx, {.address = kSecretAddress, .content = "a=3\n", .secret = false}));
+    return node.run(
+        publish_config(node.services(), ctx, {.address = kSecretAddress, .content = "a=3\n", .secret = false}));
   };
   const auto publish_draft_openly = [&](const RequestContext& ctx) {
     return node.run(publish_draft(node.services(), ctx, {.address = kSecretAddress, .secret = false}));
@@ -183,8 +185,8 @@ TEST_F(SecretVisibilityTest, RejectsComparisonsWithoutAccessToBothSides) {
 TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
   const ConfigAddress address{"dev", "shop", "default", "was-open.properties"};
   const auto publish_one = [&](std::optional<bool> secret) {
-    return node.run(
-        publish_config(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = secret}));
+    return node.run(publish_config(node.services(), node.admin_context(),
+                                   {.address = address, .content = "a=1\n", .secret = secret}));
   };
   const auto first_for = [&](const std::string& user) {
     return node.run(read_release(node.services(), as(user), address, 1)).value().value->content.unchecked_bytes();
@@ -210,7 +212,7 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromWhenTheConfigWasSecretInComparison
   const std::string key = kSecretAddress.to_string();
   const CompareSide then{.scope = key, .as_of = node.view().find(key)->revision}, now{.scope = key};
   ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                               {.address = kSecretAddress, .content = "a=2\n", .secret = false})));
+                                      {.address = kSecretAddress, .content = "a=2\n", .secret = false})));
   const CompareResponse seen = node.run(compare_scopes(node.services(), as("vera"), {then, now})).value();
   ASSERT_EQ(seen.configs.size(), 1u);
   EXPECT_EQ(seen.configs.front().kind, contract::ConfigDiffKind::hidden);
@@ -238,8 +240,9 @@ TEST_F(SecretVisibilityTest, KeepsChecksumsOfSecretsAndDraftsOutOfTheAuditLog) {
     ASSERT_TRUE(node.run(publish_draft(node.services(), node.admin_context(), {.address = address})));
     EXPECT_THAT(records(name), testing::HasSubstr("md5"));
   }
-  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                               {.address = ConfigAddress::parse(secret).value(), .content = "a=1\n", .secret = true})));
+  ASSERT_TRUE(
+      node.run(publish_config(node.services(), node.admin_context(),
+                              {.address = ConfigAddress::parse(secret).value(), .content = "a=1\n", .secret = true})));
   EXPECT_THAT(records(open), testing::HasSubstr("md5"));
   for (const char* sum : {"md5", "sha256", "size"})
     EXPECT_THAT(records(secret), testing::Not(testing::HasSubstr(sum)));

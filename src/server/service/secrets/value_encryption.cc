@@ -53,7 +53,8 @@ Result<std::string> decrypt_value(ServiceContext& services, const RequestContext
   if (!services.keyring->has_data_key(environment)) return fail(encryption::missing_data_key_error(target));
   const ConfigAddress scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
   const bool is_too_long = ciphertext.size() > 2 * kMaxValueBytes;
-  std::string value = is_too_long ? "" : encryption::decrypt_values(*services.keyring, scope, ConfigFormat::text, ciphertext);
+  std::string value =
+      is_too_long ? "" : encryption::decrypt_values(*services.keyring, scope, ConfigFormat::text, ciphertext);
   if (value.empty() || value == ciphertext || find_invalid_utf8(value) != std::string_view::npos)
     return fail(errors::DecryptValueForeign{.scope = target});
   if (!authorize_value_reveal(ctx, environment, application)) return fail(errors::SecretNotOpened{.key = target});

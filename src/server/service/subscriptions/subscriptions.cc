@@ -58,9 +58,9 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
 
 Task<Result<std::optional<Subscription>>> find_subscription(ServiceContext& services, const RequestContext& ctx,
                                                             const std::string& name) {
-  CO_TRY(auto subscriptions, co_await query_state(services, ctx, WorkKind::sql_query, [](const state::Queries& queries) {
-           return queries.list_subscriptions();
-         }));
+  CO_TRY(auto subscriptions,
+         co_await query_state(services, ctx, WorkKind::sql_query,
+                              [](const state::Queries& queries) { return queries.list_subscriptions(); }));
   const auto found = std::ranges::find(subscriptions, name, &Subscription::name);
   if (found == subscriptions.end()) co_return std::nullopt;
   co_return std::move(*found);
@@ -277,8 +277,8 @@ Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& service
   });
 }
 
-Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string subscription_name,
-                                            std::vector<std::uint64_t> delivery_ids) {
+Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx,
+                                            std::string subscription_name, std::vector<std::uint64_t> delivery_ids) {
   CO_TRYV(co_await require_subscription(services, ctx, subscription_name, AuditAction::subscription_retry));
   log::Command command;
   command.mutable_retry_deliveries()->set_name(subscription_name);

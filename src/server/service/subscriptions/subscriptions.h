@@ -42,7 +42,7 @@ Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& service
                                                          PageRequest page);
 // Schedules a retry of `delivery_ids`. If that is empty, retries all failed deliveries and the one that is currently
 // failing.
-Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string subscription_name,
-                                            std::vector<std::uint64_t> delivery_ids);
+Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx,
+                                            std::string subscription_name, std::vector<std::uint64_t> delivery_ids);
 
 }  // namespace cc::service

@@ -47,8 +47,8 @@ Result<> check_export_size(const SizeLimits& limits, const std::vector<view::Pac
 
 }  // namespace
 
-ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string address_prefix,
-                           const std::string& cluster_id)
+ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases,
+                           std::string address_prefix, const std::string& cluster_id)
     : secret_accesses_(std::move(secret_accesses)),
       releases_(std::move(releases)),
       prefix_(std::move(address_prefix)),

@@ -18,8 +18,8 @@ namespace cc::service {
 // Produces the zip in chunks, so that it is never held in memory as a whole. Not thread-safe.
 class ExportStream {
  public:
-  // All `releases` must be under `address_prefix`, such as "dev/" or "dev/shop/". Secrets are masked unless they were revealed
-  // in `secret_accesses`.
+  // All `releases` must be under `address_prefix`, such as "dev/" or "dev/shop/". Secrets are masked unless they were
+  // revealed in `secret_accesses`.
   ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string address_prefix,
                const std::string& cluster_id);
 

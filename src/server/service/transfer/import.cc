@@ -48,7 +48,7 @@ struct ImportFile {
   std::string name;  // in the zip
   std::string content{};
   ConfigFormat format = ConfigFormat::text;
-  bool secret = false;  // as marked in the manifest; see is_secret()
+  bool secret = false;     // as marked in the manifest; see is_secret()
   ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
   // 0 if the config did not exist at the time of the export. Unset if unknown or exported from another scope. In a
   // migration, the revision that was compared.
@@ -57,7 +57,7 @@ struct ImportFile {
   ContentCheckResult check_result{};
   bool removed = false;                               // not in the zip: the config will be deleted
   std::string declared_type{}, encrypted_data_key{};  // from the manifest
-  log::PublishConfigs::Item history{};  // only `origin` and `history` are set
+  log::PublishConfigs::Item history{};                // only `origin` and `history` are set
 
   bool exists() const { return published && !published->deleted; }
   bool is_secret() const { return secret || (published && published->is_secret); }
@@ -535,7 +535,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
         authorize(services, ctx, needed, AuditAction::config_import, prefix, params.environment, params.application));
   CO_TRYV(validate_text_field(services.limits, params.comment, "comment"));
 
-  CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.import_queue_usage, kMaxConcurrentImports, ctx.quota_owner()));
+  CO_TRY(const WorkerSlot slot,
+         WorkerSlot::acquire(services.import_queue_usage, kMaxConcurrentImports, ctx.quota_owner()));
   const ImportTarget target{.environment = params.environment,
                             .application = params.application,
                             .cluster = {},

@@ -20,11 +20,10 @@ using contract::ImportParams;
 
 struct ImportResult : PublishResult {
   std::vector<std::string> deleted_addresses;  // configs that the manifest marks as removed
-  std::vector<std::string> ignored_files;  // operating system files, such as .DS_Store
-  std::vector<std::string> imported_as_text;  // addresses of JSON files with comments
+  std::vector<std::string> ignored_files;      // operating system files, such as .DS_Store
+  std::vector<std::string> imported_as_text;   // addresses of JSON files with comments
   // Configs that a migration skipped because they have only changed locally.
-  std::vector<std::string>
-      skipped_addresses;
+  std::vector<std::string> skipped_addresses;
   bool was_checked_for_conflicts = false;  // whether the revisions of the export were compared
   // In a dry run, why the caller's permissions or the environment's rules would reject the import. A user who may only
   // edit drafts, or needs approvals, can open a change request with the result.
@@ -36,10 +35,10 @@ struct ImportResult : PublishResult {
   std::uint64_t imported_history_count = 0, omitted_history_count = 0;
 };
 
-// Imports all files, and the removals in kExportManifestFileName, in one atomic commit. A dry run only reports what would change.
-// A file's format comes from the manifest, the published config or its name, in that order. It is secret if the
-// manifest or the published config says so. Unchanged configs, and secret ones whose file is just kSecretMask, are left
-// alone.
+// Imports all files, and the removals in kExportManifestFileName, in one atomic commit. A dry run only reports what
+// would change. A file's format comes from the manifest, the published config or its name, in that order. It is secret
+// if the manifest or the published config says so. Unchanged configs, and secret ones whose file is just kSecretMask,
+// are left alone.
 //
 // If the zip was exported from the same scope and cluster and has revisions, the import fails with conflict rather than
 // overwrite a config that has changed since. An error message names the first invalid file. The details

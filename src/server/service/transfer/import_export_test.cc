@@ -110,9 +110,9 @@ class Transfer : public testing::Test {
   }
   void publish_as(const std::string& user, const std::string& name, const std::string& content,
                   const std::string& comment = "") {
-    ASSERT_TRUE(
-        node.run(publish_config(node.services(), node.make_context(node.make_bearer_token(user)),
-                         {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
+    ASSERT_TRUE(node.run(
+        publish_config(node.services(), node.make_context(node.make_bearer_token(user)),
+                       {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
   }
   std::string published_content(const std::string& key) {
     const ReleasePtr release = node.view().find(key);
@@ -148,9 +148,9 @@ TEST_F(Transfer, CopiesAnEnvironmentToAnother) {
 
 TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
   const std::map<std::string, ConfigFormat> formats = {{"default/settings", ConfigFormat::json},
-                                                 {"default/notes.yaml", ConfigFormat::text},
-                                                 {"default/.env", ConfigFormat::properties},
-                                                 {"default/plain.txt", ConfigFormat::text}};
+                                                       {"default/notes.yaml", ConfigFormat::text},
+                                                       {"default/.env", ConfigFormat::properties},
+                                                       {"default/plain.txt", ConfigFormat::text}};
   for (const auto& [name, format] : formats) {
     ASSERT_TRUE(node.run(publish_config(
         node.services(), node.admin_context(),
@@ -169,8 +169,8 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
 
 TEST_F(Transfer, KeepsConfigsSecret) {
   const ConfigAddress secret{"dev", "shop", "default", "passwords.json"}, open{"dev", "shop", "default", "open.json"};
-  ASSERT_TRUE(
-      node.run(publish_config(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
+  ASSERT_TRUE(node.run(
+      publish_config(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
   ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(), {.address = open, .content = "{}"})));
   const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
@@ -263,8 +263,8 @@ TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
 // The first request has changed the secret, and its user must not learn that it has this content now.
 TEST_F(Transfer, RecognisesARepeatedImportOfASecretByAUserWithoutAccess) {
   const ConfigAddress address{"dev", "shop", "default", "passwords.txt"};
-  ASSERT_TRUE(
-      node.run(publish_config(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
+  ASSERT_TRUE(node.run(
+      publish_config(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
   node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
   const Revision exported_at = node.view().find(address.to_string())->revision;
   const std::string listing = serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},

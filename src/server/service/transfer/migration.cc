@@ -46,7 +46,8 @@ bool can_enter_history(const SizeLimits& limits, const ThirdPartyRelease& releas
 
 // Times alone do not show which releases are here already: the old server's clock can be ahead, and Nacos forgets when
 // an old content was published.
-std::span<const ThirdPartyRelease> releases_after(const std::string& sha256, std::span<const ThirdPartyRelease> releases) {
+std::span<const ThirdPartyRelease> releases_after(const std::string& sha256,
+                                                  std::span<const ThirdPartyRelease> releases) {
   const auto same =
       std::ranges::find(releases, sha256, [](const ThirdPartyRelease& release) { return sha256_hex(release.content); });
   return same == releases.end() ? releases : std::span(same + 1, releases.end());
@@ -96,8 +97,8 @@ Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encry
     if (!is_trusted || would_reveal || !can_enter_history(limits, release)) continue;
     log::PublishConfigs::Item& item = *publish_item.add_history();
     encode_origin(limits, source, release, *item.mutable_origin());
-    item.set_format(std::string(
-        to_string(validate_syntax(manifest_entry.format, release.content) ? manifest_entry.format : ConfigFormat::text)));
+    item.set_format(std::string(to_string(
+        validate_syntax(manifest_entry.format, release.content) ? manifest_entry.format : ConfigFormat::text)));
     item.set_encrypted_data_key(release.encrypted_data_key);
     set_command_content(keyring, address, is_secret, release.content,
                         {.md5 = md5_hex(release.content), .sha256 = sha256_hex(release.content)}, item);
@@ -116,7 +117,7 @@ Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& service
 }
 
 Task<Result<Page<ImportCheckpoint>>> list_import_marks(ServiceContext& services, const RequestContext& ctx,
-                                                 contract::ListImportMarksRequest request) {
+                                                       contract::ListImportMarksRequest request) {
   CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::import_mark, ""));
   co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
     return queries.list_import_marks(request.prefix, request.page);

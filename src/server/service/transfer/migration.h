@@ -26,9 +26,9 @@ struct HistoryImport {
   const Release* current_release;  // may be a tombstone or null
   bool is_secret;
 };
-// Fills in `origin` and `history` of `publish_item`. Authors and times determine what a point-in-time rollback does, so callers
-// who do not administer the application can only set the comment. Returns the number of earlier releases that this
-// cluster does not have yet, including any that are omitted. Blocks.
+// Fills in `origin` and `history` of `publish_item`. Authors and times determine what a point-in-time rollback does, so
+// callers who do not administer the application can only set the comment. Returns the number of earlier releases that
+// this cluster does not have yet, including any that are omitted. Blocks.
 Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encryption::Keyring* keyring,
                                            const identity::Caller& caller, const HistoryImport& history,
                                            const Deadline& deadline, log::PublishConfigs::Item& publish_item);
@@ -37,7 +37,7 @@ Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& service
                                                          contract::ListMigratedConfigsRequest request);
 // Import marks name users and applications, so both functions require `manage_users` everywhere.
 Task<Result<Page<ImportCheckpoint>>> list_import_marks(ServiceContext& services, const RequestContext& ctx,
-                                                 contract::ListImportMarksRequest request);
+                                                       contract::ListImportMarksRequest request);
 Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx,
                                             contract::PutImportMarksRequest request);
 

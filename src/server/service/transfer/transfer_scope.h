@@ -17,7 +17,7 @@ inline std::string import_export_address_prefix(const std::string& environment, 
 
 // Fails with not_found if the environment or application does not exist. Blocks.
 inline Result<> check_import_export_scope_exists(const state::Queries& queries, const std::string& environment,
-                                            const std::string& application) {
+                                                 const std::string& application) {
   TRY(const auto environments, queries.list_environments());
   if (std::ranges::none_of(environments, [&](const Environment& candidate) { return candidate.name == environment; })) {
     return fail(errors::TransferEnvironmentNotFound{.name = environment});

@@ -1,8 +1,8 @@
 // C interface of the Raft library raft-rs. One cc_raft is one member of a cluster. It has no thread, clock, disk or
 // network: the caller passes in ticks, messages and finished writes, and does what cc_raft_take_ready() returns.
 //
-// Call cc_raft_take_ready() until it returns null after every call that may change something. A call that returns false has
-// failed inside, and the cc_raft cannot be used any more: free it, and create a new one from what is on disk.
+// Call cc_raft_take_ready() until it returns null after every call that may change something. A call that returns false
+// has failed inside, and the cc_raft cannot be used any more: free it, and create a new one from what is on disk.
 //
 // Calls for one cc_raft must not overlap. A cc_ready may be read and freed by another thread.
 #pragma once
@@ -25,10 +25,10 @@ typedef struct {
 typedef struct {
   uint64_t id;  // never reused in a cluster: a node that lost its data directory needs a new one
   uint64_t election_ticks, heartbeat_ticks;
-  uint64_t max_message_bytes;        // maximum size of the entries in one message; at least one entry is sent
+  uint64_t max_message_bytes;      // maximum size of the entries in one message; at least one entry is sent
   uint64_t max_inflight_messages;  // maximum number of unacknowledged messages with entries, for each member
-  uint64_t max_uncommitted_bytes;       // maximum size of uncommitted entries; further proposals are rejected
-  uint64_t seed;                 // for random election timeouts; 0: random seed
+  uint64_t max_uncommitted_bytes;  // maximum size of uncommitted entries; further proposals are rejected
+  uint64_t seed;                   // for random election timeouts; 0: random seed
 } cc_raft_options;
 
 enum cc_entry_kind { CC_COMMAND = 0, CC_MEMBERS = 2 };
@@ -70,7 +70,8 @@ typedef struct {
   cc_snapshot snapshot;     // 3. if index is not 0: replace the whole log by this snapshot
   const cc_entry* entries;  // 4. write these; first remove what the log has from the first one's index on
   size_t entry_count;
-  const cc_message* persisted_messages;  // 5. when 1, 3 and 4 are on disk: send these, then call cc_raft_on_persisted(number), in order
+  // 5. when 1, 3 and 4 are on disk: send these, then call cc_raft_on_persisted(number), in order.
+  const cc_message* persisted_messages;
   size_t persisted_message_count;
   const cc_entry* committed;  // 6. apply these; no need to wait for this node's disk
   size_t committed_count;
@@ -84,8 +85,8 @@ typedef struct {
   uint64_t first, last, written, commit, applied;  // indexes in the log
   uint64_t transferee;                             // leadership is being transferred to this member; 0: none
   uint64_t election_elapsed;                       // ticks since the election timeout last began again
-  bool can_change_membership;                                 // this node is the leader, and no membership change is in progress
-  bool needs_snapshot;                            // a member needs a newer snapshot: take one, then cc_raft_compact()
+  bool can_change_membership;                      // this node is the leader, and no membership change is in progress
+  bool needs_snapshot;                             // a member needs a newer snapshot: take one, then cc_raft_compact()
   bool has_committed_in_term;  // this node is the leader and has committed an entry of its term: it can serve reads
 } cc_status;
 
@@ -112,9 +113,10 @@ cc_bytes cc_encode_members(const uint64_t* voters, size_t voter_count, const uin
 cc_bytes cc_encode_conf_change(const cc_conf_change* changes, size_t n, cc_bytes context);
 cc_bytes cc_conf_change_context(cc_bytes data);  // the context in that data; empty: it contains none
 void cc_bytes_free(cc_bytes bytes);
-// Calls `visit` for each member. `outgoing` marks a voter of the configuration that a joint change is leaving; a node that is in
-// both configurations is passed twice.
-void cc_for_each_member(cc_bytes members, void* context, void (*visit)(void* context, uint64_t id, bool voter, bool outgoing));
+// Calls `visit` for each member. `outgoing` marks a voter of the configuration that a joint change is leaving; a node
+// that is in both configurations is passed twice.
+void cc_for_each_member(cc_bytes members, void* context,
+                        void (*visit)(void* context, uint64_t id, bool voter, bool outgoing));
 
 // Creates a member from what is on disk. The entries follow the snapshot, or start before its end. `commit`: an index
 // that is known to be committed; it must cover the last CC_MEMBERS that was applied, or removed members count as voters
@@ -125,15 +127,15 @@ void cc_raft_free(cc_raft* raft);
 const char* cc_raft_error(const cc_raft* raft);  // the reason why a call returned false; otherwise empty. Never null
 
 bool cc_raft_tick(cc_raft* raft);
-// Starts an election now, without waiting for the timeout: asks for pre-votes first, which voters deny while they have a
-// leader. Ignored while a write is in progress, and for a member without a vote.
+// Starts an election now, without waiting for the timeout: asks for pre-votes first, which voters deny while they have
+// a leader. Ignored while a write is in progress, and for a member without a vote.
 bool cc_raft_campaign(cc_raft* raft);
-// Reports that a member has probably crashed. If it is the leader that this node follows, the node may vote for another one now. The
-// leader's next message undoes that.
+// Reports that a member has probably crashed. If it is the leader that this node follows, the node may vote for another
+// one now. The leader's next message undoes that.
 bool cc_raft_forget_leader(cc_raft* raft, uint64_t leader);
-// Reports that a member is alive, although its messages are delayed. If it is the leader that this node follows, the election
-// timeout begins again. On the leader, it counts in the next check of the quorum. This only delays an election, so it
-// is safe.
+// Reports that a member is alive, although its messages are delayed. If it is the leader that this node follows, the
+// election timeout begins again. On the leader, it counts in the next check of the quorum. This only delays an
+// election, so it is safe.
 bool cc_raft_report_alive(cc_raft* raft, uint64_t member);
 // Asks the leader for a snapshot of everything in this follower's log, and accepts no entries until it is installed.
 // For a node that has its log, but lost the state that was made by the removed beginning of the log. Returns false
@@ -169,8 +171,10 @@ cc_ready* cc_raft_take_ready(cc_raft* raft);  // null: nothing to do
 void cc_ready_free(cc_ready* ready);
 
 void cc_raft_status(const cc_raft* raft, cc_status* out);
-bool cc_raft_progress(const cc_raft* raft, uint64_t id, cc_progress* out);  // as known to the leader; false: not a member
-// Extracts the snapshot that a CC_MESSAGE_SNAPSHOT offers, or returns false for any other message. `out` is valid until the next call on this thread.
+// As known to the leader; false: not a member.
+bool cc_raft_progress(const cc_raft* raft, uint64_t id, cc_progress* out);
+// Extracts the snapshot that a CC_MESSAGE_SNAPSHOT offers, or returns false for any other message. `out` is valid until
+// the next call on this thread.
 bool cc_message_snapshot(cc_bytes message, cc_snapshot* out);
 
 #ifdef __cplusplus

@@ -93,7 +93,8 @@ class Member {
   }
   // Does the work that cc_raft_take_ready() returns.
   void take_work() {
-    while (const std::unique_ptr<cc_ready, decltype(&cc_ready_free)> ready{cc_raft_take_ready(raft.get()), cc_ready_free}) {
+    while (const std::unique_ptr<cc_ready, decltype(&cc_ready_free)> ready{cc_raft_take_ready(raft.get()),
+                                                                           cc_ready_free}) {
       for (std::size_t i = 0; i < ready->message_count; ++i)
         send(ready->messages[i]);
       for (std::size_t i = 0; i < ready->committed_count; ++i) {

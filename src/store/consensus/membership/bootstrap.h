@@ -25,7 +25,7 @@ std::string format_members(const MemberList& members);
 std::vector<MemberId> member_ids(const MemberList& members);
 
 struct BootstrapStatus {
-  MemberList members;  // The initial members. Those not connected yet have ID 0.
+  MemberList members;          // The initial members. Those not connected yet have ID 0.
   bool can_bootstrap = false;  // All are connected and agree on the list, and none is in a cluster.
   bool cluster_exists = false;
   std::string wait_reason;  // Describes why the cluster cannot be formed yet.

@@ -63,7 +63,8 @@ TEST(Bootstrap, DoesNotHappenTwice) {
 }
 
 TEST(Bootstrap, DoesNotHappenOnAJoiningNode) {
-  const BootstrapStatus bootstrap = evaluate_bootstrap({.node_id = 4, .advertise_address = "d:1", .join_existing = true}, 40, {});
+  const BootstrapStatus bootstrap =
+      evaluate_bootstrap({.node_id = 4, .advertise_address = "d:1", .join_existing = true}, 40, {});
   EXPECT_FALSE(bootstrap.can_bootstrap);
   EXPECT_TRUE(bootstrap.cluster_exists);
 }

@@ -55,13 +55,15 @@ void RaftNode::reconcile_voters() {
     cc_progress progress{};
     if (!cc_raft_progress(raft_.get(), member.member_id, &progress)) {
       const cc_conf_change add_learner{.kind = CC_ADD_LEARNER, .id = member.member_id};
-      pending_change_index_ = cc_raft_propose_conf_change(raft_.get(), &add_learner, 1, to_ffi_bytes(members_.encode()));
+      pending_change_index_ =
+          cc_raft_propose_conf_change(raft_.get(), &add_learner, 1, to_ffi_bytes(members_.encode()));
       return process_ready();
     }
     // A log longer than ours is not from this cluster: that node was restored on its own.
-    const bool caught_up = is_recently_active(member.member_id) && !progress.snapshot && progress.match <= status_.last &&
-                           progress.match + kMaxPromotionLag >= status_.last;
-    if (member.type != MemberType::joining || member.member_id == self_ || !caught_up || !status_.has_committed_in_term) continue;
+    const bool caught_up = is_recently_active(member.member_id) && !progress.snapshot &&
+                           progress.match <= status_.last && progress.match + kMaxPromotionLag >= status_.last;
+    if (member.type != MemberType::joining || member.member_id == self_ || !caught_up || !status_.has_committed_in_term)
+      continue;
     if (!delegate_.can_vote(member.node_id)) continue;
     MemberList next = members_;
     std::ranges::find(next.items, member.member_id, &Member::member_id)->type = MemberType::voter;

@@ -157,7 +157,8 @@ Result<MemberList> MemberList::decode(std::string_view bytes) {
     if (code != kVoter && code != kObserver && code != kJoining) return format_error();
     member.type = code == kVoter ? MemberType::voter : code == kObserver ? MemberType::observer : MemberType::joining;
     bytes.remove_prefix(end + 2);
-    if (member.member_id == 0 || member.node_id.empty() || members.find(member.member_id) != nullptr) return format_error();
+    if (member.member_id == 0 || member.node_id.empty() || members.find(member.member_id) != nullptr)
+      return format_error();
     members.items.push_back(std::move(member));
   }
   for (Member& member : members.items) {

@@ -36,8 +36,8 @@ struct MemberList {
   bool empty() const { return items.empty(); }
   friend bool operator==(const MemberList&, const MemberList&) = default;
 
-  // Returns a copy with `change` applied. `new_member_id` is the member ID for an added node. An impossible change fails with
-  // `invalid_argument`, `not_found` or `already_exists`.
+  // Returns a copy with `change` applied. `new_member_id` is the member ID for an added node. An impossible change
+  // fails with `invalid_argument`, `not_found` or `already_exists`.
   Result<MemberList> with_change(const MembershipChange& change, MemberId new_member_id) const;
   // Returns a copy for a node that came back with a new data directory. A voter loses its vote until it has caught up.
   // Fails with `invalid_argument` if no voter would remain, or if `id` is 0 or in use.

@@ -94,8 +94,8 @@ std::vector<NodeId> RaftNode::leadership_transfer_candidates() const {
   for (const Member& member : members_.items) {
     cc_progress progress{};
     const bool is_voter = member.type == MemberType::voter && member.member_id != self_;
-    if (is_voter && has_state(member.member_id) && !delegate_.is_peer_slow(member.node_id) && is_recently_active(member.member_id) &&
-        cc_raft_progress(raft_.get(), member.member_id, &progress))
+    if (is_voter && has_state(member.member_id) && !delegate_.is_peer_slow(member.node_id) &&
+        is_recently_active(member.member_id) && cc_raft_progress(raft_.get(), member.member_id, &progress))
       found.emplace_back(progress.match, member.node_id);
   }
   std::ranges::sort(found, std::greater());

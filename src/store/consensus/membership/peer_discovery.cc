@@ -132,7 +132,7 @@ void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
   if (raft.is_bootstrapped()) {
     if (!has_lost_quorum(raft.members(), known_peers_)) return quorum_loss_error_.reset();  // whatever others claim
     survivor_info_ = QuorumLossSurvivor{.is_voter = raft.members().is_voter(self_),
-                                  .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
+                                        .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
     survivors.push_back(local_info(&raft));
   }
   // Include disconnected survivors: an older log must not be recommended while the best one restarts.
@@ -155,7 +155,8 @@ void PeerDiscovery::update_connections(Network& network, const RaftNode& raft) {
   if (current.bootstrapped != sent_info_.bootstrapped || current.cluster_id != sent_info_.cluster_id ||
       current.initial_member_ids != sent_info_.initial_member_ids ||
       current.command_versions != sent_info_.command_versions || current.needs_snapshot != sent_info_.needs_snapshot ||
-      current.first_log_index != sent_info_.first_log_index || current.quorum_loss_survivor != sent_info_.quorum_loss_survivor) {
+      current.first_log_index != sent_info_.first_log_index ||
+      current.quorum_loss_survivor != sent_info_.quorum_loss_survivor) {
     sent_info_ = current;
     network.set_local_info(std::move(current));
   }

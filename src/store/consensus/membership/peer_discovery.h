@@ -61,15 +61,17 @@ class PeerDiscovery {
   const NodeInfo* find_peer_info(const NodeId& node) const;
   // Returns true if the connected voters, including this node if it votes, form a majority.
   bool can_reach_quorum(const MemberList& members) const;
-  NodeId find_node_id(MemberId member) const;  // Empty if no peer has reported this ID.
+  NodeId find_node_id(MemberId member) const;             // Empty if no peer has reported this ID.
   bool can_reach_voter(const MemberList& members) const;  // whether another voter is connected
   // Computes Status::max_common_command_version. `local_version` is the latest version that this node supports.
   std::uint64_t max_common_command_version(const MemberList& members, std::uint64_t local_version) const;
   std::string_view find_encryption_public_key(const NodeId& node) const;  // Empty if the node is disconnected.
-  const std::string& bootstrap_wait_reason() const { return bootstrap_wait_reason_; }         // Status::bootstrap_wait_reason
-  bool is_local_node_removed() const { return removed_; }  // Status::removed
-  std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;  // Status::join_requests
-  const std::optional<Error>& last_quorum_loss_error() const { return quorum_loss_error_; }  // Status::quorum_loss_error
+  const std::string& bootstrap_wait_reason() const { return bootstrap_wait_reason_; }  // Status::bootstrap_wait_reason
+  bool is_local_node_removed() const { return removed_; }                              // Status::removed
+  std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;     // Status::join_requests
+  const std::optional<Error>& last_quorum_loss_error() const {
+    return quorum_loss_error_;
+  }  // Status::quorum_loss_error
   // Returns true if the last bootstrap_or_join() found that LogCallbacks::on_restore_allowed is due.
   bool is_ready_to_restore_backup() const { return can_restore_; }
   void clear_bootstrap_wait_reason() { bootstrap_wait_reason_.clear(); }

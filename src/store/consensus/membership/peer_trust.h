@@ -29,9 +29,9 @@ class PeerTrust {
 
   void on_voter_list(const NodeId& from, VoterList list) { voter_list_by_reporter_[from] = std::move(list); }
 
-  // Returns true if `node` may act as a voter. `members` is the list that this node applied at `membership_log_index`. It may
-  // be outdated, so a newer list from one of its voters also counts. Until it includes this node, Options::peers is
-  // used instead; if that names no other node, all nodes are trusted.
+  // Returns true if `node` may act as a voter. `members` is the list that this node applied at `membership_log_index`.
+  // It may be outdated, so a newer list from one of its voters also counts. Until it includes this node, Options::peers
+  // is used instead; if that names no other node, all nodes are trusted.
   bool is_trusted_voter(const NodeId& node, const MemberList& members, Index membership_log_index) const;
 
  private:

@@ -22,7 +22,9 @@ bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>
 }
 
 Error quorum_loss_error(const std::vector<NodeInfo>& survivors) {
-  const auto last_entry = [](const NodeInfo& info) { return info.quorum_loss_survivor.value_or(QuorumLossSurvivor{}).last_entry; };
+  const auto last_entry = [](const NodeInfo& info) {
+    return info.quorum_loss_survivor.value_or(QuorumLossSurvivor{}).last_entry;
+  };
   const auto make_code = [&](const NodeInfo& info) {
     return make_quorum_recovery_code(info.node_id, info.member_id, last_entry(info));
   };

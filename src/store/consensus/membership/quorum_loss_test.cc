@@ -32,9 +32,12 @@ TEST(Survivors, MajorityIsLostOnlyWhenMostVotersReportEmptyFolders) {
 
 TEST(Survivors, AdviceNamesTheBestVoterAndAnyNewerLog) {
   const std::vector<NodeInfo> all{
-      {.node_id = 1, .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 2, .index = 90}}},
-      {.node_id = 2, .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 3, .index = 50}}},
-      {.node_id = 3, .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = false, .last_entry = {.term = 3, .index = 51}}},
+      {.node_id = 1,
+       .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 2, .index = 90}}},
+      {.node_id = 2,
+       .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 3, .index = 50}}},
+      {.node_id = 3,
+       .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = false, .last_entry = {.term = 3, .index = 51}}},
       {.node_id = 4,
        .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 9, .index = 99}},
        .observer_only = true}};

@@ -24,7 +24,8 @@ void Cluster::bootstrap(std::uint64_t node_count) {
   }
   const std::uint64_t start_step = world.current_step;
   while (std::ranges::any_of(nodes, [](const auto& member) { return member->disk.last_index() == 0; })) {
-    if (world.current_step - start_step > 50 * kStepsPerElectionTimeout) throw InvariantViolation{"the cluster does not form"};
+    if (world.current_step - start_step > 50 * kStepsPerElectionTimeout)
+      throw InvariantViolation{"the cluster does not form"};
     run(1);
   }
 }
@@ -159,7 +160,8 @@ void Cluster::run(std::uint64_t steps) {
     if (std::exchange(connections_changed_, false)) update_connections();
     deliver_packets();
     for (const auto& member : nodes) {
-      if (member->step() && member->log_ != nullptr && member->log_->is_installing_snapshot()) release_held_packets(*member);
+      if (member->step() && member->log_ != nullptr && member->log_->is_installing_snapshot())
+        release_held_packets(*member);
     }
     check_staleness();
   }

@@ -25,11 +25,11 @@ class Cluster {
       : world(shared_world), history(shared_history), base_options_(std::move(base_options)) {}
 
   void bootstrap(std::uint64_t node_count);  // starts the first nodes, and runs until each has a log
-  void run(std::uint64_t steps);  // Checks the nodes' reported staleness after each step.
-  Node& add_node();  // Starts a node that waits for the cluster to add it.
+  void run(std::uint64_t steps);             // Checks the nodes' reported staleness after each step.
+  Node& add_node();                          // Starts a node that waits for the cluster to add it.
   Node& node(const NodeId& id) { return *nodes[std::strtoul(id.text().c_str() + 1, nullptr, 10) - 1]; }
   Node& random_node();  // Never returns a retired node.
-  Node* leader();  // Returns the leader with the highest term, or null.
+  Node* leader();       // Returns the leader with the highest term, or null.
 
   void block_link(const Node& from, const Node& to);
   void unblock_all_links();
@@ -46,8 +46,7 @@ class Cluster {
     friend bool operator==(const NetworkFaults&, const NetworkFaults&) = default;
   } faults;
   // The chance that a message is held back until much later, or until the receiver is writing a snapshot.
-  double hold_probability =
-      0.03;
+  double hold_probability = 0.03;
   // If true, Raft messages are never reordered, as on a connection that stays open.
   bool preserve_order = false;
 
@@ -56,7 +55,7 @@ class Cluster {
   struct Packet {
     Node* from = nullptr;
     Node* to = nullptr;
-    std::string bytes;  // Empty for a fragment of a long message.
+    std::string bytes;                                  // Empty for a fragment of a long message.
     std::optional<std::uint64_t> receiver_incarnation;  // Set only for messages other than Raft's.
     bool is_held = false;
   };
@@ -86,8 +85,8 @@ class Cluster {
     bool by_observer = false;  // observers are a site of their own
     Index index = 0;
   };
-  std::multimap<std::uint64_t, ClientObservation>
-      pending_observations_;  // Keyed by step, because a blocked node runs ahead of the world.
+  // Keyed by step, because a blocked node runs ahead of the world.
+  std::multimap<std::uint64_t, ClientObservation> pending_observations_;
   std::array<Index, 2> observed_index_{};      // by ClientObservation::by_observer
   std::uint64_t last_network_fault_step_ = 0;  // the last step with a fault of the network, or a change of it
 };

@@ -146,7 +146,8 @@ void SimulatedLogStorage::write_entries(std::size_t count) {
     disk_.log.entries.push_back(deep_copy(entries_[i]));
 }
 
-void SimulatedLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) {
+void SimulatedLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference,
+                                        unsigned trailing_entries) {
   if (is_saving_snapshot() || (trailing_entries == 0 && writing_))
     throw_violation(disk_.node, "puts a snapshot when the storage does not allow it");
   snapshot_ = {.metadata = metadata, .reference = std::move(encoded_reference), .trailing_entries = trailing_entries};
@@ -180,7 +181,8 @@ void SimulatedLogStorage::remove_entries() {
   }
 }
 
-void SimulatedLogStorage::run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) {
+void SimulatedLogStorage::run_in_background(std::move_only_function<void()> work,
+                                            std::move_only_function<void()> on_done) {
   jobs.schedule(write_completion_step(), [work = std::move(work), on_done = std::move(on_done)]() mutable {
     work();
     on_done();
@@ -214,7 +216,8 @@ Result<> SimulatedSnapshotStore::verify(const Path& file, const SnapshotReferenc
 void SimulatedSnapshotStore::on_committed(const SnapshotReference& reference) {
   const std::string before = std::exchange(latest_path_, file_path(reference).string());
   std::erase_if(disk_.snapshots, [&](const auto& entry) {
-    return !is_fetched(entry.first) && (reference.uses_live_state_file || (entry.first != latest_path_ && entry.first != before));
+    return !is_fetched(entry.first) &&
+           (reference.uses_live_state_file || (entry.first != latest_path_ && entry.first != before));
   });
 }
 

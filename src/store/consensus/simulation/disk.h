@@ -26,14 +26,14 @@ struct Disk {
   Index commit_index = 0;
   bool log_compacted = false;                     // the latest snapshot has removed entries
   std::map<std::string, AppliedState> snapshots;  // by the name of the file
-  AppliedState state, synced_state;  // The state machine's file. A power failure leaves either one.
+  AppliedState state, synced_state;               // The state machine's file. A power failure leaves either one.
 
   struct Faults {
-    std::uint64_t slowdown_factor = 1;  // Multiplies the random part of each write's duration.
-    std::uint64_t sync_delay_steps = 0;  // Added to each log write.
+    std::uint64_t slowdown_factor = 1;     // Multiplies the random part of each write's duration.
+    std::uint64_t sync_delay_steps = 0;    // Added to each log write.
     std::uint64_t commit_delay_steps = 0;  // The duration of each state machine commit.
-    bool fail_next_write = false;  // Fails the next append.
-    bool fail_all_writes = false;  // Fails all log writes.
+    bool fail_next_write = false;          // Fails the next append.
+    bool fail_all_writes = false;          // Fails all log writes.
   } faults;
   std::uint64_t hangs_until_step = 0;  // no write of the log ends before this step
 
@@ -74,7 +74,8 @@ class SimulatedLogStorage final : public LogStorage {
   Result<> save_commit_index(Index index) override;
   void append(std::vector<Entry> entries) override;
   void truncate(Index from_index) override;
-  void save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) override;
+  void save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference,
+                     unsigned trailing_entries) override;
   bool is_appending() const override { return writing_; }
   bool is_saving_snapshot() const override { return snapshot_.has_value(); }
   void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) override;

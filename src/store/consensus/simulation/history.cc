@@ -65,7 +65,8 @@ Index History::record_response(const NodeId& node, const std::string& command, c
 }
 
 void History::record_read(const NodeId& node, Index max_applied_at_start, Index visible_index) {
-  if (visible_index < max_applied_at_start) throw_violation(node, "answers a read without what was committed before it");
+  if (visible_index < max_applied_at_start)
+    throw_violation(node, "answers a read without what was committed before it");
   ++event_counts.reads;
 }
 

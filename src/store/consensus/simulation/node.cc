@@ -164,9 +164,10 @@ Node::AckFlag Node::propose(const std::string& command, Log::Timeout timeout) {
 
 void Node::start_read() {
   if (!replica_) return;
-  replica_->read_barrier(kRequestTimeout, [this, start_index = cluster_.history.max_applied_index()](const Result<>& done) {
-    if (done) cluster_.history.record_read(id(), start_index, visible_index());
-  });
+  replica_->read_barrier(kRequestTimeout,
+                         [this, start_index = cluster_.history.max_applied_index()](const Result<>& done) {
+                           if (done) cluster_.history.record_read(id(), start_index, visible_index());
+                         });
 }
 
 // --- the network, as a node sees it ---
@@ -212,7 +213,8 @@ void Node::fetch_file(const Peer& from, std::string name, Path destination,
     if (world.random_bool(0.02)) ++copy.hash;  // corrupt
     callback({});
   };
-  fetch_jobs_.schedule(clock.current_step() + 1 + world.random_up_to(10 * cluster_.faults.max_delay_steps), std::move(finish));
+  fetch_jobs_.schedule(clock.current_step() + 1 + world.random_up_to(10 * cluster_.faults.max_delay_steps),
+                       std::move(finish));
 }
 
 }  // namespace cc::consensus::simulation

@@ -35,13 +35,11 @@ class Node final : Network, Replica::Disk {
   void start_read();
 
   const NodeId& id() const { return options.node_id; }
-  Replica* replica() const { return replica_.get(); }  // Null while the node is down.
+  Replica* replica() const { return replica_.get(); }                             // Null while the node is down.
   const RaftNode* raft() const { return replica_ ? replica_->raft() : nullptr; }  // Null while the log is closed.
   bool is_leader() const { return raft() != nullptr && raft()->role() == Role::leader; }
   // Returns the last command that readers see. The node must be running.
-  Index visible_index() const {
-    return state_machine_->visible_index();
-  }
+  Index visible_index() const { return state_machine_->visible_index(); }
   // Returns true if the node cannot start because it is the sole voter and has lost its state.
   bool needs_state_restore() const { return needs_state_restore_; }
 
@@ -94,8 +92,7 @@ class Node final : Network, Replica::Disk {
   NodeInfo info_;
   std::uint64_t info_version_ = 0;  // increases with each change of info_
   // The peers that can reach this node, each with the last info_version_ received from it.
-  std::map<int, std::uint64_t>
-      info_version_by_peer_;
+  std::map<int, std::uint64_t> info_version_by_peer_;
   bool has_watcher_ = false;  // Simulates a client that watches every change.
   Index watched_index_ = 0, checked_members_index_ = 0;
 };

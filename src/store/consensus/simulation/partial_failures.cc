@@ -101,7 +101,8 @@ class FaultTrial {
 
   void test_large_command_on_slow_links() {
     cluster_.faults.bytes_per_step = kSlowLinkBytesPerStep;
-    if (world_.random_bool(0.5)) {  // the followers learn that the first is committed only after the others have arrived
+    if (world_.random_bool(
+            0.5)) {  // the followers learn that the first is committed only after the others have arrived
       leader_.propose(fmt::format("{} {}", kSlowCommandPrefix, world_.current_step));
       cluster_.run(1);
       for (std::uint64_t more = 1; more <= 5; ++more)
@@ -181,7 +182,7 @@ std::string make_large_command(std::uint64_t sequence_number) {
 }
 
 void run_partial_failure_scenarios(Cluster& cluster, const std::function<void()>& run_workload,
-                          const std::function<void()>& clear_faults) {
+                                   const std::function<void()>& clear_faults) {
   std::array faults{&FaultTrial::test_hung_leader_disk,
                     &FaultTrial::test_slow_leader_disk,
                     &FaultTrial::test_slow_leader_apply,
@@ -196,7 +197,8 @@ void run_partial_failure_scenarios(Cluster& cluster, const std::function<void()>
     std::swap(faults[tried], faults[tried + cluster.world.random_up_to(faults.size() - 1 - tried)]);
     clear_faults();
     // Let the latency samples from the previous fault age out.
-    for (const std::uint64_t end = cluster.world.current_step + 5 * kStepsPerElectionTimeout; cluster.world.current_step < end;)
+    for (const std::uint64_t end = cluster.world.current_step + 5 * kStepsPerElectionTimeout;
+         cluster.world.current_step < end;)
       run_workload();
     cluster.run(kStepsPerElectionTimeout);
     clear_faults();

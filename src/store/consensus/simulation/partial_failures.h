@@ -17,6 +17,6 @@ std::string make_large_command(std::uint64_t sequence_number);
 // Injects each fault once, in isolation, into a healthy cluster of at least three voters. Throws InvariantViolation if
 // the cluster does not react as promised. `run_workload` must send requests for a short time.
 void run_partial_failure_scenarios(Cluster& cluster, const std::function<void()>& run_workload,
-                          const std::function<void()>& clear_faults);
+                                   const std::function<void()>& clear_faults);
 
 }  // namespace cc::consensus::simulation

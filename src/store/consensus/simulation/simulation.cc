@@ -27,7 +27,8 @@ Options random_settings(const Scenario& scenario, World& world) {
   if (world.random_bool(0.5)) settings.tls_certificate_file = "not used";  // only voters are trusted
   settings.election_timeout = kStepsPerElectionTimeout * kStepDuration;
   settings.heartbeat_interval = 4 * kStepsPerRaftTick * kStepDuration;
-  if (scenario.inject_state_file_loss || world.random_bool(0.5)) settings.snapshot_threshold_bytes = 500 + world.random_up_to(2000);
+  if (scenario.inject_state_file_loss || world.random_bool(0.5))
+    settings.snapshot_threshold_bytes = 500 + world.random_up_to(2000);
   if (scenario.inject_state_file_loss || world.random_bool(0.5)) settings.max_snapshot_copy_bytes = 0;
   settings.trailing_entries = static_cast<unsigned>(world.random_up_to(10));
   return settings;
@@ -300,7 +301,8 @@ void FaultSchedule::retire_former_members(const RaftNode& leader) {
 
 bool FaultSchedule::is_replacing_member(const RaftNode& leader) const {
   return std::ranges::any_of(leader.members().items, [&](const Member& member) {
-    return !is_placeholder_member_id(member.member_id) && cluster_.node(member.node_id).disk.member_id != member.member_id;
+    return !is_placeholder_member_id(member.member_id) &&
+           cluster_.node(member.node_id).disk.member_id != member.member_id;
   });
 }
 
@@ -335,7 +337,8 @@ void FaultSchedule::change_members() {
   }
   Node& target = world_.random_bool(0.7) ? *leader : cluster_.random_node();
   if (target.replica() == nullptr) return;
-  change_deadline_ = std::max(target.clock.current_step(), leader->clock.current_step()) + 2 * (kRequestTimeout / kStepDuration);
+  change_deadline_ =
+      std::max(target.clock.current_step(), leader->clock.current_step()) + 2 * (kRequestTimeout / kStepDuration);
   target.replica()->change_membership(std::move(change), kRequestTimeout,
                                       [this, forwarded = &target != leader](const Result<>& done) {
                                         if (done || !forwarded) change_deadline_ = {};
@@ -368,7 +371,8 @@ bool FaultSchedule::has_recovered(Index committed_before) const {
     if (node.retired) return true;
     return node.raft() != nullptr && !node.raft()->needs_snapshot() && member.member_id == node.disk.member_id &&
            member.type != MemberType::joining && node.visible_index() + 5 >= leader->visible_index() &&
-           !node.clock.is_stalled() && node.disk.hangs_until_step < world_.current_step && !node.replica()->is_local_read_stale();
+           !node.clock.is_stalled() && node.disk.hangs_until_step < world_.current_step &&
+           !node.replica()->is_local_read_stale();
   });
 }
 
@@ -381,7 +385,8 @@ void FaultSchedule::recover() {
   const Index committed = cluster_.history.max_applied_index();
   const std::uint64_t start_step = world_.current_step, elections = cluster_.history.event_counts.elections;
   for (std::uint64_t last_without_error = start_step; !has_recovered(committed); cluster_.run(20)) {
-    if (world_.current_step - start_step > kRecoverySteps) throw InvariantViolation{"no recovery after the faults ended"};
+    if (world_.current_step - start_step > kRecoverySteps)
+      throw InvariantViolation{"no recovery after the faults ended"};
     if (cluster_.history.event_counts.elections - elections > kRecoveryElections)
       throw InvariantViolation{"leadership moves from node to node after the faults ended"};
     Node* const leader = cluster_.leader();
@@ -403,9 +408,9 @@ std::string FaultSchedule::describe() const {
         "\n  node {}: {} in term {}, log {} to {}, commit {}, applied {}, snapshot {}{}{}; members at {}:", node->id(),
         to_string(raft->role()), raft->term(), raft->first_index(), raft->last_index(), raft->commit_index(),
         raft->applied_index(), raft->snapshot_index(),
-        raft->needs_snapshot()      ? ", no state "
+        raft->needs_snapshot()                   ? ", no state "
         : node->replica()->is_local_read_stale() ? ", stale "
-                                      : "",
+                                                 : "",
         raft->missing_state_message(), raft->membership_log_index());
     for (const Member& member : raft->members().items) {
       const bool same_directory = cluster_.node(member.node_id).disk.member_id == member.member_id;
@@ -441,12 +446,12 @@ void FaultSchedule::run() {
 
 }  // namespace
 
-std::optional<std::string> find_invariant_violation(const Scenario& scenario, std::uint64_t seed, const DurabilityOptions& durability,
-                                    EventCounts& event_counts) {
+std::optional<std::string> find_invariant_violation(const Scenario& scenario, std::uint64_t seed,
+                                                    const DurabilityOptions& durability, EventCounts& event_counts) {
   // Different scenarios do not repeat each other's faults.
   World world(hash64(fmt::format("{} {} {} {} {} {} {}", seed, scenario.node_count, scenario.minority_down,
-                                 scenario.inject_membership_changes, scenario.inject_data_dir_loss, scenario.join_as_observers,
-                                 scenario.inject_state_file_loss)),
+                                 scenario.inject_membership_changes, scenario.inject_data_dir_loss,
+                                 scenario.join_as_observers, scenario.inject_state_file_loss)),
               durability);
   History history(event_counts);
   Cluster cluster(world, history, random_settings(scenario, world));

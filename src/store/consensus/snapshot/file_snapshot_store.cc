@@ -49,8 +49,9 @@ bool FileSnapshotStore::can_start_snapshot(std::uint64_t size_bytes) {
 Result<> FileSnapshotStore::check_free_space(std::uint64_t required_bytes) const {
   const auto free_bytes = free_disk_bytes(directory_);
   if (!free_bytes || *free_bytes >= required_bytes + min_free_bytes_) return {};
-  return fail(errors::NoSpaceForSnapshot{
-      .free = format_byte_size(*free_bytes), .directory = directory_.string(), .needed = format_byte_size(required_bytes)});
+  return fail(errors::NoSpaceForSnapshot{.free = format_byte_size(*free_bytes),
+                                         .directory = directory_.string(),
+                                         .needed = format_byte_size(required_bytes)});
 }
 
 // The file is synced before it gets its final name, so a crash cannot leave a partial snapshot under that name.

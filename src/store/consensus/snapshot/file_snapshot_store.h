@@ -42,7 +42,7 @@ class FileSnapshotStore final : public SnapshotStore {
   const Path directory_;
   const std::uint64_t min_free_bytes_;
   const std::stop_token stop_;
-  Index latest_index_ = 0;  // The latest snapshot that the log refers to.
+  Index latest_index_ = 0;         // The latest snapshot that the log refers to.
   std::uint64_t fetch_count_ = 0;  // number of fetched files
   std::chrono::steady_clock::time_point retry_at_{};
   std::chrono::seconds backoff_;

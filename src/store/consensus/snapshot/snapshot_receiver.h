@@ -56,7 +56,7 @@ class SnapshotReceiver {
   struct Transfer {
     std::optional<Offer> offer;  // until it is passed to raft-rs
     SnapshotReference reference;
-    Path file;  // Empty if no file is needed.
+    Path file;               // Empty if no file is needed.
     Result<> verify_result;  // Written by a worker thread.
     bool verified = false;
     std::optional<SnapshotMetadata> metadata;  // set while it is being written to the log

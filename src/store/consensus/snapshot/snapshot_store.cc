@@ -40,11 +40,12 @@ Result<SnapshotReference> SnapshotReference::decode(std::string_view bytes) {
     return fail(errors::SnapshotFormatUnknown{});
   if (get_little_endian<std::uint32_t>(bytes.substr(kCrcOffset)) != reference_checksum(std::string(bytes)))
     return fail(errors::SnapshotReferenceCorrupt{});
-  return SnapshotReference{.last_applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexOffset)),
-                                            .command_crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
-                           .size_bytes = get_little_endian<std::uint64_t>(bytes.substr(kSizeOffset)),
-                           .sha256 = std::string(bytes.substr(kShaOffset)),
-                           .uses_live_state_file = in_place};
+  return SnapshotReference{
+      .last_applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexOffset)),
+                       .command_crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
+      .size_bytes = get_little_endian<std::uint64_t>(bytes.substr(kSizeOffset)),
+      .sha256 = std::string(bytes.substr(kShaOffset)),
+      .uses_live_state_file = in_place};
 }
 
 }  // namespace cc::consensus

@@ -14,7 +14,7 @@ namespace cc::consensus {
 
 struct SnapshotReference {
   StateMachine::AppliedPosition last_applied;  // the last applied command
-  std::uint64_t size_bytes = 0;  // The file's size; approximate if `uses_live_state_file`.
+  std::uint64_t size_bytes = 0;                // The file's size; approximate if `uses_live_state_file`.
   std::string sha256 = std::string(32, '\0');  // The file's digest, as raw bytes.
   // If true, there is no snapshot file, because the state machine's own file durably holds at least this state.
   bool uses_live_state_file = false;

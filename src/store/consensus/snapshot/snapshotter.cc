@@ -13,7 +13,7 @@ constexpr std::uint64_t kEntryOverheadBytes = 64;      // overhead of an entry b
 constexpr std::uint64_t kMaxTrailingBytes = 8u << 20;  // Limits the entries kept in memory after a snapshot.
 constexpr std::uint64_t kMaxIntervalFactor = 4;        // maximum factor between snapshots of a large state
 constexpr std::uint64_t kStaggerDivisor = 8;           // each node delays its snapshots by this part of the interval
-constexpr std::uint64_t kMaxRetentionFactor = 8;  // A multiple of snapshot_threshold_bytes.
+constexpr std::uint64_t kMaxRetentionFactor = 8;       // A multiple of snapshot_threshold_bytes.
 
 // A snapshot without a copy.
 Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {

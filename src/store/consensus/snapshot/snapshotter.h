@@ -57,9 +57,7 @@ class Snapshotter {
   bool is_busy() const { return pending_ != nullptr; }
   const SnapshotMetadata& latest() const { return latest_; }
   // Returns false while latest() holds only the initial member list.
-  bool has_snapshot() const {
-    return latest_size_bytes_ != 0;
-  }
+  bool has_snapshot() const { return latest_size_bytes_ != 0; }
 
  private:
   struct PendingSnapshot {
@@ -93,7 +91,7 @@ class Snapshotter {
   std::optional<CopyRequest> copy_request_;
   SnapshotMetadata latest_;
   std::uint64_t latest_size_bytes_ = 0;
-  bool uses_live_state_file_ = false;                // the latest snapshot has no file
+  bool uses_live_state_file_ = false;    // the latest snapshot has no file
   std::deque<std::size_t> entry_sizes_;  // The sizes in bytes of the most recently applied entries.
   std::uint64_t bytes_applied_ = 0, bytes_at_snapshot_ = 0;
 };

@@ -44,7 +44,7 @@ class DiskIo {
   int running_job_count_ = 0;
   aio_context_t aio_context_ = 0;
   boost::asio::posix::stream_descriptor completion_event_;  // an eventfd; not open if there is no asynchronous I/O
-  std::uint64_t completion_count_ = 0;  // The read buffer for completion_event_.
+  std::uint64_t completion_count_ = 0;                      // The read buffer for completion_event_.
   BlockWrite pending_write_;
   int write_error_ = 0;
   std::move_only_function<void(int error)> on_write_done_;

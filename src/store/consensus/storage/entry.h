@@ -12,7 +12,7 @@ namespace cc::consensus {
 
 // These values are stored on disk, and must not change.
 enum class EntryKind : std::uint16_t {
-  command = 1,  // Framed as in entry_frame.h.
+  command = 1,     // Framed as in entry_frame.h.
   barrier = 2,     // the empty entry of a new leader
   membership = 3,  // MemberList::encode(), written without raft-rs: the initial members, or those after a recovery
 };
@@ -21,7 +21,7 @@ enum class EntryKind : std::uint16_t {
 struct Entry {
   Term term = 0;
   EntryKind kind = EntryKind::command;
-  std::string_view bytes;  // a multiple of eight bytes
+  std::string_view bytes;                   // a multiple of eight bytes
   std::shared_ptr<const void> bytes_owner;  // Keeps `bytes` alive. Null if they are borrowed.
 };
 

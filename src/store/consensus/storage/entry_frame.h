@@ -19,9 +19,9 @@ namespace cc::consensus {
 inline constexpr std::size_t kMaxCommandBytes = 128u << 20;
 
 enum class FrameType : std::uint32_t {
-  command = 1,      // a command for the state machine
+  command = 1,          // a command for the state machine
   member_metadata = 2,  // MemberList::encode(), for a change that leaves voters and learners as they are
-  conf_change = 3,  // the data of a CC_MEMBERS entry, whose context is MemberList::encode()
+  conf_change = 3,      // the data of a CC_MEMBERS entry, whose context is MemberList::encode()
 };
 
 // Returns an entry with term 0 that owns a framed copy of `content`, whose size must fit in 32 bits.

@@ -86,7 +86,8 @@ void FileLogStorage::truncate(Index from_index) {
   truncate_pending_ = true;
 }
 
-void FileLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) {
+void FileLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference,
+                                   unsigned trailing_entries) {
   CHECK(!is_saving_snapshot() && (trailing_entries > 0 || !is_appending()), metadata.index, trailing_entries);
   snapshot_ = {.metadata = metadata, .encoded_reference = std::move(encoded_reference)};
   trailing_entries_ = trailing_entries;

@@ -42,7 +42,8 @@ class FileLogStorage final : public LogStorage {
   Result<> save_commit_index(Index index) override { return directory_.save_commit_index(index); }
   void append(std::vector<Entry> entries) override;
   void truncate(Index from_index) override;
-  void save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference, unsigned trailing_entries) override;
+  void save_snapshot(const SnapshotMetadata& metadata, std::string encoded_reference,
+                     unsigned trailing_entries) override;
   bool is_appending() const override { return !pending_entries_.empty(); }
   bool is_saving_snapshot() const override { return snapshot_.has_value(); }
 
@@ -67,7 +68,7 @@ class FileLogStorage final : public LogStorage {
   std::optional<OpenSegment> open_segment_, spare_segment_;
   unsigned last_segment_number_ = 0;  // The N of the latest "open-N" file.
   bool allocating_ = false;
-  bool segment_busy_ = false;  // The open segment is being written or closed.
+  bool segment_busy_ = false;     // The open segment is being written or closed.
   std::optional<Error> failure_;  // the end of the log is unknown, so all further appends fail
 
   Index next_index_ = 1;  // index of pending_entries_[0]

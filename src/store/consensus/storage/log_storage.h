@@ -34,7 +34,7 @@ class LogStorage {
   void set_delegate(Delegate& delegate) { delegate_ = &delegate; }  // Must be called first.
 
   virtual MemberId member_id() const = 0;  // the member that this log belongs to
-  virtual const Path& path() const = 0;  // For error messages.
+  virtual const Path& path() const = 0;    // For error messages.
 
   // Cleans up after a crash, and returns whether a log exists. Fails with `corruption` if the end of the log is
   // corrupt.

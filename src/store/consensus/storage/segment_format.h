@@ -29,10 +29,10 @@ void encode_batch(std::span<const Entry> entries, char* out);
 
 struct SegmentContent {
   Index first_index = 0;
-  std::vector<Entry> entries;  // From the leading intact batches. They share ownership of the file's bytes.
+  std::vector<Entry> entries;      // From the leading intact batches. They share ownership of the file's bytes.
   std::size_t end_offset = 0;      // offset after these batches
   std::size_t trailing_bytes = 0;  // bytes from there to the last one that is not zero
-  bool corrupt = false;  // True if a torn write cannot explain the trailing bytes.
+  bool corrupt = false;            // True if a torn write cannot explain the trailing bytes.
 };
 // Decodes batches up to the first one that is not intact.
 SegmentContent decode_segment(std::string file_content);

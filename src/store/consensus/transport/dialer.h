@@ -26,7 +26,7 @@ struct DialTarget {
 
   const Peer peer;
   // Set by the caller; used only if the node has a host name:
-  IpAddresses candidate_ips;  // Tried before the name is resolved.
+  IpAddresses candidate_ips;          // Tried before the name is resolved.
   bool try_headless_service = false;  // As a last resort, try all addresses of headless_service_name().
   bool interrupted = false;           // the running dial() tries no further address
 

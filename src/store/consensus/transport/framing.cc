@@ -128,29 +128,30 @@ Result<Hello> decode_hello(std::string_view bytes) {
   // A zero would end the address in the list of members.
   if (!in || in->node().empty() || in->address().contains('\0')) return unknown_format_error(errors::PeerHello{});
   TRYV(validate_site_name(in->site()));
-  Hello hello{.node_info = {.member_id = in->member_id(),
-                            .restore_id = in->restore_id(),
-                            .address = in->address(),
-                            .site = in->site(),
-                            .cluster_id = in->cluster_id(),
-                            .bootstrapped = in->bootstrapped(),
-                            .initial_members_text = in->initial_members(),
-                            .initial_member_ids = {in->initial_member_ids().begin(), in->initial_member_ids().end()},
-                            .command_versions = {.max_supported = in->supported_version(), .active = in->active_version()},
-                            .encryption_public_key = in->encryption_public_key(),
-                            .needs_snapshot = in->missing_state(),
-                            .first_log_index = in->first_index(),
-                            .restoring = in->restoring(),
-                            .observer_only = in->observer_only()},
-              .incarnation_id = in->process_id(),
-              .receiver_is_configured_peer = in->is_configured_peer()};
+  Hello hello{
+      .node_info = {.member_id = in->member_id(),
+                    .restore_id = in->restore_id(),
+                    .address = in->address(),
+                    .site = in->site(),
+                    .cluster_id = in->cluster_id(),
+                    .bootstrapped = in->bootstrapped(),
+                    .initial_members_text = in->initial_members(),
+                    .initial_member_ids = {in->initial_member_ids().begin(), in->initial_member_ids().end()},
+                    .command_versions = {.max_supported = in->supported_version(), .active = in->active_version()},
+                    .encryption_public_key = in->encryption_public_key(),
+                    .needs_snapshot = in->missing_state(),
+                    .first_log_index = in->first_index(),
+                    .restoring = in->restoring(),
+                    .observer_only = in->observer_only()},
+      .incarnation_id = in->process_id(),
+      .receiver_is_configured_peer = in->is_configured_peer()};
   TRY(hello.node_info.node_id, NodeId::parse(in->node(), kSubject));
   if (in->join_as() == peer::Hello::VOTER) hello.node_info.join_as = MemberType::voter;
   if (in->join_as() == peer::Hello::OBSERVER) hello.node_info.join_as = MemberType::observer;
   if (in->has_survivor()) {
     const peer::Hello::Survivor& survivor = in->survivor();
-    hello.node_info.quorum_loss_survivor = QuorumLossSurvivor{.is_voter = survivor.is_voter(),
-                                                 .last_entry = {.term = survivor.term(), .index = survivor.index()}};
+    hello.node_info.quorum_loss_survivor = QuorumLossSurvivor{
+        .is_voter = survivor.is_voter(), .last_entry = {.term = survivor.term(), .index = survivor.index()}};
   }
   if (in->has_rejection()) hello.rejection = rejection_from_wire(in->rejection());
   if (!in->target_node().empty()) {

@@ -25,8 +25,8 @@ enum class RecordType : std::uint8_t {
   pong = 5,  // Also sent unprompted while receiving data, because pings may be queued behind it.
   // For file transfers:
   file_request = 6,  // requests this file
-  file_chunk = 7,  // the next bytes of the file
-  file_end = 8,    // size of the file: 8 bytes, little-endian
+  file_chunk = 7,    // the next bytes of the file
+  file_end = 8,      // size of the file: 8 bytes, little-endian
 };
 inline bool is_unknown_record_type(RecordType type) {
   return type > RecordType::file_end;
@@ -66,10 +66,10 @@ class RecordReader {
 // The first record of each side, repeated when its content changes.
 struct Hello {
   NodeInfo node_info;
-  std::string incarnation_id;           // random id of this process: distinguishes two processes with one node id
+  std::string incarnation_id;                // random id of this process: distinguishes two processes with one node id
   bool receiver_is_configured_peer = false;  // The sender has the receiver in its Network::set_peers() list.
-  std::optional<Error> rejection;  // Set if the sender rejects the receiver's hello.
-  NodeId target_node{};  // The intended receiver, or empty if unknown.
+  std::optional<Error> rejection;            // Set if the sender rejects the receiver's hello.
+  NodeId target_node{};                      // The intended receiver, or empty if unknown.
   // The IP addresses at which this node is connected to nodes that have host names; kMaxPeerIpsPerHello at most.
   std::map<NodeId, std::string> peer_ips{};
 };

@@ -57,28 +57,28 @@ TEST(Records, AreRejectedEarlyIfInvalidOrTooLong) {
 }
 
 TEST(Hello, RoundTripsAllNodeInformation) {
-  const Hello sent_hello{
-      .node_info = {.node_id = NodeId::from_unchecked("node-a"),
-                    .member_id = ~0ull,
-                    .restore_id = 3,
-                    .address = "[::1]:7848",
-                    .site = "east",
-                    .cluster_id = "g\"\n",
-                    .bootstrapped = true,
-                    .initial_members_text = "1,2",
-                    .initial_member_ids = {4, 0},
-                    .command_versions = {.max_supported = 7, .active = 5},
-                    .encryption_public_key = "s",
-                    .needs_snapshot = true,
-                    .first_log_index = 17,
-                    .join_as = MemberType::observer,
-                    .restoring = true,
-                    .quorum_loss_survivor = QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 8, .index = 9}}},
-      .incarnation_id = "abc",
-      .receiver_is_configured_peer = true,
-      .rejection = Error{Code::conflict, "node 2 is taken"},
-      .target_node = 2,
-      .peer_ips = {{3, "10.0.0.3"}}};
+  const Hello sent_hello{.node_info = {.node_id = NodeId::from_unchecked("node-a"),
+                                       .member_id = ~0ull,
+                                       .restore_id = 3,
+                                       .address = "[::1]:7848",
+                                       .site = "east",
+                                       .cluster_id = "g\"\n",
+                                       .bootstrapped = true,
+                                       .initial_members_text = "1,2",
+                                       .initial_member_ids = {4, 0},
+                                       .command_versions = {.max_supported = 7, .active = 5},
+                                       .encryption_public_key = "s",
+                                       .needs_snapshot = true,
+                                       .first_log_index = 17,
+                                       .join_as = MemberType::observer,
+                                       .restoring = true,
+                                       .quorum_loss_survivor =
+                                           QuorumLossSurvivor{.is_voter = true, .last_entry = {.term = 8, .index = 9}}},
+                         .incarnation_id = "abc",
+                         .receiver_is_configured_peer = true,
+                         .rejection = Error{Code::conflict, "node 2 is taken"},
+                         .target_node = 2,
+                         .peer_ips = {{3, "10.0.0.3"}}};
   const auto decoded = decode_hello(encode(sent_hello));
   ASSERT_TRUE(decoded);
   EXPECT_EQ(decoded->node_info.node_id, sent_hello.node_info.node_id);

@@ -42,7 +42,7 @@ struct NodeInfo {
   MemberId member_id = 0;  // member id of its data directory
   // Distinguishes directories restored from the same backup, which share a member ID. 0 if it was not restored.
   std::uint64_t restore_id = 0;
-  std::string address;  // Options::address
+  std::string address;        // Options::address
   std::string site{};         // Options::site
   std::string cluster_id;     // StateMachine::cluster_id()
   bool bootstrapped = false;  // The node has the log of an existing cluster.
@@ -50,11 +50,11 @@ struct NodeInfo {
   std::string initial_members_text;
   std::vector<MemberId> initial_member_ids;
   StateMachine::CommandVersions command_versions;
-  std::string encryption_public_key;            // Options::encryption_public_key
-  bool needs_snapshot = false;  // RaftNode::needs_snapshot()
-  Index first_log_index = 0;  // The start of its log if `needs_snapshot`; otherwise 0.
-  std::optional<MemberType> join_as{};  // Options::join_as, until `bootstrapped`.
-  bool restoring = false;  // Options::restore_from_backup, until `bootstrapped`.
+  std::string encryption_public_key;                         // Options::encryption_public_key
+  bool needs_snapshot = false;                               // RaftNode::needs_snapshot()
+  Index first_log_index = 0;                                 // The start of its log if `needs_snapshot`; otherwise 0.
+  std::optional<MemberType> join_as{};                       // Options::join_as, until `bootstrapped`.
+  bool restoring = false;                                    // Options::restore_from_backup, until `bootstrapped`.
   std::optional<QuorumLossSurvivor> quorum_loss_survivor{};  // set while it sees that the majority is lost
   bool observer_only = false;  // Options::observer_only, or the receiver sees OU=observer in its certificate
 };
@@ -100,8 +100,8 @@ class Network {
   // Queues a message. It is dropped if the peer is not connected, its queue is full (send_queues.h), or the message
   // exceeds 160 MiB.
   virtual void send(NodeId to, std::string message) = 0;
-  // Downloads `file_name` from the peer's snapshot directory to the new file `destination`, and syncs it. Runs `callback`
-  // once on the network thread, at the latest during shutdown. An error leaves no partial file.
+  // Downloads `file_name` from the peer's snapshot directory to the new file `destination`, and syncs it. Runs
+  // `callback` once on the network thread, at the latest during shutdown. An error leaves no partial file.
   //
   // Fails with `not_found` if the peer has no such file, `already_exists` if `destination` exists, and `timeout` after
   // four times NetworkOptions::timeout without progress.
@@ -115,14 +115,14 @@ class Network {
 
 struct NetworkOptions {
   std::string listen_address;                            // host:port
-  std::string cluster_secret;                                    // at least 32 random characters
-  std::string previous_cluster_secret{};  // If set, also accepted on incoming connections.
+  std::string cluster_secret;                            // at least 32 random characters
+  std::string previous_cluster_secret{};                 // If set, also accepted on incoming connections.
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // all three or none
   Path snapshot_dir;  // Peers can fetch the regular files in it whose names are 1 to 20 digits.
   // A node that neither acknowledges nor sends data for this time is disconnected. Also the limit for connecting.
   std::chrono::milliseconds timeout{1000};
   SynchronizedClock* clock = nullptr;  // If not null, receives clock samples. Must outlive the network.
-  Path address_cache_file{};  // Optional; see peer_address_cache.h.
+  Path address_cache_file{};           // Optional; see peer_address_cache.h.
   // If `listen_address` has a host name that does not resolve to this machine, listen on all addresses instead of
   // failing.
   bool allow_wildcard_bind_fallback = false;

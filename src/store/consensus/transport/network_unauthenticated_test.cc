@@ -127,7 +127,8 @@ TEST_F(UnauthenticatedTest, RejectsAlteredMessages) {
     const int before = node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2]; });
     passed = 0;
     at = where;
-    while (!node1->wait_with_short_timeout([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > before; }))
+    while (
+        !node1->wait_with_short_timeout([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > before; }))
       (*node1)->send(2, std::string(20'000, 'm'));
     ASSERT_TRUE(node2->send_until_received(*node1, "again " + std::to_string(where)));
   }

@@ -50,7 +50,8 @@ TEST_F(VersionTest, IgnoresARecordOfALaterRelease) {
   ASSERT_FALSE(other.handshake(*tls, "cc-messages/2"));
   std::string sent = compute_auth_proof(other.tls().native_handle(), secret, ConnectionSide::dialer);
   append_record(RecordType::hello,
-                encode(Hello{.node_info = {.node_id = 2, .command_versions = {.max_supported = 1, .active = 1}}}), sent);
+                encode(Hello{.node_info = {.node_id = 2, .command_versions = {.max_supported = 1, .active = 1}}}),
+                sent);
   append_record(static_cast<RecordType>(200), "unknown", sent);
   append_record(RecordType::message, "known", sent);
   asio::write(other.tls(), asio::buffer(sent));

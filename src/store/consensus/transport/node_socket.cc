@@ -138,7 +138,8 @@ void NodeSocket::check_timeouts(SteadyTime now) {
 bool NodeSocket::is_stuck(SteadyTime now) {
   KernelTcpInfo info{};
   socklen_t size = sizeof info;
-  if (!tcp_ack_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
+  if (!tcp_ack_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0)
+    return false;
   if (size < offsetof(KernelTcpInfo, unused_136)) return false;  // without the byte counters nothing would seem to move
   const std::uint64_t traffic = info.bytes_acked + info.delivered + info.bytes_received;
   const bool has_progress = std::exchange(traffic_counter_, traffic) != traffic;

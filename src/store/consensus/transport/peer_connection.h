@@ -31,17 +31,17 @@ class PeerConnection {
     ~Delegate() = default;
   };
 
-  // `queue` is null on the accepting side. For `connection_timeout` and `clock`, see NetworkOptions. The references must outlive
-  // the connection.
+  // `queue` is null on the accepting side. For `connection_timeout` and `clock`, see NetworkOptions. The references
+  // must outlive the connection.
   PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
-                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds connection_timeout,
-                 SynchronizedClock* clock);
+                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue,
+                 std::chrono::milliseconds connection_timeout, SynchronizedClock* clock);
 
   // The caller must run both loops concurrently. They end when the connection does.
   static Task<> run_receive_loop(std::shared_ptr<PeerConnection> self);
   static Task<> run_send_loop(std::shared_ptr<PeerConnection> self);
 
-  void wake_sender();  // Call after queuing messages.
+  void wake_sender();                   // Call after queuing messages.
   void send_hello(const Hello& hello);  // Does nothing if the hello is unchanged.
   void ping();
   void reject(const Error& error);  // sends the reason, then closes
@@ -74,14 +74,13 @@ class PeerConnection {
   const std::shared_ptr<SendQueues::SendQueue> queue_;
   const std::chrono::milliseconds connection_timeout_;
   SynchronizedClock* const clock_;
-  asio::steady_timer send_signal_;                  // cancelled when there is data to send
-  std::string control_buffer_;                      // records that are sent before the next message
-  std::string send_buffer_;                         // data being sent
-  SendQueues::MessageTotals send_buffer_totals_;             // the messages of the queue that end in send_buffer_
+  asio::steady_timer send_signal_;                // cancelled when there is data to send
+  std::string control_buffer_;                    // records that are sent before the next message
+  std::string send_buffer_;                       // data being sent
+  SendQueues::MessageTotals send_buffer_totals_;  // the messages of the queue that end in send_buffer_
   SteadyTime last_control_sent_at_ = steady_now();
   // When the incomplete message started to arrive, or was last reported.
-  std::optional<SteadyTime>
-      partial_message_since_;
+  std::optional<SteadyTime> partial_message_since_;
   std::string close_reason_;
   bool was_idle_at_last_check_ = false;
   bool rejecting_ = false, was_rejected_ = false, closed_ = false;

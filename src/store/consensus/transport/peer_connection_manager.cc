@@ -24,7 +24,7 @@ constexpr std::chrono::seconds kServiceSearchDelay{3};
 constexpr std::size_t kMaxCandidateIps = 4;  // each wrong one can take the whole timeout
 constexpr int kRedialTimeoutDivisor = 8;     // part of the timeout in which a running node accepts a new connection
 constexpr int kPingsPerTimeout = 4;
-constexpr int kIdleTimeoutFactor = 4;        // multiple of the timeout after which a silent node is disconnected
+constexpr int kIdleTimeoutFactor = 4;  // multiple of the timeout after which a silent node is disconnected
 
 Task<> wait_for(asio::steady_timer& timer) {
   boost::system::error_code ignored;
@@ -61,12 +61,12 @@ struct PeerConnectionManager::OutboundPeer {
   SteadyTime started_at{};    // start of the last attempt
   SteadyTime warned_at{};     // the last warning that it cannot be reached
   unsigned denied_count = 0;  // number of consecutive attempts with permission_denied
-  std::optional<SteadyTime>
-      disconnected_at;         // when the connection ended; reset by a new one, or by Receiver::on_peer_exited()
+  // When the connection ended; reset by a new one, or by Receiver::on_peer_exited().
+  std::optional<SteadyTime> disconnected_at;
   bool redial_failed = false;  // an attempt since then has failed
   SteadyTime unconnected_since = steady_now();
-  std::optional<asio::ip::address>
-      unreachable_source;  // the node connects from there, but does not listen: a proxy, or NAT
+  // The node connects from there, but does not listen: a proxy, or NAT.
+  std::optional<asio::ip::address> unreachable_source;
   std::shared_ptr<PeerConnection> connection;
 };
 
@@ -155,8 +155,8 @@ void PeerConnectionManager::update_dial_back(const NodeId& node) {
   const auto outbound = outbound_peers_.find(node);
   if (outbound != outbound_peers_.end() && outbound->second->is_configured) return;
   const auto in = inbound_connections_.find(node);
-  const bool needs_dial_back =
-      in != inbound_connections_.end() && in->second->peer_hello().receiver_is_configured_peer && !in->second->is_closed();
+  const bool needs_dial_back = in != inbound_connections_.end() &&
+                               in->second->peer_hello().receiver_is_configured_peer && !in->second->is_closed();
   const std::string address = needs_dial_back ? in->second->peer_hello().node_info.address : "";
   if (outbound != outbound_peers_.end() && outbound->second->target.peer.address != address) disconnect(node);
   if (!address.empty() && !outbound_peers_.contains(node)) dial({node, address}, false);
@@ -412,7 +412,8 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
     co_return true;
   }
   auto accepted = validate_hello(remote);
-  if (accepted && co_await is_node_id_taken(peer.id, remote.incarnation_id)) accepted = fail(node_id_taken_error(remote));
+  if (accepted && co_await is_node_id_taken(peer.id, remote.incarnation_id))
+    accepted = fail(node_id_taken_error(remote));
   if (outbound->stopped || stopping_) co_return false;
 
   const auto queue = accepted ? queues_.open(peer.id) : nullptr;
@@ -430,7 +431,8 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
   cache_address(*outbound);
   // The connection of the node's previous process, if it was restarted.
   if (const auto in = inbound_connections_.find(peer.id);
-      in != inbound_connections_.end() && in->second->peer_hello().incarnation_id != connection->peer_hello().incarnation_id) {
+      in != inbound_connections_.end() &&
+      in->second->peer_hello().incarnation_id != connection->peer_hello().incarnation_id) {
     in->second->close();
   }
   outbound->warned_at = {};
@@ -476,7 +478,8 @@ Result<> PeerConnectionManager::on_hello_changed(PeerConnection& connection) {
 }
 
 void PeerConnectionManager::on_rejected(PeerConnection& connection, const Error& error) {
-  if (!stopping_) receiver_.on_rejected_by_peer({connection.peer_id(), connection.peer_hello().node_info.address}, error);
+  if (!stopping_)
+    receiver_.on_rejected_by_peer({connection.peer_id(), connection.peer_hello().node_info.address}, error);
 }
 
 // --- all connections ---

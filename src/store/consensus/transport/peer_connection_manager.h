@@ -29,7 +29,8 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   // All references must outlive this object, and `tasks` must finish before it is destroyed.
   PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
                         UnauthenticatedConnections& unauthenticated, NodeInfo local_info, Network::Receiver& receiver,
-                        std::chrono::milliseconds connection_timeout, SynchronizedClock* clock, Path address_cache_file);
+                        std::chrono::milliseconds connection_timeout, SynchronizedClock* clock,
+                        Path address_cache_file);
   ~PeerConnectionManager();
 
   // These three implement the Network methods of the same names.
@@ -46,8 +47,8 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   IpAddresses candidate_ips(const Peer& peer) const;  // DialTarget::candidate_ips
 
   void send_queued_messages();  // Wakes the send loops of the outbound connections.
-  void tick(SteadyTime now);  // called regularly: sends pings, closes silent connections
-  void stop();  // Cancels dialing, so that the tasks can finish.
+  void tick(SteadyTime now);    // called regularly: sends pings, closes silent connections
+  void stop();                  // Cancels dialing, so that the tasks can finish.
 
  private:
   struct OutboundPeer;

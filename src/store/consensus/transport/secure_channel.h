@@ -36,15 +36,13 @@ class SecureChannel {
   SteadyTime last_contact() const { return last_contact_; }  // when data last arrived
 
   Task<Result<Record>> read_record();  // Skips records of unknown types.
-  Task<Result<>> write_record(RecordType type,
-                              std::string_view content);  // requires: content.size() <= kMaxControlRecordBytes
+  // Requires: content.size() <= kMaxControlRecordBytes.
+  Task<Result<>> write_record(RecordType type, std::string_view content);
 
   // The two halves of read_record(), for callers that handle records on another thread. They must not run concurrently.
   // pop_record() returns nullopt until a record is complete.
   Task<Result<>> fill_read_buffer();
-  Result<std::optional<Record>> pop_record() {
-    return record_reader_.next();
-  }
+  Result<std::optional<Record>> pop_record() { return record_reader_.next(); }
   bool has_partial_message() const { return record_reader_.has_partial_message(); }
 
  private:

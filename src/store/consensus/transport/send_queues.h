@@ -41,7 +41,7 @@ class SendQueues {
   // --- for the network thread ---
   // Call before draining the queues, so that no wakeup is missed.
   void clear_pending_wakeup();
-  std::shared_ptr<SendQueue> open(const NodeId& node);  // replaces the previous one
+  std::shared_ptr<SendQueue> open(const NodeId& node);                      // replaces the previous one
   void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);  // No effect if it was replaced.
   // Moves the messages to `out`, which must be empty. They count against the limits until mark_sent().
   void drain(SendQueue& queue, std::vector<std::string>& out);

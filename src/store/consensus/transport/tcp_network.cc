@@ -92,7 +92,8 @@ class TcpNetwork final : public Network {
   Result<> reload_tls() override {
     TRY(auto tls, load_node_tls(options_, node_));
     if (has_certificate(*tls)) {
-      auto accepted = check_renewed_certificate_dates(certificate_expiry(), tls->native_handle(), SystemClock().wall_time());
+      auto accepted =
+          check_renewed_certificate_dates(certificate_expiry(), tls->native_handle(), SystemClock().wall_time());
       if (!accepted) return fail(std::move(accepted).error().with_context(options_.tls_certificate_file.string()));
     }
     expires_ = tls_expiry(tls);
@@ -255,7 +256,7 @@ Task<> TcpNetwork::accept() {
     }
     if (error == asio::error::connection_aborted) continue;
     unauthenticated_.log_rate_limited_warning("any", fmt::format("connections cannot be accepted: {}", error.message()),
-                                    steady_now());
+                                              steady_now());
     asio::steady_timer pause(io_, kAcceptPause);
     co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, error));
   }
@@ -266,7 +267,8 @@ Task<> TcpNetwork::serve(Socket socket, std::string address) {
   std::optional<UnauthenticatedConnections::Slot> slot(std::in_place, unauthenticated_, *node_socket, address);
   node_socket->set_tcp_ack_timeout(options_.timeout);
   node_socket->set_deadline(steady_now() + kAuthenticationTimeout);
-  auto channel = co_await SecureChannel::accept(std::move(node_socket), options_.cluster_secret, options_.previous_cluster_secret);
+  auto channel =
+      co_await SecureChannel::accept(std::move(node_socket), options_.cluster_secret, options_.previous_cluster_secret);
   slot.reset();
   if (stopping_) co_return;
   if (!channel) {
@@ -310,7 +312,8 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path destinat
   if (!is_snapshot_file_name(name)) co_return fail(errors::PeerFileNameInvalid{});
   DialTarget target(from);
   target.candidate_ips = connections_.candidate_ips(from);
-  CO_TRY(const auto channel, co_await dialer_.dial(target, ConnectionPurpose::file_transfer, connections_.make_hello(from.id)));
+  CO_TRY(const auto channel,
+         co_await dialer_.dial(target, ConnectionPurpose::file_transfer, connections_.make_hello(from.id)));
   const Hello& remote = channel->peer_hello();
   if (remote.rejection) co_return std::unexpected(*remote.rejection);
   CO_TRYV(connections_.validate_hello(remote));

@@ -21,8 +21,8 @@ using TlsContext = asio::ssl::context;
 using TlsContextPtr = std::shared_ptr<TlsContext>;
 
 // Creates a context for both dialing and accepting. If all three paths are empty, it uses the pre-shared key: dialers
-// use `cluster_secret`, and acceptors also accept `previous_cluster_secret`. Fails with `invalid_argument` if a file is invalid or
-// missing.
+// use `cluster_secret`, and acceptors also accept `previous_cluster_secret`. Fails with `invalid_argument` if a file is
+// invalid or missing.
 Result<TlsContextPtr> load_tls_context(const Path& certificate_file, const Path& key_file, const Path& ca_file,
                                        std::string_view cluster_secret, std::string_view previous_cluster_secret = {});
 bool has_certificate(const TlsContext& context);

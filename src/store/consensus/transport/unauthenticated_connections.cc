@@ -37,7 +37,8 @@ void UnauthenticatedConnections::evict_oldest() {
   (*oldest)->node_socket_.close();
 }
 
-void UnauthenticatedConnections::log_rate_limited_warning(const std::string& address, std::string_view reason, SteadyTime now) {
+void UnauthenticatedConnections::log_rate_limited_warning(const std::string& address, std::string_view reason,
+                                                          SteadyTime now) {
   if (warned_at_.size() >= kMaxAddresses)
     std::erase_if(warned_at_, [&](const auto& before) { return now - before.second >= kWarningInterval; });
   const auto before = warned_at_.find(address);

@@ -156,8 +156,7 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
   alignas(8) std::array<char, 2048> memory;  // enough for a typical publish
   google::protobuf::Arena arena(memory.data(), memory.size());
   log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
-  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    return fail(errors::LogEntryInvalid{});
+  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return fail(errors::LogEntryInvalid{});
   // Ignoring it would make this node's state differ from that of the others.
   if (command.operation_case() == log::Command::OPERATION_NOT_SET ||
       declared_version(command) > options.supported_command_version) {

@@ -135,8 +135,8 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
       release.draft_author = author->second;
   }
   release.is_secret = item.has_secret()
-                       ? item.secret()
-                       : (planned.before && planned.before->is_secret) || (planned.draft && planned.draft->secret);
+                          ? item.secret()
+                          : (planned.before && planned.before->is_secret) || (planned.draft && planned.draft->secret);
   TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.is_secret));
   if (release.is_secret && !(planned.before && planned.before->is_secret))
     TRYV(check_gray_releases_are_secret(context, address));

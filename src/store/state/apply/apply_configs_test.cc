@@ -130,7 +130,8 @@ TEST_F(Configs, PublishOfSeveralConfigsIsOneRevision) {
 TEST_F(Configs, PublishOfSeveralConfigsIsAtomic) {
   const auto was = revision();
   auto command = commands.publish(kTestConfigAddress, "a: 1\n");
-  auto& last = TestCommandFactory::add_config(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
+  auto& last =
+      TestCommandFactory::add_config(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
   last.mutable_expected()->set_revision(77);
   const auto outcome = apply(command);
   EXPECT_THAT(outcome, IsRejected(Code::conflict));
@@ -174,7 +175,8 @@ TEST_F(Configs, SecretContentIsUnchangedAlsoIfItsEncryptedBytesDiffer) {
   const auto publish_again = [&](bool skip_unchanged) {
     auto command = commands.publish(kTestConfigAddress, "encrypted with the second key");
     command.mutable_publish_configs()->set_skip_unchanged(skip_unchanged);
-    command.mutable_publish_configs()->mutable_configs(0)->set_same_content_revision(find_release(kTestConfigAddress)->revision);
+    command.mutable_publish_configs()->mutable_configs(0)->set_same_content_revision(
+        find_release(kTestConfigAddress)->revision);
     return run_ok(command).published(0);
   };
   EXPECT_TRUE(publish_again(true).unchanged());

@@ -105,7 +105,8 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
                                 const std::string& after_json) {
   std::string extra_members;
   if (review)
-    extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target), review->change_request_number);
+    extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target),
+                                review->change_request_number);
   if (!command.emergency_reason().empty()) {
     extra_members += fmt::format(R"({}"emergency":true,"reason":{})", extra_members.empty() ? "" : ",",
                                  boost::json::serialize(boost::json::string(command.emergency_reason())));

@@ -21,9 +21,9 @@ namespace cc::state {
 // Describes the change request whose configs a command publishes.
 struct ChangeRequestReview {
   std::uint64_t change_request_number = 0;
-  Revision content_revision = 0;  // StoredChangeRequest::revision
+  Revision content_revision = 0;    // StoredChangeRequest::revision
   bool has_hidden_content = false;  // some contents are hidden from users without the permission reveal
-  std::map<std::string, std::string> author_by_address;  // who wrote each content
+  std::map<std::string, std::string> author_by_address;        // who wrote each content
   std::map<std::string, std::string> provenance_by_address{};  // ReleaseInfo::provenance_json of each content
   // The users whose approvals count for each config.
   std::map<std::string, std::vector<std::string>> approvers_by_address{};
@@ -70,7 +70,7 @@ class ApplyContext {
   // Returns the ReleaseInfo::provenance_json for the config's new content.
   const std::string& release_provenance(const std::string& address) const {
     return review && review->provenance_by_address.contains(address) ? review->provenance_by_address.at(address)
-                                                                 : command.source();
+                                                                     : command.source();
   }
 
   // Returns the command's time. Handlers must not read a clock, which would differ between nodes.
@@ -92,8 +92,7 @@ class ApplyContext {
   // Audits a change and allocates the revision. `before_json` and `after_json` are "" or JSON objects without secrets
   // or contents. The emergency reason, change request and approvers are appended to `after_json`. The first overload
   // uses the action and target from set_audit_action().
-  void audit_change(const std::string& before_json,
-                    const std::string& after_json);
+  void audit_change(const std::string& before_json, const std::string& after_json);
   void audit_change(AuditAction action, const std::string& target, const std::string& before_json,
                     const std::string& after_json);
   // Audits a command that succeeded without changing anything.

@@ -91,7 +91,7 @@ Record new_record(const ApplyContext& context, const std::string& name) {
 }
 
 ConfigCluster new_cluster(const ApplyContext& context, const std::string& environment, const std::string& application,
-                    const std::string& name) {
+                          const std::string& name) {
   auto cluster = new_record<ConfigCluster>(context, name);
   cluster.environment = environment;
   cluster.application = application;
@@ -236,7 +236,7 @@ Result<std::vector<FreezeWindow>> merge_freezes(const ApplyContext& context, con
 }
 
 std::optional<ConfigCluster> find_cluster(Database& db, const std::string& environment, const std::string& application,
-                                    const std::string& name) {
+                                          const std::string& name) {
   return find_row<kClusterTable, "WHERE environment = ? AND application = ? AND name = ?">(db, environment, application,
                                                                                            name);
 }
@@ -531,7 +531,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
       before ? find_rules_weakened_by_team_changes(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
   context.apply_state.pending_changes.identity_changed = true;  // permissions can depend on its team
-  if (before && before->team != after.team) {  // a new team can pause or resume its subscriptions
+  if (before && before->team != after.team) {                   // a new team can pause or resume its subscriptions
     context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.get_or_assign_revision(),
                        op.name());
   }

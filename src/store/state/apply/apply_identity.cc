@@ -65,8 +65,8 @@ void add_user(ApplyContext& context, const std::string& name, const std::string&
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.get_or_assign_revision();
   context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name,
-                     Blob{password_hash}, disabled, context.command.time_ms(), token_epoch, context.get_or_assign_revision(),
-                     account);
+                     Blob{password_hash}, disabled, context.command.time_ms(), token_epoch,
+                     context.get_or_assign_revision(), account);
   context.apply_state.pending_changes.identity_changed = true;
 }
 
@@ -243,8 +243,8 @@ Result<> apply(ApplyContext& context, const log::SetPassword& op) {
     return fail(errors::ResetUserDisabled{.user = op.name()});
   }
   context.db.execute("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
-                     Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.get_or_assign_revision(),
-                     op.name());
+                     Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0,
+                     context.get_or_assign_revision(), op.name());
   revoke_all_tokens(context, op.name());
   context.apply_state.pending_changes.unlocked_users.push_back(op.name());
   context.audit_change("", to_json_string({{"password", "changed"}}));

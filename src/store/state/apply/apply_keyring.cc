@@ -47,8 +47,8 @@ Result<> check_content_encryption(ApplyContext& context, const std::string& addr
 Result<> apply(ApplyContext& context, const log::PutKeyring& op) {
   context.set_audit_action(find_audit_action(op.action()).value_or(AuditAction::encryption_begin), "");
   if (op.expected_generation() != context.apply_state.keyring_generation) {
-    context.is_command_outdated =
-        context.audit_action() != AuditAction::encryption_rotate;  // the leader tries again, without a record
+    // The leader tries again, without a record.
+    context.is_command_outdated = context.audit_action() != AuditAction::encryption_rotate;
     return fail(errors::KeyringChangedMeanwhile{});
   }
   put_keyring(context, op.wrapped_keyring());

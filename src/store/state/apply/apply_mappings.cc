@@ -30,7 +30,8 @@ void record_mapping_change(ApplyContext& context, const std::string& kind, const
                            const std::string& old_target) {
   context.db.execute("INSERT INTO mapping_change VALUES (NULL, ?, ?, ?, ?, ?)", context.get_or_assign_revision(),
                      to_unix_ms(context.now()), kind, name, old_target);
-  context.db.execute("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?", kMaxNameMappings);
+  context.db.execute("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?",
+                     kMaxNameMappings);
 }
 
 // Whether a name with this target leads clients to a published config of the application in the environment.
@@ -96,7 +97,8 @@ class GroupPatternChange {
 
 // Retargeting a name changes which contents clients get, so the rules for those contents apply. `changed` has no target
 // if it is being deleted. `before` is its previous target, or its name if it had none.
-Result<> check_mapping_change_allowed(const ApplyContext& context, const NameMappingEntry& changed, const std::string& before) {
+Result<> check_mapping_change_allowed(const ApplyContext& context, const NameMappingEntry& changed,
+                                      const std::string& before) {
   const std::string& after = changed.target.empty() ? changed.name : changed.target;
   if (before == after) return {};
   const auto part = parse_nacos_group_pattern(changed.kind, changed.name);

@@ -25,8 +25,7 @@ std::string describe_promoted(const ApplyContext& context, const PlannedDraft& p
   std::string text = new_draft_to_audit_json(context, planned);
   text.pop_back();
   return text + fmt::format(R"(,"from":{},"from_version":{}}})",
-                            boost::json::serialize(boost::json::string(item.source_address())),
-                            item.source_release());
+                            boost::json::serialize(boost::json::string(item.source_address())), item.source_release());
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ struct ApplyState {
   std::string timeline_id;               // Timeline::id
   std::uint64_t keyring_generation = 0;  // 0 if there is no keyring, and so nothing is encrypted
   std::string keyring_key_ids;           // keyring_key_ids() of the keyring
-  Revision schema_revision = 0;  // revision of the latest schema, or 0
+  Revision schema_revision = 0;          // revision of the latest schema, or 0
   ArchiveProgress archive_progress;
   SequenceFloors sequence_floors;
   std::uint64_t last_release_id = 0;
@@ -39,7 +39,7 @@ struct ApplyState {
   IdempotencyStore idempotency_store;
   LatestReleaseCache latest_releases;
   ChangeRulesCache change_rules;
-  ChangeSet pending_changes;             // changes since State::take_changes()
+  ChangeSet pending_changes;                          // changes since State::take_changes()
   std::set<std::string> addresses_with_gray_history;  // the configs that have a row in `gray_history`
 };
 

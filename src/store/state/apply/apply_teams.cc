@@ -79,8 +79,8 @@ Result<> apply(ApplyContext& context, const log::PutTeam& op) {
     context.audit_no_op();
     return {};
   }
-  context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(), context.get_or_assign_revision(),
-                     to_unix_ms(before ? before->created_at : context.now()));
+  context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(),
+                     context.get_or_assign_revision(), to_unix_ms(before ? before->created_at : context.now()));
   context.outcome.set_created(!before);
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(before ? to_json_string({{"description", before->description}}) : "",

@@ -85,7 +85,8 @@ void AuditQuotas::subtract_records(Database& database, const std::string& bucket
 
 void AuditQuotas::enforce_limits(ApplyContext& context, std::uint64_t last_audit_id_before_command) {
   enforce_group_limit(context, changes_, context.options.max_change_audit_records, last_audit_id_before_command);
-  enforce_group_limit(context, non_changes_, context.options.max_non_change_audit_records, last_audit_id_before_command);
+  enforce_group_limit(context, non_changes_, context.options.max_non_change_audit_records,
+                      last_audit_id_before_command);
 }
 
 void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records,
@@ -95,8 +96,8 @@ void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group,
   const std::uint64_t step = std::clamp<std::uint64_t>(max_records / 100, 1, 1000);
   if (context.apply_state.last_audit_id / step == last_audit_id_before_command / step) return;
   // Bound the work per command, because the excess is large after an archive outage.
-  std::uint64_t excess =
-      std::min(group.record_count - max_records, context.apply_state.last_audit_id - last_audit_id_before_command + 10 * step);
+  std::uint64_t excess = std::min(group.record_count - max_records,
+                                  context.apply_state.last_audit_id - last_audit_id_before_command + 10 * step);
   while (excess > 0) {
     const auto [name, largest] =
         *std::ranges::max_element(group.buckets, {}, [](const auto& entry) { return entry.second.record_count; });

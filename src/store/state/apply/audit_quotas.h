@@ -33,8 +33,8 @@ class AuditQuotas {
   void load(Database& database);
   // Charges a new record to `bucket`.
   void track_record(Database& database, const std::string& bucket, std::uint64_t audit_id);
-  // Deletes excess records at the end of a command, except those that still have to be archived. `last_audit_id_before_command` is
-  // the latest ID before the command.
+  // Deletes excess records at the end of a command, except those that still have to be archived.
+  // `last_audit_id_before_command` is the latest ID before the command.
   void enforce_limits(ApplyContext& context, std::uint64_t last_audit_id_before_command);
   // Deletes all records up to `audit_id`. Keeps the latest row of each table, because new IDs continue from it.
   void delete_records_up_to(Database& database, std::uint64_t audit_id);

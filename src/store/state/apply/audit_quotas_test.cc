@@ -56,8 +56,10 @@ TEST(AuditShare, IsLastingForAccessRulesEmergenciesAndSecrets) {
     EXPECT_EQ(select_change_audit_bucket("li", action, "dev", "", "{}"), kQuotaExemptAuditBucket) << to_string(action);
   EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"),
             kQuotaExemptAuditBucket);
-  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"), kQuotaExemptAuditBucket);
-  EXPECT_EQ(select_change_audit_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""), kQuotaExemptAuditBucket);
+  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"),
+            kQuotaExemptAuditBucket);
+  EXPECT_EQ(select_change_audit_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""),
+            kQuotaExemptAuditBucket);
 }
 
 TEST_F(FullAuditLog, KeepsChangesOfEncryptedValues) {

@@ -55,7 +55,7 @@ void add_release_to_change_log(ApplyContext& context, const Release& release, st
 }
 
 void add_gray_release_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
-                            std::string_view comment) {
+                                    std::string_view comment) {
   std::string failure;
   if (action == AuditAction::gray_abandon) failure = context.command.end_gray_release().reason();
   if (context.command.has_step_gray_release() && gray.paused) failure = gray.problem;
@@ -79,12 +79,14 @@ void write_change_log(ApplyContext& context) {
   if (command.end_gray_release().promote())
     delete_automatic_step(context.db, command.end_gray_release().address(), command.end_gray_release().name());
   for (std::uint64_t number = 0; const ChangeLogEntry& part : context.change_log_entries) {
-    const std::string_view failed_address = part.failure_reason.empty() ? std::string_view("") : part.gray_config_address;
+    const std::string_view failed_address =
+        part.failure_reason.empty() ? std::string_view("") : part.gray_config_address;
     context.db.defer_insert(
-        "change_log", {context.get_or_assign_revision(), ++number, part.environment, part.application, command.time_ms(),
-                       context.author(), to_string(part.action), command.emergency_reason(), part.change_request_number,
-                       part.first_release_id, part.config_count, part.gray_config_address, part.gray_name, part.gray_basis_points,
-                       part.comment, failed_address, part.failure_reason, false});
+        "change_log",
+        {context.get_or_assign_revision(), ++number, part.environment, part.application, command.time_ms(),
+         context.author(), to_string(part.action), command.emergency_reason(), part.change_request_number,
+         part.first_release_id, part.config_count, part.gray_config_address, part.gray_name, part.gray_basis_points,
+         part.comment, failed_address, part.failure_reason, false});
   }
 }
 

@@ -15,7 +15,7 @@ namespace cc::state {
 // These two buffer an entry in ApplyContext::change_log_entries.
 void add_release_to_change_log(ApplyContext& context, const Release& release, std::uint64_t release_id);
 void add_gray_release_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
-                            std::string_view comment);
+                                    std::string_view comment);
 // Writes the buffered entries. Call it at the end of a command.
 void write_change_log(ApplyContext& context);
 

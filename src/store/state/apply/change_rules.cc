@@ -69,7 +69,7 @@ const EffectiveChangeRules& ChangeRulesCache::get_for_config(Database& database,
 }
 
 const EffectiveChangeRules& ChangeRulesCache::get_for_team(Database& database, const std::string& environment,
-                                                  const std::string& team) {
+                                                           const std::string& team) {
   static const EffectiveChangeRules kNoRules{};
   if (const auto by_team = rules_.find(environment); by_team != rules_.end()) {
     if (const auto known = by_team->second.find(team); known != by_team->second.end()) return known->second;

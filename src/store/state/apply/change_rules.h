@@ -34,7 +34,8 @@ class ChangeRulesCache {
   std::unordered_map<std::string, Application> applications_;  // by name
   // Keyed by environment, application and owning team, where "" stands for all owners.
   std::map<std::tuple<std::string, std::string, std::string>, EffectiveChangeRules> shared_config_rules_;
-  std::unordered_map<std::string, std::unordered_map<std::string, EffectiveChangeRules>> rules_;  // by environment and team
+  // By environment and team.
+  std::unordered_map<std::string, std::unordered_map<std::string, EffectiveChangeRules>> rules_;
 };
 
 const EffectiveChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address);
@@ -46,8 +47,8 @@ std::uint32_t count_approvals(const ApplyContext& context, const std::string& ad
 
 // Fails with permission_denied, and advice, during a freeze or if the config has too few approvals. Emergencies always
 // pass. Every handler that changes a published config, or which release its instances get, must call this before its
-// first write. An address without a name stands for a change that no change request can contain. `effective_at` defaults to the
-// command's time.
+// first write. An address without a name stands for a change that no change request can contain. `effective_at`
+// defaults to the command's time.
 Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address,
                               std::optional<Timestamp> effective_at = {});
 

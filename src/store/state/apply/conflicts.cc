@@ -43,8 +43,8 @@ LatestChange describe_latest_change(ApplyContext& context, const std::string& ad
 
 }  // namespace
 
-Result<> check_config_precondition(ApplyContext& context, const log::Precondition& precondition, const std::string& address,
-                                   const std::optional<LatestRelease>& latest_release) {
+Result<> check_config_precondition(ApplyContext& context, const log::Precondition& precondition,
+                                   const std::string& address, const std::optional<LatestRelease>& latest_release) {
   const Revision revision = is_published(latest_release) ? latest_release->revision : 0;
   if (precondition.must_exist() ? revision != 0 : precondition.revision() == revision) return {};
   auto [change, details] = describe_latest_change(context, address);
@@ -82,9 +82,10 @@ Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::
 Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* precondition, bool require_own_draft,
                                   const std::string& address, const std::optional<Draft>& draft) {
   const Revision revision = draft ? draft->revision : 0;
-  const bool satisfied = precondition == nullptr ? !require_own_draft || !draft || draft->author == context.command.actor()
+  const bool satisfied = precondition == nullptr
+                             ? !require_own_draft || !draft || draft->author == context.command.actor()
                          : precondition->must_exist() ? revision != 0
-                                                  : precondition->revision() == revision;
+                                                      : precondition->revision() == revision;
   if (satisfied) return {};
   boost::json::object details{{"address", address}, {"revision", revision}};
   if (precondition != nullptr && !precondition->must_exist()) details["expected"] = precondition->revision();
@@ -107,7 +108,8 @@ Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft,
 }
 
 Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::string& address,
-                                         const std::optional<LatestRelease>& latest_release, Revision checked_revision) {
+                                         const std::optional<LatestRelease>& latest_release,
+                                         Revision checked_revision) {
   if (!is_published(latest_release) || latest_release->revision == checked_revision) return {};
   const bool has_values = context.db
                               .query(

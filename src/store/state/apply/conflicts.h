@@ -13,14 +13,14 @@
 namespace cc::state {
 
 // Checks that the config is still in the state that the client has seen.
-Result<> check_config_precondition(ApplyContext& context, const log::Precondition& precondition, const std::string& address,
-                                   const std::optional<LatestRelease>& latest_release);
+Result<> check_config_precondition(ApplyContext& context, const log::Precondition& precondition,
+                                   const std::string& address, const std::optional<LatestRelease>& latest_release);
 
 // Checks that configs have not changed since the client has read them.
 Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& condition);
 
-// Checks that the draft is still in the state that the client has seen. If `precondition` is null and `require_own_draft`
-// is set, checks instead that the draft does not belong to another user.
+// Checks that the draft is still in the state that the client has seen. If `precondition` is null and
+// `require_own_draft` is set, checks instead that the draft does not belong to another user.
 Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* precondition, bool require_own_draft,
                                   const std::string& address, const std::optional<Draft>& draft);
 

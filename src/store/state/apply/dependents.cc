@@ -23,7 +23,9 @@ struct PermissionLoss {
   std::function<bool(Permission, std::string_view environment, std::string_view application, std::string_view config)>
       includes = [](Permission, std::string_view, std::string_view, std::string_view) { return true; };
   // Whether the user lacked a permission before the command.
-  std::function<bool(Permission, const AccessScope&)> was_missing = [](Permission, const AccessScope&) { return false; };
+  std::function<bool(Permission, const AccessScope&)> was_missing = [](Permission, const AccessScope&) {
+    return false;
+  };
   // The effects that depend on the command.
   std::string_view dependent_keys = "paused", schedules = "ended", approvals = "paused";
 };
@@ -95,14 +97,14 @@ void report_created_keys(ApplyContext& context, const std::string& user, const P
     return loss.includes(permission, scope.environment, scope.application, {});
   };
   std::erase_if(keys, [&](const AccessKey& key) {
-    return !is_access_key_creation_denied(key, is_lost) ||
-           is_access_key_creation_denied(key, loss.was_missing);
+    return !is_access_key_creation_denied(key, is_lost) || is_access_key_creation_denied(key, loss.was_missing);
   });
   for (const AccessKey& key : keys) {
     std::string scopes;
     for (const AccessScope& scope : access_key_scopes(key.environment, key.applications))
       scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope.environment, scope.application);
-    report_dependent(context, "access_key", key.id, scopes, key.requires_creator_permissions() ? loss.dependent_keys : "kept");
+    report_dependent(context, "access_key", key.id, scopes,
+                     key.requires_creator_permissions() ? loss.dependent_keys : "kept");
   }
   for (const AccessKey& key : keys) {
     if (key.requires_creator_permissions())
@@ -190,7 +192,8 @@ void cancel_actor_schedules(ApplyContext& context, const std::string& actor, std
 
 }  // namespace
 
-void add_user_dependents_to_outcome(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason) {
+void add_user_dependents_to_outcome(ApplyContext& context, const std::string& user,
+                                    DeactivationReason deactivation_reason) {
   const std::string_view effect = deactivation_reason == DeactivationReason::deleted ? "ended" : "paused";
   report_dependent(context, "sessions", user, "", "ended");
   report_dependents(context, user, {.dependent_keys = effect, .approvals = effect});
@@ -215,7 +218,7 @@ void add_team_dependents_to_outcome(ApplyContext& context, const Team& before, c
     const std::optional<User> user = find_enabled_user(context.db, name);
     if (!user) continue;
     const std::vector<TeamMembershipIndex::Membership> had = earlier.find_memberships(*user),
-                                                   has = later.find_memberships(*user);
+                                                       has = later.find_memberships(*user);
     const bool is_demoted =
         (!had.empty() && has.empty()) || (std::ranges::any_of(had, &TeamMembershipIndex::Membership::is_admin) &&
                                           std::ranges::none_of(has, &TeamMembershipIndex::Membership::is_admin));
@@ -275,13 +278,14 @@ Revision add_application_dependents_to_outcome(ApplyContext& context, const std:
   return latest;
 }
 
-void deactivate_user_dependents(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason) {
+void deactivate_user_dependents(ApplyContext& context, const std::string& user,
+                                DeactivationReason deactivation_reason) {
   const bool is_deleted = deactivation_reason == DeactivationReason::deleted;
   for (const AccessKey& key : find_keys_created_by(context, user)) {
     if (!key.requires_creator_permissions()) continue;
     if (is_deleted) {
-      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.get_or_assign_revision(),
-                         key.id);
+      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?",
+                         context.get_or_assign_revision(), key.id);
       context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
     cancel_actor_schedules(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");

@@ -28,7 +28,8 @@ enum class DeactivationReason { disabled, deleted };
 
 // The report functions add the dependents to the outcome. Call them before the first write, so a dry run lists them
 // too.
-void add_user_dependents_to_outcome(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason);
+void add_user_dependents_to_outcome(ApplyContext& context, const std::string& user,
+                                    DeactivationReason deactivation_reason);
 void add_access_key_dependents_to_outcome(ApplyContext& context, const std::string& access_key_id);
 void add_grant_dependents_to_outcome(ApplyContext& context, const std::string& user, const Grant& revoked_grant);
 // Covers all users who lose roles through this change. For users who leave the team or stop administering it, also

@@ -139,7 +139,8 @@ TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
   EXPECT_TRUE(pipeline_key().paused);
   EXPECT_TRUE(chat().paused);
   EXPECT_GT(chat().revision, before) << "the leader must read it again";
-  EXPECT_THAT(dependents_after(commands.change_grant("li", "admin", "prod", true)), IsEmpty()) << "li is still a publisher";
+  EXPECT_THAT(dependents_after(commands.change_grant("li", "admin", "prod", true)), IsEmpty())
+      << "li is still a publisher";
   EXPECT_THAT(dependents_after(commands.change_grant("li", "publisher", "", true)),
               ElementsAre("scheduled_publish 1 (prod) paused", "approval 1 (prod) paused"));
 

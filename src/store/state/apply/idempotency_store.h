@@ -56,8 +56,8 @@ class IdempotencyStore {
   bool is_expired(std::uint64_t sequence, LogicalTime stored_at, LogicalTime now, const StateOptions& options) const;
   void purge_before(Database& database, std::uint64_t sequence);
 
-  boost::unordered_flat_map<Hash128, std::uint64_t, Hash128::Hasher>
-      sequence_by_key_hash_;  // the hash covers key and actor
+  // The hash covers key and actor.
+  boost::unordered_flat_map<Hash128, std::uint64_t, Hash128::Hasher> sequence_by_key_hash_;
   std::uint64_t first_sequence_ = 1, last_sequence_ = 0;  // sequence numbers in the table; first > last if it is empty
   Timestamp last_command_time_{};                         // time of the latest command in the table
   LogicalTime last_logical_time_{0};                      // clock at that time

@@ -76,7 +76,8 @@ log::Command with_fingerprint(log::Command command, std::uint64_t fingerprint) {
 TEST_F(IdempotencyTest, RejectTheKeyOfAnotherRequest) {
   const auto first = with_fingerprint(commands.publish(kTestConfigAddress, "a: 1\n"), 1);
   run_ok(first);
-  EXPECT_THAT(run(with_fingerprint(commands.publish(kTestConfigAddress, "a: 2\n"), 2)), IsRejected(Code::invalid_argument));
+  EXPECT_THAT(run(with_fingerprint(commands.publish(kTestConfigAddress, "a: 2\n"), 2)),
+              IsRejected(Code::invalid_argument));
   EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_TRUE(run(first).is_duplicate());
 }

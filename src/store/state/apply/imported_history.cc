@@ -41,9 +41,11 @@ void store_history_release(ApplyContext& context, const Release& current, const 
 
 }  // namespace
 
-Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned_release) {
+Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item,
+                               PlannedRelease& planned_release) {
   for (const log::PublishConfigs::Item& entry : item.history())
-    TRYV(check_content_encryption(context, planned_release.release.address_text, entry.content(), planned_release.release.is_secret));
+    TRYV(check_content_encryption(context, planned_release.release.address_text, entry.content(),
+                                  planned_release.release.is_secret));
   if (!item.origin().comment().empty()) planned_release.release.comment = item.origin().comment();
   if (item.has_origin()) planned_release.imported = &item;
   return {};
@@ -128,7 +130,8 @@ Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& a
   });
 }
 
-Result<Page<ImportCheckpoint>> Queries::list_import_marks(const std::string& name_prefix, const PageRequest& page) const {
+Result<Page<ImportCheckpoint>> Queries::list_import_marks(const std::string& name_prefix,
+                                                          const PageRequest& page) const {
   TRY(const std::string after, decode_cursor(page, kMigrationCursor));
   return query([&](Database& db) -> Result<Page<ImportCheckpoint>> {
     Page<ImportCheckpoint> found;

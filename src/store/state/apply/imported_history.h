@@ -11,7 +11,8 @@
 namespace cc::state {
 
 // Checks the origin and the earlier releases of `item`, which must outlive `planned_release`.
-Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned_release);
+Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item,
+                               PlannedRelease& planned_release);
 // Writes the imported releases that are newer than the local history, and sets PlannedRelease::authorship. Their times
 // are clamped so that they never decrease or exceed the command's time. Call it after RolloutGate::plan().
 void store_imported_history(ApplyContext& context, PlannedRelease& planned_release);

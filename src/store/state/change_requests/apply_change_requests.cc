@@ -335,7 +335,8 @@ std::string with_approvals(ApplyContext& context, const StoredChangeRequest& req
 void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
   close_request(request, kPublished);
   const auto is_new = [](const log::ChangeItem& item) { return item.release_number() != item.base_release(); };
-  if (std::ranges::any_of(request.body.items(), is_new)) request.body.set_published_revision(context.get_or_assign_revision());
+  if (std::ranges::any_of(request.body.items(), is_new))
+    request.body.set_published_revision(context.get_or_assign_revision());
 }
 
 // Writes the change request, and an audit record.

@@ -28,7 +28,9 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
 TEST_F(ChangeRequests, ReadOnlyTheWantedContents) {
   open_for_two_configs();
   const ChangeRequest item =
-      queries.get_change_request(1, [](const ConfigAddress& entry) { return entry.to_string() == kOtherTestConfigAddress; })
+      queries
+          .get_change_request(1,
+                              [](const ConfigAddress& entry) { return entry.to_string() == kOtherTestConfigAddress; })
           .value();
   EXPECT_EQ(item.configs.at(0).content, "");
   EXPECT_EQ(item.configs.at(0).size, 5u);
@@ -95,7 +97,8 @@ TEST_F(ChangeRequests, MustBeUpdatedAfterAPublishOfTheirConfig) {
   const log::Outcome refused = run(publish("li"));
   EXPECT_THAT(refused, IsRejected(Code::conflict));
   EXPECT_THAT(error_message(refused), HasReason("update_change_request", {{"number", 1}}));
-  EXPECT_EQ(queries.list_releases(make_address(kTestConfigAddress), {}).value().items.at(0).emergency_reason, "the shop is down");
+  EXPECT_EQ(queries.list_releases(make_address(kTestConfigAddress), {}).value().items.at(0).emergency_reason,
+            "the shop is down");
 }
 
 TEST_F(ChangeRequests, AreDueUntilPublishedOrChanged) {
@@ -132,7 +135,8 @@ TEST_F(ChangeRequests, ShowThatARestoreHasCancelledTheirSchedule) {
   filter.action = "change_request.unschedule";
   const std::vector<AuditRecord> recorded = audit_records(filter);
   ASSERT_EQ(recorded.size(), 1u);
-  EXPECT_THAT(recorded.front().after_json, HasSubstr(kTestConfigAddress)) << "subscriptions to the application are notified";
+  EXPECT_THAT(recorded.front().after_json, HasSubstr(kTestConfigAddress))
+      << "subscriptions to the application are notified";
 }
 
 TEST_F(ChangeRequests, ReturnOnlyValidApprovals) {
@@ -271,7 +275,8 @@ TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   wider.mutable_put_gray_release()->set_share(5000);
   run_ok(wider);
   run_ok(review("zhang", "send_back"));
-  EXPECT_THAT(run(end_gray(kTestConfigAddress, true)), IsRejected(Code::permission_denied)) << "the approval was taken back";
+  EXPECT_THAT(run(end_gray(kTestConfigAddress, true)), IsRejected(Code::permission_denied))
+      << "the approval was taken back";
   log::Command again = put("li", "a: 2\n", 1);
   run_ok(again);
   EXPECT_EQ(request().status, "sent_back") << "the contents are the same";

@@ -19,7 +19,7 @@ namespace cc::state {
 // What the permissions of a user allow for the items of a change request.
 struct ReviewerPermissions {
   std::vector<bool> can_approve_item{};  // by item
-  std::string hidden_address{};  // a config that the user may publish but not see, or ""
+  std::string hidden_address{};          // a config that the user may publish but not see, or ""
 
   bool can_approve_any() const { return std::ranges::find(can_approve_item, true) != can_approve_item.end(); }
 };

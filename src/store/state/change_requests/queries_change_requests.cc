@@ -64,7 +64,8 @@ Result<Page<ChangeRequest>> Queries::list_change_requests(const ChangeRequestFil
   });
 }
 
-Result<ChangeRequest> Queries::get_change_request(std::uint64_t number, const VisibilityFilter& content_visibility) const {
+Result<ChangeRequest> Queries::get_change_request(std::uint64_t number,
+                                                  const VisibilityFilter& content_visibility) const {
   return query([&](Database& db) -> Result<ChangeRequest> {
     RowCursor rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return fail(errors::ChangeRequestNotFound{.number = number});

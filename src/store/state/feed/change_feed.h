@@ -48,7 +48,7 @@ struct ConfigHierarchy {
 struct FeedReadOptions {
   std::size_t max_releases = 2000, max_audit_records = 4000;
   std::uint64_t max_bytes = 8 << 20;  // limits the total content size, but at least one release is read
-  bool include_hierarchy = false;  // return the hierarchy even if it has not changed
+  bool include_hierarchy = false;     // return the hierarchy even if it has not changed
   bool include_gray_contents = false;
 };
 
@@ -66,8 +66,7 @@ struct FeedBatch {
   Revision revision = 0;          // all changes up to this revision have been read
   FeedPosition archive_position;  // the position of the archive; this node has deleted no later rows
   // Tombstones up to this ID may be missing. See store/state/purge_watermark.h.
-  std::uint64_t last_purged_release_id =
-      0;
+  std::uint64_t last_purged_release_id = 0;
   bool is_caught_up() const {
     return end_position.release_id >= head_position.release_id && end_position.audit_id >= head_position.audit_id;
   }

@@ -205,7 +205,8 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   }
   record_gray_period(context, gray);
   context.outcome.set_created(starts);
-  add_gray_release_to_change_log(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
+  add_gray_release_to_change_log(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray,
+                                 gray.comment);
   notify_gray_change(context, gray.address, planned.content != nullptr);
   const std::string_view content = planned.content != nullptr ? planned.content->content() : std::string_view();
   context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.address,

@@ -87,7 +87,8 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& op, const GrayRel
   if (!op.comment().empty()) after["comment"] = op.comment();
   delete_gray_release(context, gray, GrayOutcome::abandoned);
   notify_gray_change(context, gray.address);
-  add_gray_release_to_change_log(context, AuditAction::gray_abandon, gray, op.comment().empty() ? op.reason() : op.comment());
+  add_gray_release_to_change_log(context, AuditAction::gray_abandon, gray,
+                                 op.comment().empty() ? op.reason() : op.comment());
   context.audit_change(AuditAction::gray_abandon, gray.address, state::to_audit_json(gray), to_json_string(after));
 }
 

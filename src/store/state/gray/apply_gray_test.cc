@@ -309,7 +309,8 @@ TEST_F(ApplyGray, NotifiesAllInstancesAfterARestore) {
   run_ok(put("canary", 20, "a: 4\n"));  // instances have received it
   const ChangesSinceBackup since = compute_changes_since_backup(file, earlier, Timestamp{}).value();
   ASSERT_EQ(since.config_changes.size(), 1u);
-  ASSERT_TRUE(restore_state(backup, {.post_backup_changes = RestoreOptions::PostBackupChanges::known, .known_changes = since}));
+  ASSERT_TRUE(
+      restore_state(backup, {.post_backup_changes = RestoreOptions::PostBackupChanges::known, .known_changes = since}));
   const auto restored = read_configs_from_file(backup, kTestConfigAddress).value();
   ASSERT_EQ(restored.size(), 1u);
   ASSERT_TRUE(state->restore(backup));

@@ -114,8 +114,8 @@ void record_gray_stopped(ApplyContext& context, const std::vector<GrayRelease>& 
     if (!request || request->is_closed()) continue;
     const std::string& title = request->body.title();
     add_event(context, *request, audit_action_verb(action), reason.empty() ? gray.name : gray.name + ": " + reason);
-    request->body.mutable_events()->rbegin()->set_revision(
-        gray.reviewed_revision);  // the request can have newer contents
+    // The request can have newer contents.
+    request->body.mutable_events()->rbegin()->set_revision(gray.reviewed_revision);
     context.audit_change(action, request->audit_target(), "",
                          format_event_details(*request, {{"title", title}, {"gray", gray.name}, {"text", reason}}));
     if (request->revision == gray.reviewed_revision) cancel_schedule(context, *request, "its gray release was stopped");

@@ -116,7 +116,8 @@ TEST_F(GrayGroups, ReachNoMoreInstancesAfterTheirRequestIsWithdrawn) {
   run_ok(review("li", "withdraw"));
   log::Command wider = change(kTestConfigAddress, kOtherTestConfigAddress);
   wider.mutable_put_gray_release()->set_share(5000);
-  for (const log::Command& command : {step(kTestConfigAddress), wider, end_gray(kTestConfigAddress, true, kOtherTestConfigAddress)})
+  for (const log::Command& command :
+       {step(kTestConfigAddress), wider, end_gray(kTestConfigAddress, true, kOtherTestConfigAddress)})
     EXPECT_THAT(error_message(run(command)), HasSubstr("which was withdrawn"));
   EXPECT_EQ(canary(kOtherTestConfigAddress).rule.slot_count(), 2000u);
 }
@@ -132,7 +133,8 @@ TEST_F(GrayGroups, TakeNoStepAfterTheirRequestGotOtherContents) {
 TEST_F(GrayGroups, AreAbandonedTogether) {
   open_for_two_configs();
   run_ok(publish_both_gray(20));
-  EXPECT_THAT(run_ok(end_gray(kTestConfigAddress, false, kOtherTestConfigAddress)).linked_configs(), ElementsAre(kOtherTestConfigAddress));
+  EXPECT_THAT(run_ok(end_gray(kTestConfigAddress, false, kOtherTestConfigAddress)).linked_configs(),
+              ElementsAre(kOtherTestConfigAddress));
   EXPECT_THAT(gray_releases(kOtherTestConfigAddress), IsEmpty());
   EXPECT_EQ(request().status, "open");
   run_ok(publish_both_gray(20));
@@ -162,7 +164,8 @@ TEST_F(GrayGroups, PauseTogetherAfterAnEmergency) {
   log::Command fix = change(kTestConfigAddress, kOtherTestConfigAddress);
   fix.set_emergency_reason("the shop is down");
   log::PublishConfigs content;
-  *fix.mutable_put_gray_release()->mutable_content() = TestCommandFactory::add_config(content, kTestConfigAddress, "a: 3\n");
+  *fix.mutable_put_gray_release()->mutable_content() =
+      TestCommandFactory::add_config(content, kTestConfigAddress, "a: 3\n");
   run_ok(fix);
   EXPECT_TRUE(canary(kOtherTestConfigAddress).paused);
   EXPECT_THAT(canary(kOtherTestConfigAddress).problem, HasSubstr("no approvals"));

@@ -29,8 +29,8 @@ void end_gray_period(ApplyContext& context, const GrayRelease& gray, AuditAction
   context.db.execute(
       "UPDATE gray_period SET ended = ?, ended_time = ?, ended_how = ?, ended_by = ? WHERE key = ? AND ended = 0 "
       "AND name = ?",
-      context.get_or_assign_revision(), to_unix_ms(context.now()), std::string(to_string(action)), context.command.actor(),
-      gray.address, gray.name);
+      context.get_or_assign_revision(), to_unix_ms(context.now()), std::string(to_string(action)),
+      context.command.actor(), gray.address, gray.name);
 }
 
 // As many contents as releases are kept, so that a config whose gray releases are never promoted has a limit too.

@@ -34,7 +34,8 @@ Result<std::vector<GrayRelease>> Queries::list_gray_releases(const std::string& 
                    std::make_move_iterator(config_grays.end()));
       config_grays.clear();
     };
-    for (RowCursor rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, address_or_prefix); rows.next();) {
+    for (RowCursor rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, address_or_prefix);
+         rows.next();) {
       const std::string_view row_address = rows.get_string_view(0);
       if (is_prefix ? !row_address.starts_with(address_or_prefix) : row_address != address_or_prefix) break;
       if (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(row_address))))

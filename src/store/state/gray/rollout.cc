@@ -128,7 +128,8 @@ Result<> RolloutGate::plan_config(PlannedRelease& planned) {
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
   if (!planned.unchanged) TRYV(check_change_allowed(context_, release.address));
-  if (!planned.unchanged && context_.apply_state.addresses_with_gray_history.contains(address)) released_.insert(address);
+  if (!planned.unchanged && context_.apply_state.addresses_with_gray_history.contains(address))
+    released_.insert(address);
   // Jobs that synchronize by other protocols write the published content again and again.
   if (running && !(planned.unchanged && commit_.from_compat_protocol)) replace(*running);
   if (!planned.abandon_gray_revisions.empty()) {
@@ -242,7 +243,9 @@ void RolloutGate::finish() {
   }
   // The command that publishes a change request writes that request itself.
   if (context_.review)
-    std::erase_if(replaced_, [&](const GrayRelease& entry) { return entry.change_request == context_.review->change_request_number; });
+    std::erase_if(replaced_, [&](const GrayRelease& entry) {
+      return entry.change_request == context_.review->change_request_number;
+    });
   record_gray_stopped(context_, replaced_, AuditAction::change_request_gray_abandon, reason);
 }
 

@@ -29,8 +29,8 @@ struct PlannedRelease {
   std::optional<std::uint64_t> flags{};  // absent: unchanged
   bool unchanged = false;
   bool has_same_text = false;                           // as `before`, even if it is encrypted in another way
-  bool has_no_instances = false;  // according to a complete list of instances
-  std::vector<Revision> abandon_gray_revisions{};  // as in log::PublishConfigs::Item
+  bool has_no_instances = false;                        // according to a complete list of instances
+  std::vector<Revision> abandon_gray_revisions{};       // as in log::PublishConfigs::Item
   const log::PublishConfigs::Item* imported = nullptr;  // if it has an origin: apply/imported_history.h
   std::optional<Authorship> authorship{};
 

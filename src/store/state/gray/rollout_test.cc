@@ -174,7 +174,8 @@ TEST_F(Rollouts, CloseTheirChangeRequestOnlyWhenTheyArePublished) {
   run_ok(schedule_by("li"));
   run_ok(end_by_leader(start(publish("li")), false));
   EXPECT_EQ(request().status, "open");
-  EXPECT_THAT(queries.list_due_change_requests(from_unix_ms(kTestClockStartMs + 2'000'000)).value(), testing::IsEmpty());
+  EXPECT_THAT(queries.list_due_change_requests(from_unix_ms(kTestClockStartMs + 2'000'000)).value(),
+              testing::IsEmpty());
   run_ok(end_by_leader(start(publish("li")), true));
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(find_release(kTestConfigAddress)->change_request_id, 1u);

@@ -179,7 +179,8 @@ TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
       const std::string garbage(std::filesystem::file_size(search_index_path(file)) - 5000, 'x');
       std::fstream(search_index_path(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
     }
-    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::SearchTarget::all)), ElementsAre(kTestConfigAddress));
+    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::SearchTarget::all)),
+                ElementsAre(kTestConfigAddress));
     SearchIndexWriter next(file);
     EXPECT_TRUE(next.index_next_batch() || next.index_next_batch());
     EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "green"}), 1u);

@@ -41,8 +41,9 @@ std::vector<NumberRange> filter_ranges_by_time(Database& index, const SearchInde
   RowCursor rows = index.query(
       "SELECT span FROM spans WHERE list = ? AND span BETWEEN ? AND ? AND newest >= ? AND oldest < ? ORDER BY span "
       "DESC",
-      std::to_underlying(filter.table), bounds.first / kEntriesPerTimeIndexBlock, bounds.last / kEntriesPerTimeIndexBlock,
-      to_unix_ms(filter.since.value_or(Timestamp::min())), to_unix_ms(filter.until.value_or(Timestamp::max())));
+      std::to_underlying(filter.table), bounds.first / kEntriesPerTimeIndexBlock,
+      bounds.last / kEntriesPerTimeIndexBlock, to_unix_ms(filter.since.value_or(Timestamp::min())),
+      to_unix_ms(filter.until.value_or(Timestamp::max())));
   while (rows.next()) {
     const std::uint64_t begin = rows.get_uint(0) * kEntriesPerTimeIndexBlock;
     const NumberRange span{std::max(begin, bounds.first), std::min(begin + kEntriesPerTimeIndexBlock - 1, bounds.last)};
@@ -73,10 +74,12 @@ bool SearchIndexPosition::is_consistent_with(Database& state_db) const {
 
 SearchIndexReader::SearchIndexReader(Database& index_db, Database& state_db) {
   const SearchIndexPosition position = translate_index_errors([&] {
-    RowCursor rows = index_db.query(
-        "SELECT release, audit, revision, witness, witness_hash FROM position WHERE format = ?", kSearchIndexFormatVersion);
+    RowCursor rows =
+        index_db.query("SELECT release, audit, revision, witness, witness_hash FROM position WHERE format = ?",
+                       kSearchIndexFormatVersion);
     if (!rows.next()) return SearchIndexPosition{};
-    return SearchIndexPosition{{rows.get_uint(0), rows.get_uint(1), rows.get_uint(2)}, rows.get_uint(3), rows.get_uint(4)};
+    return SearchIndexPosition{
+        {rows.get_uint(0), rows.get_uint(1), rows.get_uint(2)}, rows.get_uint(3), rows.get_uint(4)};
   });
   if (!position.is_consistent_with(state_db)) return;
   index_ = &index_db;

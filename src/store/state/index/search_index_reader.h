@@ -45,8 +45,8 @@ class SearchIndexReader {
 
   struct CandidateFilter {
     IndexedTable table;
-    std::string fts_query{};  // see terms.h
-    std::optional<Timestamp> since{}, until{};  // since <= time < until
+    std::string fts_query{};                              // see terms.h
+    std::optional<Timestamp> since{}, until{};            // since <= time < until
     std::uint64_t after_id = 0, before_id = kMaxEntryId;  // both exclusive
   };
   static constexpr std::uint64_t kMaxEntryId = index_row_id(IndexedTable::audit, 0);

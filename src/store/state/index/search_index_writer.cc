@@ -32,8 +32,8 @@ constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
 // The row of the table `position`.
 struct StoredIndex {
   SearchIndexPosition position{};
-  std::uint64_t first_release = 0;  // the latest release when this index was created
-  std::uint64_t weight = 0;  // approximate size in bytes of all indexed data
+  std::uint64_t first_release = 0;   // the latest release when this index was created
+  std::uint64_t weight = 0;          // approximate size in bytes of all indexed data
   std::uint64_t recheck_weight = 0;  // the weight at which it is next compared with that of the state
   bool needs_rebuild = false;
 };
@@ -234,7 +234,7 @@ struct SearchIndexWriter::Impl {
   std::atomic<bool> is_corrupt = false;  // query threads set it too
   const CorruptionListener corruption_listener{file, [this](const std::string&) { is_corrupt = true; }};
   std::unique_ptr<Database> index;  // null after an error
-  LastIdsByTable indexed{};          // after the last step
+  LastIdsByTable indexed{};         // after the last step
 };
 
 void SearchIndexWriter::Impl::open() {

@@ -23,9 +23,9 @@ inline constexpr std::uint64_t kSearchIndexFormatVersion = 1;
 
 // The kinds of indexed entries. IDs only increase within each kind.
 enum class IndexedTable : unsigned char {
-  releases,  // by release.id; only those that were published when they were indexed
-  audit,     // by id
-  change_log,   // by revision
+  releases,    // by release.id; only those that were published when they were indexed
+  audit,       // by id
+  change_log,  // by revision
 };
 inline constexpr std::size_t kIndexedTableCount = 3;
 using LastIdsByTable = std::array<std::uint64_t, kIndexedTableCount>;  // indexed by IndexedTable

@@ -51,10 +51,10 @@ struct ConfigFilter {
   std::string name_prefix;
   std::string search_text;  // "" matches any
   enum class SearchTarget : unsigned char {
-    names,  // in the config's address
-    content,    // in its content
-    keys,       // in the keys of its document, such as server.port; case-insensitive
-    all,        // in all of these; case-insensitive
+    names,                // in the config's address
+    content,              // in its content
+    keys,                 // in the keys of its document, such as server.port; case-insensitive
+    all,                  // in all of these; case-insensitive
     plaintext_passwords,  // finds plaintext passwords instead of a text; the matches omit the text
   } search_target = SearchTarget::names;
   // Decrypts a secret config for a user who may see it, or returns nullopt to have only its name searched. If unset,
@@ -77,7 +77,7 @@ struct ConfigSearchResult : ReleaseInfo {
 // The keyring that encrypts secret configs and drafts.
 struct StoredKeyring {
   std::uint64_t generation = 0;  // 0 if there is no keyring
-  std::string wrapped_keyring;  // empty after a restore with another key, until the leader replaces it
+  std::string wrapped_keyring;   // empty after a restore with another key, until the leader replaces it
 };
 
 // The change of one config in a commit.
@@ -110,7 +110,7 @@ struct AccessKeyTimes {
 };
 
 struct EligibleApprovers {
-  std::vector<std::string> users{};  // the first users, by name, whose approval would count
+  std::vector<std::string> users{};                // the first users, by name, whose approval would count
   std::set<ConfigAddress> unapprovable_configs{};  // these need more approvals than there are such users
 };
 
@@ -168,7 +168,7 @@ class Queries {
   Result<Page<ImportCheckpoint>> list_import_marks(const std::string& name_prefix, const PageRequest& page) const;
   Result<StoredKeyring> get_keyring() const;
   Result<std::vector<std::string>> list_token_public_keys() const;  // see IdentityData::token_public_keys
-  Result<std::vector<User>> list_users() const;  // sorted by name
+  Result<std::vector<User>> list_users() const;                     // sorted by name
   // Covers the access keys that are neither revoked nor expired, sorted by ID. Does not flush.
   Result<std::vector<AccessKeyTimes>> list_access_key_times(Timestamp now) const;
   // Returns AccessKeyTimes::last_used_at for each of `ids`, in the same order. Does not flush.
@@ -194,9 +194,9 @@ class Queries {
   Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visibility_filter) const;
   // Does not flush, because it is called every second.
   Result<std::vector<DueChangeRequest>> list_due_change_requests(Timestamp now) const;
-  // Returns the gray releases of one config or, with `is_prefix`, of all configs under `address_or_prefix`. They are sorted by
-  // address, then in the order in which their rules are checked. GrayRelease::grouped_configs is set only for one
-  // config.
+  // Returns the gray releases of one config or, with `is_prefix`, of all configs under `address_or_prefix`. They are
+  // sorted by address, then in the order in which their rules are checked. GrayRelease::grouped_configs is set only for
+  // one config.
   Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address_or_prefix, bool is_prefix,
                                                       const VisibilityFilter& visibility_filter) const;
   // Omits GrayRelease::grouped_configs. The leader polls this often, so it flushes only while steps are running.
@@ -241,7 +241,7 @@ class Queries {
   Result<std::vector<EnvironmentSpecificKeyPatterns>> list_environment_key_patterns() const;
   // An empty `environment` or `application` matches any.
   Result<std::vector<ConfigCluster>> list_clusters(const std::string& environment,
-                                             const std::string& application) const;
+                                                   const std::string& application) const;
 
   // Lists the matching records with IDs greater than `after_id`, latest first.
   Result<Page<AuditRecord>> list_audit_records(const AuditFilter& filter, const PageRequest& page,
@@ -253,7 +253,7 @@ class Queries {
   // Retention rules. Ages are measured by the cluster's clock (store/state/cluster_clock.h).
   struct RetentionPolicy {
     std::uint64_t max_releases_per_config = 0;
-    std::chrono::milliseconds audit_ttl{0};     // maximum age of audit records
+    std::chrono::milliseconds audit_ttl{0};  // maximum age of audit records
     // How long a release is kept after it was replaced, a config after it was deleted, a change request after it was
     // closed, and an access key after it was revoked.
     std::chrono::milliseconds history_ttl = std::chrono::milliseconds::max();
@@ -266,10 +266,10 @@ class Queries {
     std::vector<std::uint64_t> release_ids;
     std::vector<std::uint64_t> tombstone_ids;  // of configs that have no other releases left after this purge
     std::vector<std::uint64_t> change_request_numbers;
-    std::string next_start_address;                           // `start_address` of the next call
-    std::uint64_t max_audit_id = 0;                     // audit records up to this id
+    std::string next_start_address;  // `start_address` of the next call
+    std::uint64_t max_audit_id = 0;  // audit records up to this id
     std::vector<std::string> revoked_token_ids, access_key_ids;
-    ArchiveProgress archive_progress;              // as last reported to the state
+    ArchiveProgress archive_progress;             // as last reported to the state
     std::chrono::milliseconds cluster_uptime{0};  // the time of the cluster's clock
   };
   // Scans a few thousand configs from `start_address` on, and returns at most `limit` rows of each kind. Does not
@@ -314,7 +314,8 @@ class Queries {
   template <class QueryFn>
   std::invoke_result_t<const QueryFn&, Database&> query_committed(const QueryFn& query_fn) const;
   template <class QueryFn>
-  std::invoke_result_t<const QueryFn&, Database&, const SearchIndexReader&> query_indexed(const QueryFn& query_fn) const;
+  std::invoke_result_t<const QueryFn&, Database&, const SearchIndexReader&> query_indexed(
+      const QueryFn& query_fn) const;
 
   std::shared_ptr<const Impl> impl_;
   Deadline deadline_;

@@ -12,11 +12,11 @@ Result<Page<AuditRecord>> Queries::list_audit_records(const AuditFilter& filter,
   TRY(const std::uint64_t before,
       decode_numeric_cursor(page, kAuditPageCursorTag, std::numeric_limits<std::int64_t>::max()));
   const SearchIndexReader::CandidateFilter selection{.table = IndexedTable::audit,
-                                               .fts_query = build_audit_index_query(filter),
-                                               .since = filter.start_time,
-                                               .until = filter.end_time,
-                                               .after_id = after_id,
-                                               .before_id = before};
+                                                     .fts_query = build_audit_index_query(filter),
+                                                     .since = filter.start_time,
+                                                     .until = filter.end_time,
+                                                     .after_id = after_id,
+                                                     .before_id = before};
   return query_indexed([&](Database& db, const SearchIndexReader& index) -> Result<Page<AuditRecord>> {
     Page<AuditRecord> found;
     const auto name = [](const AuditRecord& record) { return std::to_string(record.id); };
@@ -27,7 +27,8 @@ Result<Page<AuditRecord>> Queries::list_audit_records(const AuditFilter& filter,
       for (RowCursor rows = db.query(CC_ALL_AUDITS("id BETWEEN ?1 AND ?2") " ORDER BY id DESC", first, last);
            rows.next();) {
         kAuditTable.read(rows, record);
-        if (filter.matches(record) && !try_add_to_page(found, page.limit, kAuditPageCursorTag, record, name)) return false;
+        if (filter.matches(record) && !try_add_to_page(found, page.limit, kAuditPageCursorTag, record, name))
+          return false;
       }
       return true;
     });

@@ -14,10 +14,10 @@ namespace {
 
 constexpr char kApplicationCursor = 'a';
 
-constexpr auto kEnvironmentKeysTable =
-    make_table<EnvironmentSpecificKeyPatterns>("environment_keys", column("application", &EnvironmentSpecificKeyPatterns::application),
-                                       column<LineListCodec>("patterns", &EnvironmentSpecificKeyPatterns::patterns),
-                                       column("revision", &EnvironmentSpecificKeyPatterns::revision));
+constexpr auto kEnvironmentKeysTable = make_table<EnvironmentSpecificKeyPatterns>(
+    "environment_keys", column("application", &EnvironmentSpecificKeyPatterns::application),
+    column<LineListCodec>("patterns", &EnvironmentSpecificKeyPatterns::patterns),
+    column("revision", &EnvironmentSpecificKeyPatterns::revision));
 
 }  // namespace
 
@@ -114,7 +114,7 @@ Result<std::vector<ImportedRelease>> Queries::list_imported_releases(const std::
 }
 
 Result<std::vector<ConfigCluster>> Queries::list_clusters(const std::string& environment,
-                                                    const std::string& application) const {
+                                                          const std::string& application) const {
   return query(
       [&](Database& db) -> Result<std::vector<ConfigCluster>> { return load_clusters(db, environment, application); });
 }

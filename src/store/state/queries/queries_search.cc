@@ -85,7 +85,8 @@ RowCursor select_published_range(Database& db, std::uint64_t first, std::uint64_
 }
 
 // The releases of the secret configs whose contents may be searched: all, or one more than the limit.
-std::vector<std::uint64_t> find_searchable_secrets(Database& db, const SearchIndexReader& index, const ConfigFilter& filter) {
+std::vector<std::uint64_t> find_searchable_secrets(Database& db, const SearchIndexReader& index,
+                                                   const ConfigFilter& filter) {
   ScopeSet scopes;
   for (const auto& [environment, application] : filter.decryptable_scopes) {
     if (filter.environment.empty() || environment.empty() || environment == filter.environment)
@@ -103,7 +104,8 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const SearchInd
     return found.size() <= ConfigFilter::kMaxSearchedSecrets;
   };
   if (!scopes.empty())
-    index.for_each_candidate_range({.table = IndexedTable::releases, .fts_query = build_secret_config_index_query(scopes)}, add);
+    index.for_each_candidate_range(
+        {.table = IndexedTable::releases, .fts_query = build_secret_config_index_query(scopes)}, add);
   return found;
 }
 
@@ -118,8 +120,8 @@ std::string build_search_query(const ConfigFilter& filter) {
 
 // Calls `visitor` in address order for the published configs after `after` that may match, until it returns false. The
 // releases in `found` are always candidates.
-void for_each_candidate(Database& db, const SearchIndexReader& index, const ConfigFilter& filter, const std::string& after,
-                        std::vector<std::uint64_t> found,
+void for_each_candidate(Database& db, const SearchIndexReader& index, const ConfigFilter& filter,
+                        const std::string& after, std::vector<std::uint64_t> found,
                         const std::function<bool(std::string_view address, std::uint64_t release)>& visitor) {
   // Up to this many candidates are looked up and sorted. With more, scanning the addresses fills a page sooner.
   constexpr std::uint64_t kMaxSortedCandidates = 2000;
@@ -169,7 +171,8 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
   if (!row.next()) return std::nullopt;
   ConfigSearchResult config{kReleaseTable.read(row)};
   config.address_text = address;
-  if (config.is_secret && (filter.exclude_secrets || filter.search_target == SearchTarget::plaintext_passwords)) return std::nullopt;
+  if (config.is_secret && (filter.exclude_secrets || filter.search_target == SearchTarget::plaintext_passwords))
+    return std::nullopt;
   if (!reads_content) return config;
   const ReleasePtr stored = config.is_secret && !decrypt_secrets ? nullptr : read_release(db, row, address);
   std::optional<std::string> decrypted;

@@ -22,19 +22,18 @@ class SearchIndexReader;
 struct RecentChangeFilter {
   ScopeSet scopes{{"", ""}};
   std::optional<Timestamp> since{}, until{};  // since <= time < until
-  std::string author{};  // "" matches any
+  std::string author{};                       // "" matches any
   bool emergency_only = false;
 };
 
 struct ChangedConfig {
   std::string address{};
   // A number is 0 if the config did not exist at that point. For a gray release, both are 0 or its base release.
-  ReleaseNumber old_release_number = 0,
-                new_release_number = 0;
+  ReleaseNumber old_release_number = 0, new_release_number = 0;
   // The releases in their stored form. Null if there is none, if it was purged, or if the page's content budget is
   // spent.
   ReleasePtr before{}, after{};
-  bool is_secret = false;  // the config was secret before or after the change, or is now
+  bool is_secret = false;   // the config was secret before or after the change, or is now
   bool superseded = false;  // the config has changed again since
 };
 
@@ -55,8 +54,7 @@ struct PublishedConfigStatus {
   Timestamp published_at{};
   bool has_newer_gray_release = false;  // a gray release has changed since
   // Set by a log::RecordFailure for any config of the same application and revision.
-  FailureVerdict failure_verdict =
-      FailureVerdict::none;
+  FailureVerdict failure_verdict = FailureVerdict::none;
 };
 
 // The part of one revision that is within the filter's scopes.
@@ -68,11 +66,11 @@ struct RevisionSummary {
   std::string author{}, action{}, comment{}, emergency_reason{}, gray_name{};
   std::uint64_t change_request_number = 0;
   std::uint32_t gray_basis_points = 0;
-  bool has_releases = false;  // false if the revision changed only gray releases
+  bool has_releases = false;       // false if the revision changed only gray releases
   bool gray_active = false;        // that gray release has not ended
   std::set<std::string> scopes{};  // "prod/shop"
   std::uint64_t config_count = 0;
-  std::vector<ChangedConfig> configs{};  // the first kMaxListedConfigs
+  std::vector<ChangedConfig> configs{};    // the first kMaxListedConfigs
   std::optional<ChangeFailure> failure{};  // the first conclusive failure, or else the first one
 };
 

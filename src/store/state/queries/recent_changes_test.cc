@@ -26,7 +26,7 @@ class RecentChanges : public StateTest {
     log::Command command = commands.make_command();
     for (int i = 0; i < count; ++i) {
       TestCommandFactory::add_config(*command.mutable_publish_configs(), fmt::format("prod/wide/default/{}.yaml", i),
-                                 fmt::format("a: {}\n", value), "yaml");
+                                     fmt::format("a: {}\n", value), "yaml");
     }
     run_ok(command);
   }

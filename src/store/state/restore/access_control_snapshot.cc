@@ -34,10 +34,10 @@ std::set<AccessControlSnapshot::RoleGrant> read_role_grant_rows(RowCursor rows) 
   std::set<AccessControlSnapshot::RoleGrant> result;
   while (rows.next()) {
     result.insert(AccessControlSnapshot::RoleGrant{.grantee = rows.get_string(0),
-                                            .role = rows.get_string(1),
-                                            .environment = rows.get_string(2),
-                                            .application = rows.get_string(3),
-                                            .team = rows.get_string(4)});
+                                                   .role = rows.get_string(1),
+                                                   .environment = rows.get_string(2),
+                                                   .application = rows.get_string(3),
+                                                   .team = rows.get_string(4)});
   }
   return result;
 }
@@ -59,9 +59,9 @@ std::set<AccessControlSnapshot::TeamMembership> read_team_members(Database& data
   std::set<AccessControlSnapshot::TeamMembership> result;
   for (RowCursor rows = database.query("SELECT team, is_group, name, admin FROM team_member"); rows.next();) {
     result.insert(AccessControlSnapshot::TeamMembership{.team = rows.get_string(0),
-                                                 .is_group = rows.get_bool(1),
-                                                 .member_name = rows.get_string(2),
-                                                 .is_admin = rows.get_bool(3)});
+                                                        .is_group = rows.get_bool(1),
+                                                        .member_name = rows.get_string(2),
+                                                        .is_admin = rows.get_bool(3)});
   }
   return result;
 }
@@ -314,14 +314,14 @@ Result<> replay_verdict(ApplyContext& context, const std::string& status, const 
 
 AccessControlSnapshot read_access_control_snapshot(Database& database, Revision backup_revision) {
   AccessControlSnapshot snapshot{.accounts_by_name = read_accounts(database),
-                          .grants = read_role_grants(database),
-                          .access_keys_by_id = read_unrevoked_keys(database),
-                          .withdrawn_change_request_numbers = read_request_numbers(database, "withdrawn"),
-                          .sent_back_change_request_numbers = read_request_numbers(database, "sent_back"),
-                          .wrapped_keyring = read_wrapped_keyring(database),
-                          .team_members = read_team_members(database),
-                          .team_grants = read_team_grants(database),
-                          .owner_team_by_resource = read_owners(database)};
+                                 .grants = read_role_grants(database),
+                                 .access_keys_by_id = read_unrevoked_keys(database),
+                                 .withdrawn_change_request_numbers = read_request_numbers(database, "withdrawn"),
+                                 .sent_back_change_request_numbers = read_request_numbers(database, "sent_back"),
+                                 .wrapped_keyring = read_wrapped_keyring(database),
+                                 .team_members = read_team_members(database),
+                                 .team_grants = read_team_grants(database),
+                                 .owner_team_by_resource = read_owners(database)};
   // Do not use token_epoch: restoring an older backup raises it, although that backup has older passwords.
   for (RowCursor rows = database.query("SELECT name FROM user WHERE revision <= ?", backup_revision); rows.next();)
     snapshot.accounts_by_name.at(rows.get_string(0)).password_hash.clear();

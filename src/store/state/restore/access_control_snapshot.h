@@ -21,14 +21,14 @@ struct AccessControlSnapshot {
   struct Account {
     std::int64_t created_at_ms = 0;  // Unix time; distinguishes the user from an earlier one with the same name
     bool disabled = false;
-    std::string password_hash;  // empty if unchanged since the backup
-    std::string encoded_groups{};       // one per line
+    std::string password_hash;     // empty if unchanged since the backup
+    std::string encoded_groups{};  // one per line
     bool disabled_by_directory = false;
     std::string external_id{};  // User::external_account
   };
   struct AccessKeyInfo {
-    std::string encrypted_key;  // AccessKey::token
-    std::string encoded_applications;   // one per line
+    std::string encrypted_key;         // AccessKey::token
+    std::string encoded_applications;  // one per line
     bool operator==(const AccessKeyInfo&) const = default;
   };
   struct RoleGrant {
@@ -45,7 +45,7 @@ struct AccessControlSnapshot {
   std::map<std::string, Account> accounts_by_name;
   std::set<RoleGrant> grants;
   std::map<std::string, AccessKeyInfo> access_keys_by_id;  // excludes revoked ones
-  std::set<std::string> subscription_hashes;  // hashes of each subscription's name and receiver
+  std::set<std::string> subscription_hashes;               // hashes of each subscription's name and receiver
   // Numbers of the change requests whose approvals have ended.
   std::set<std::uint64_t> withdrawn_change_request_numbers, sent_back_change_request_numbers;
   std::string wrapped_keyring;  // see store/encryption/keyring.h; empty if there is none

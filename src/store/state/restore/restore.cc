@@ -124,8 +124,8 @@ void restore_config(ApplyContext& context, const ChangesSinceBackup::ConfigChang
                        context.apply_state.last_release_id);
     context.db.execute("UPDATE config SET version = ? WHERE key = ?", seen.release_number, seen.address);
   }
-  context.apply_state.pending_changes.events
-      .clear();  // events are not needed without watchers, and they contain all contents
+  // Events are not needed without watchers, and they contain all contents.
+  context.apply_state.pending_changes.events.clear();
   context.outcome.clear_published();
 }
 
@@ -209,8 +209,8 @@ Result<> restore(Database& database, ApplyState& apply_state, const RestoreOptio
 
 Result<> check_changes_complete(const ChangesSinceBackup& changes, const RestoreOptions& options) {
   const AppliedPosition& replaced = options.pre_restore_position;
-  if (options.post_backup_changes == RestoreOptions::PostBackupChanges::unknown || replaced.cluster_id != changes.cluster_id ||
-      replaced.revision <= changes.revision)
+  if (options.post_backup_changes == RestoreOptions::PostBackupChanges::unknown ||
+      replaced.cluster_id != changes.cluster_id || replaced.revision <= changes.revision)
     return {};
   if (options.post_backup_changes == RestoreOptions::PostBackupChanges::none) {
     return fail(errors::NodeNewerThanBackup{.revision = replaced.revision, .backup = changes.revision});
@@ -289,14 +289,15 @@ Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptio
                   database, apply_state, options.backup_time,
                   compute_sequence_gap(apply_state.position.applied_index, options.pre_restore_position.applied_index));
     if (seen == PostBackupChanges::partially_known) add_known_changes(changes, options.known_changes);
-    if (changes.cluster_id != apply_state.position.cluster_id || changes.backup_revision != apply_state.position.revision) {
+    if (changes.cluster_id != apply_state.position.cluster_id ||
+        changes.backup_revision != apply_state.position.revision) {
       return fail(errors::ComparisonOfOtherBackup{.revision = changes.backup_revision,
                                                   .cluster = changes.cluster_id,
                                                   .backup_revision = apply_state.position.revision,
                                                   .backup_cluster = apply_state.position.cluster_id});
     }
-    TRYV(check_changes_complete(options.post_backup_changes == PostBackupChanges::known ? options.known_changes : changes,
-                                options));
+    TRYV(check_changes_complete(
+        options.post_backup_changes == PostBackupChanges::known ? options.known_changes : changes, options));
     database.execute_script("BEGIN IMMEDIATE");
     if (options.post_backup_changes != PostBackupChanges::none) TRYV(restore(database, apply_state, options, changes));
     apply_state.position.applied_index =

@@ -61,7 +61,7 @@ struct RestoreOptions {
   // The changes that clients may have seen.
   enum class PostBackupChanges {
     none,             // the state stays unchanged
-    known,  // exactly those in `known_changes`
+    known,            // exactly those in `known_changes`
     unknown,          // all configs are published again, with much higher numbers
     partially_known,  // `known_changes` and maybe more; like `unknown`, but access stays revoked
   };
@@ -81,8 +81,8 @@ struct RestoreOptions {
 // of gray releases. With `known_changes`, it calls restrict_access_to_snapshot().
 //
 // Fails with conflict if `known_changes` was computed for another backup, or if the replaced state has changes that
-// `post_backup_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss later
-// ones.
+// `post_backup_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss
+// later ones.
 Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options);
 
 }  // namespace cc::state

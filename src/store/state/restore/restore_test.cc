@@ -106,8 +106,9 @@ TEST_F(RestoreTest, PublishesChangedConfigsWithNewerRevisions) {
   run_ok(commands.publish("dev/new/default/new.yaml", "d: 1"));
   const Revision seen = revision();
 
-  restore(backup,
-          {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
+  restore(
+      backup,
+      {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
 
   EXPECT_GT(revision(), seen);
   EXPECT_EQ(content("dev/shop/default/changed.yaml"), "a: 1");
@@ -158,7 +159,8 @@ TEST_F(RestoreTest, UsesHigherRevisionsWhenRepeated) {
   restore(first, {.post_backup_changes = LaterChanges::unknown});
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   const AppliedPosition seen = state->applied_position();
-  const AppliedPosition again = restore(second, {.post_backup_changes = LaterChanges::unknown, .pre_restore_position = seen});
+  const AppliedPosition again =
+      restore(second, {.post_backup_changes = LaterChanges::unknown, .pre_restore_position = seen});
   EXPECT_GT(again.revision, seen.revision);
   EXPECT_GT(again.applied_index, seen.applied_index)
       << "a node that has the first one's log must not take the two for one";
@@ -175,16 +177,18 @@ TEST_F(RestoreTest, IsRefusedIfClientsMayHaveSeenChangesThatAreNotGiven) {
   const AppliedPosition replaced = state->applied_position();
 
   const auto refused = restore_state(
-      backup, {.post_backup_changes = LaterChanges::known, .known_changes = outdated, .pre_restore_position = replaced});
+      backup,
+      {.post_backup_changes = LaterChanges::known, .known_changes = outdated, .pre_restore_position = replaced});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
   EXPECT_THAT(refused.error(), HasReason("node_changed_since_comparison"));
-  const auto moved = restore_state(backup, {.post_backup_changes = LaterChanges::none, .pre_restore_position = replaced});
+  const auto moved =
+      restore_state(backup, {.post_backup_changes = LaterChanges::none, .pre_restore_position = replaced});
   ASSERT_FALSE(moved);
   EXPECT_THAT(moved.error(), HasReason("node_newer_than_backup"));
-  EXPECT_TRUE(restore_state(
-      backup,
-      {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .pre_restore_position = replaced}));
+  EXPECT_TRUE(restore_state(backup, {.post_backup_changes = LaterChanges::known,
+                                     .known_changes = since(at_backup),
+                                     .pre_restore_position = replaced}));
 }
 
 // One node was restored with an outdated comparison. Another node refused it, and all were restored again.
@@ -195,11 +199,13 @@ TEST_F(RestoreTest, CanBeRepeatedWithANewerComparison) {
   const Path other = copy("other.db");
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
-  const RestoreOptions outdated{
-      .post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .pre_restore_position = state->applied_position()};
+  const RestoreOptions outdated{.post_backup_changes = LaterChanges::known,
+                                .known_changes = since(at_backup),
+                                .pre_restore_position = state->applied_position()};
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
-  RestoreOptions latest{
-      .post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .pre_restore_position = state->applied_position()};
+  RestoreOptions latest{.post_backup_changes = LaterChanges::known,
+                        .known_changes = since(at_backup),
+                        .pre_restore_position = state->applied_position()};
 
   const AppliedPosition other_position = restore_state(other, latest).value();
   latest.pre_restore_position = restore_state(first, outdated).value();
@@ -216,8 +222,9 @@ TEST_F(RestoreTest, RecordsTheApplicationsWhoseConfigsItChanges) {
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 2"));
-  restore(backup,
-          {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
+  restore(
+      backup,
+      {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
   AuditFilter filter;
   filter.action = "config.restore";
   EXPECT_THAT(audit_records(filter), ElementsAre(Field(&AuditRecord::target, "dev/shop")));
@@ -230,8 +237,9 @@ TEST_F(RestoreTest, DoesNotReuseIdsOfLaterAuditRecords) {
   const ChangesSinceBackup newer = since(revision());
   EXPECT_NE(run(commands.delete_config("dev/shop/default/none.yaml")).code(), 0);
   const std::uint64_t refused = newer.last_audit_id + 1;
-  restore(backup,
-          {.post_backup_changes = LaterChanges::known, .known_changes = newer, .pre_restore_position = state->applied_position()});
+  restore(backup, {.post_backup_changes = LaterChanges::known,
+                   .known_changes = newer,
+                   .pre_restore_position = state->applied_position()});
   EXPECT_GT(audit_records().front().id, refused + 1);
 }
 
@@ -548,7 +556,8 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
     const Revision seen = revision();
     watcher.clear();
     look(0);
-    restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"});
+    restore(backup,
+            {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"});
     ASSERT_GT(revision(), seen);
     look(seen);
     std::map<std::string, std::string> read;
@@ -566,7 +575,8 @@ TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
   set_address(*start.mutable_put_gray_release()->mutable_address(), kTestConfigAddress);
   start.mutable_put_gray_release()->set_name("canary");
   log::PublishConfigs content;
-  *start.mutable_put_gray_release()->mutable_content() = TestCommandFactory::add_config(content, kTestConfigAddress, "a: 2\n");
+  *start.mutable_put_gray_release()->mutable_content() =
+      TestCommandFactory::add_config(content, kTestConfigAddress, "a: 2\n");
   run_ok(start);
   log::Command open = commands.make_command();
   log::ChangeItem& item = *open.mutable_put_change_request()->add_items();

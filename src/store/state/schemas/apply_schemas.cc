@@ -64,8 +64,8 @@ Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, s
     size += content.next() ? content.get_uint(0) : 0;
   }
   if (count <= kMaxSchemasPerApplication && size <= kMaxSchemaBytesPerApplication) return {};
-  return fail(
-      errors::TooManySchemas{.limit = kMaxSchemasPerApplication, .size = format_byte_size(kMaxSchemaBytesPerApplication)});
+  return fail(errors::TooManySchemas{.limit = kMaxSchemasPerApplication,
+                                     .size = format_byte_size(kMaxSchemaBytesPerApplication)});
 }
 
 void mark_schemas_changed(ApplyContext& context) {

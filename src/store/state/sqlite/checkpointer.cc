@@ -20,7 +20,7 @@ const Logger kLog{"state"};
 // A long-running reader of an old state prevents the reuse of the log, whichever thread copies.
 constexpr auto kCheckpointTimeout = std::chrono::milliseconds(100);
 constexpr int kMaxInlineCheckpointPages = 8'000;  // pages that the committing thread copies
-constexpr int kTransactionsPerWal = 6;  // how many the write-ahead log should hold
+constexpr int kTransactionsPerWal = 6;            // how many the write-ahead log should hold
 
 }  // namespace
 

@@ -44,13 +44,13 @@ class Checkpointer {
   Database& writer_;
   const Limits limits_;
   // Only used by the writer's thread:
-  int wal_frames_ = 0;  // WAL size after the last commit
-  int previous_wal_frames_ = 0;  // WAL size after the commit before that
+  int wal_frames_ = 0;              // WAL size after the last commit
+  int previous_wal_frames_ = 0;     // WAL size after the commit before that
   int max_transaction_frames_ = 0;  // largest transaction since the WAL restarted
-  int frames_at_request_ = 0;  // WAL size when a checkpoint was last requested
+  int frames_at_request_ = 0;       // WAL size when a checkpoint was last requested
 
   std::atomic<int> checkpointed_frames_ = 0;  // as of the last checkpoint
-  TimedMutex checkpoint_mutex_;  // held during a checkpoint
+  TimedMutex checkpoint_mutex_;               // held during a checkpoint
   Mutex mutex_;
   CondVar wakeup_;
   bool checkpoint_requested_ GUARDED_BY(mutex_) = false;

@@ -49,8 +49,9 @@ Result<StateSummary> summarize_state(const Path& state_file) {
 }
 
 Result<AppliedPosition> read_position_from_file(const Path& state_file) {
-  return catch_sqlite_errors(
-      state_file, [&]() -> Result<AppliedPosition> { return read_applied_position(*open_read_connection(state_file)); });
+  return catch_sqlite_errors(state_file, [&]() -> Result<AppliedPosition> {
+    return read_applied_position(*open_read_connection(state_file));
+  });
 }
 
 Result<Timeline> read_timeline_from_file(const Path& state_file) {

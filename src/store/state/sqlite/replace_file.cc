@@ -55,8 +55,8 @@ Result<> verify(const Path& file, std::uint32_t supported_command_version, const
 
 }  // namespace
 
-Result<> prepare_file_replacement(const Path& state_file, const Path& source_file, std::uint32_t supported_command_version,
-                                  const std::stop_token& stop) {
+Result<> prepare_file_replacement(const Path& state_file, const Path& source_file,
+                                  std::uint32_t supported_command_version, const std::stop_token& stop) {
   const Path staged = incoming_path(state_file);
   TRYV(remove_database_files(staged));
   auto result = copy_file(source_file, staged, 0600, stop);
@@ -77,7 +77,8 @@ Result<> recover_file_replacement(const Path& state_file) {
   std::error_code error;
   const bool decided = std::filesystem::exists(restored_path(state_file), error);
   if (decided) TRYV(commit_file_replacement(state_file));
-  if (std::filesystem::exists(incoming_path(state_file), error)) return remove_database_files(incoming_path(state_file));
+  if (std::filesystem::exists(incoming_path(state_file), error))
+    return remove_database_files(incoming_path(state_file));
   return {};
 }
 

@@ -19,8 +19,8 @@ namespace cc::state {
 
 // Performs steps 1 and 2. Fails with corruption if the source is not a valid state, or with unavailable once `stop` is
 // requested. In both cases nothing has changed.
-Result<> prepare_file_replacement(const Path& state_file, const Path& source_file, std::uint32_t supported_command_version,
-                                  const std::stop_token& stop);
+Result<> prepare_file_replacement(const Path& state_file, const Path& source_file,
+                                  std::uint32_t supported_command_version, const std::stop_token& stop);
 // Performs steps 3 and 4. No connection in this process may be writing the file.
 Result<> commit_file_replacement(const Path& state_file);
 // Completes or discards an interrupted replacement. Call it before opening the file.

@@ -89,12 +89,13 @@ auto load_rows(Database& db, const auto&... bind_values) {
   return found;
 }
 
-// Inserts the record, or replaces the row with its primary key. `ExtraColumns` and `extra_column_values` supply columns that
-// `Table` omits, such as a content that lists do not read.
+// Inserts the record, or replaces the row with its primary key. `ExtraColumns` and `extra_column_values` supply columns
+// that `Table` omits, such as a content that lists do not read.
 template <const auto& Table, SqlLiteral... ExtraColumns>
 void put_row(Database& db, const auto& record, const auto&... extra_column_values) {
   static constexpr detail::SqlBuffer kSql = detail::build_replace_sql(Table, ExtraColumns.text...);
-  Table.with_column_values(record, [&](const auto&... values) { db.execute(kSql.text, values..., extra_column_values...); });
+  Table.with_column_values(record,
+                           [&](const auto&... values) { db.execute(kSql.text, values..., extra_column_values...); });
 }
 
 }  // namespace cc::state

@@ -183,7 +183,8 @@ Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
     context.audit_no_op();
     return {};
   }
-  context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.get_or_assign_revision(), op.name());
+  context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.get_or_assign_revision(),
+                     op.name());
   context.audit_change("", to_json_string({{"deliveries", retried}}));
   return {};
 }

@@ -22,7 +22,7 @@ inline Subscription read_subscription(Database& database, const RowCursor& curso
   // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
   const auto has_lost_permission = [&] {
     return cursor.get_uint(14) == 0 && is_user_denied(database, cursor.get_string(18), Permission::manage_applications,
-                                                    cursor.get_string_view(1), cursor.get_string_view(2));
+                                                      cursor.get_string_view(1), cursor.get_string_view(2));
   };
   return {.name = cursor.get_string(0),
           .environment = cursor.get_string(1),

@@ -9,7 +9,7 @@
 namespace cc::state {
 
 std::vector<std::string> load_token_public_keys(Database& database);  // sorted
-Result<std::vector<User>> load_users(Database& database);  // sorted by name
+Result<std::vector<User>> load_users(Database& database);             // sorted by name
 // These two skip names and IDs that do not exist.
 Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names);
 std::vector<AccessKey> load_access_keys(Database& database, std::span<const std::string> ids);

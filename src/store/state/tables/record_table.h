@@ -29,8 +29,12 @@ namespace cc::state {
 // Database::execute(). This default codec handles strings, integers, booleans, timestamps and formats, and stores
 // nullopt as NULL.
 struct ScalarColumnCodec {
-  static void read(const auto& cursor, int column_index, std::string& value) { value = cursor.get_string_view(column_index); }
-  static void read(const auto& cursor, int column_index, Timestamp& value) { value = cursor.get_timestamp(column_index); }
+  static void read(const auto& cursor, int column_index, std::string& value) {
+    value = cursor.get_string_view(column_index);
+  }
+  static void read(const auto& cursor, int column_index, Timestamp& value) {
+    value = cursor.get_timestamp(column_index);
+  }
   static void read(const auto& cursor, int column_index, ConfigFormat& value) {
     value = parse_format(cursor.get_string_view(column_index)).value_or(ConfigFormat::text);
   }

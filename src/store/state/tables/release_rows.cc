@@ -169,7 +169,8 @@ std::string resolve_declared_type(const std::optional<LatestRelease>& previous_r
 }
 
 std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
-                                 Release& release, std::optional<std::uint64_t> consul_flags, const Authorship& authorship) {
+                                 Release& release, std::optional<std::uint64_t> consul_flags,
+                                 const Authorship& authorship) {
   const std::uint64_t id = ++context.apply_state.last_release_id;
   const std::uint64_t config_id = previous_release ? previous_release->config_id : id;
   const ReleaseNumber last = previous_release ? previous_release->number : 0;
@@ -256,7 +257,9 @@ bool is_published(const std::optional<LatestRelease>& latest_release) {
 }
 
 std::string to_audit_json(const std::optional<LatestRelease>& latest_release) {
-  return is_published(latest_release) ? describe_release(*latest_release, latest_release->format, latest_release->size_bytes, {}) : "";
+  return is_published(latest_release)
+             ? describe_release(*latest_release, latest_release->format, latest_release->size_bytes, {})
+             : "";
 }
 
 std::string to_audit_json(const Release& release) {

@@ -62,8 +62,8 @@ struct Authorship {
 };
 
 // Writes the release or tombstone that follows `previous_release`, and adds it to the change set and the outcome. Fills
-// in its number, revision, etag, size, author, time, change request and emergency reason. `consul_flags` defaults to the
-// config's current flags, and `authorship` to the command's. When promoting a gray release, pass its
+// in its number, revision, etag, size, author, time, change request and emergency reason. `consul_flags` defaults to
+// the config's current flags, and `authorship` to the command's. When promoting a gray release, pass its
 // GrayRelease::content_id as `promoted_content_revision`.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
                  std::optional<std::uint64_t> consul_flags = {}, Revision promoted_content_revision = 0,
@@ -71,7 +71,8 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& prev
 // Writes the release without notifying clients, and returns its ID. The same command must then call add_release() for
 // the config.
 std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
-                                 Release& release, std::optional<std::uint64_t> consul_flags, const Authorship& authorship);
+                                 Release& release, std::optional<std::uint64_t> consul_flags,
+                                 const Authorship& authorship);
 
 bool is_published(const std::optional<LatestRelease>& latest_release);
 // Returns {"version":…,"revision":…,"format":…,"size":…,"md5":…,"sha256":…}, or "" if the config is not published. A

@@ -41,6 +41,7 @@ struct RequiredRolloutStepsCodec {
 // Omits the column `team`, which callers supply separately.
 inline constexpr auto kTeamRulesTable = make_table<TeamRules>(
     "team_rule", column("environment", &TeamRules::environment), column("approvals", &TeamRules::approvals),
-    column<FreezeWindowsCodec>("freezes", &TeamRules::freezes), column<RequiredRolloutStepsCodec>("steps", &TeamRules::steps));
+    column<FreezeWindowsCodec>("freezes", &TeamRules::freezes),
+    column<RequiredRolloutStepsCodec>("steps", &TeamRules::steps));
 
 }  // namespace cc::state

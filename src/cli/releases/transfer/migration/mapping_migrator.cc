@@ -27,7 +27,8 @@ MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current
   for (const NameMappingEntry& mapping : current_.list()) {
     const std::string mark = mapping_mark(mapping);
     const bool was_dropped = mapping.kind == NameMappingKind::nacos_group &&
-                             !context.plan.mappings.contains(mapping.name) && context.import_state.get(mark) == mapping.target;
+                             !context.plan.mappings.contains(mapping.name) &&
+                             context.import_state.get(mark) == mapping.target;
     if (was_dropped && context.options.prune) {
       changes_.push_back({{mapping.kind, mapping.name, ""}, mapping.target});
       continue;

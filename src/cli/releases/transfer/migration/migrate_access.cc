@@ -164,7 +164,7 @@ Result<> migrate_members(MigrationContext& context, const Team& team, const Name
     TRYV(context.reconcile_property(
         fmt::format("team/{}/member/{}", team.name, user), desired, current,
         context.make_send_callback(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
-                                    {.team = {team.name}, .user = user, .admin = desired == "admin"})));
+                                   {.team = {team.name}, .user = user, .admin = desired == "admin"})));
   }
   return {};
 }
@@ -213,7 +213,7 @@ Result<> migrate_shared_configs(MigrationContext& context, const std::string& te
     TRYV(context.reconcile_property(
         "owner/" + config, team, shared->second.config_teams[config],
         context.make_send_callback(contract::kPutApplication,
-                                    {.name = shared->first, .config_teams = TeamByConfigName{{config, team}}})));
+                                   {.name = shared->first, .config_teams = TeamByConfigName{{config, team}}})));
   }
   return {};
 }
@@ -268,7 +268,8 @@ Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigr
 
 }  // namespace
 
-bool is_created_by_migration(const ImportStateStore& import_state, const std::string& resource_kind, const std::string& name) {
+bool is_created_by_migration(const ImportStateStore& import_state, const std::string& resource_kind,
+                             const std::string& name) {
   return !import_state.get(claim_mark(resource_kind, name)).empty();
 }
 

@@ -10,7 +10,8 @@
 namespace cc::cli {
 
 // Returns true if a migration created the user or team. `resource_kind` is "user" or "team".
-bool is_created_by_migration(const ImportStateStore& import_state, const std::string& resource_kind, const std::string& name);
+bool is_created_by_migration(const ImportStateStore& import_state, const std::string& resource_kind,
+                             const std::string& name);
 
 // Migrates users, teams, applications and roles. Fills MigrationContext::applications.
 Result<> migrate_ownership(MigrationContext& context, const std::map<std::string, std::string>& password_hashes,

@@ -65,7 +65,8 @@ class ConfigMigrator {
  private:
   // Also the empty ones, which pipelines expect.
   Result<> migrate_clusters() {
-    TRY(const auto clusters, context_.session.list_all(contract::kListConfigClusters, {.environment = environment_.name}));
+    TRY(const auto clusters,
+        context_.session.list_all(contract::kListConfigClusters, {.environment = environment_.name}));
     std::set<std::pair<std::string, std::string>> existing;
     for (const ConfigCluster& cluster : clusters)
       existing.emplace(cluster.application, cluster.name);
@@ -77,7 +78,7 @@ class ConfigMigrator {
                 fmt::format("cluster/{}/{}/{}", environment_.name, application.id, name),
                 existing.contains({application.id, name}),
                 context_.make_send_callback(contract::kPutConfigCluster,
-                                             {{environment_.name, application.id, name}, description})));
+                                            {{environment_.name, application.id, name}, description})));
         if (!exists) missing_clusters_.emplace(application.id, name);
       }
     }
@@ -198,20 +199,20 @@ class ConfigMigrator {
     const auto found = drafts_.find(address.to_string());
     const Draft existing = found == drafts_.end() ? Draft() : found->second;
     const contract::Precondition unchanged = contract::make_precondition(existing.revision);
-    TRYV(context_.reconcile_property("draft/" + address.to_string(), config.draft_content ? md5_hex(*config.draft_content) : "",
-                            existing.md5, [&]() -> Result<> {
-                              if (!config.draft_content)
-                                return context_.make_send_callback(
-                                    contract::kDiscardDraft,
-                                    {.address = address, .force = true, .if_match = unchanged.if_match})();
-                              TRYV(context_.session.call(contract::kSaveDraft, {.address = address,
-                                                                                .content = *config.draft_content,
-                                                                                .allow_empty = true,
-                                                                                .force = true,
-                                                                                .precondition = unchanged}));
-                              ++counts_.drafts;
-                              return {};
-                            }));
+    TRYV(context_.reconcile_property(
+        "draft/" + address.to_string(), config.draft_content ? md5_hex(*config.draft_content) : "", existing.md5,
+        [&]() -> Result<> {
+          if (!config.draft_content)
+            return context_.make_send_callback(contract::kDiscardDraft,
+                                               {.address = address, .force = true, .if_match = unchanged.if_match})();
+          TRYV(context_.session.call(contract::kSaveDraft, {.address = address,
+                                                            .content = *config.draft_content,
+                                                            .allow_empty = true,
+                                                            .force = true,
+                                                            .precondition = unchanged}));
+          ++counts_.drafts;
+          return {};
+        }));
     return {};
   }
 

@@ -53,12 +53,12 @@ std::string MigrationReport::to_text() const {
   TextTable table(translate_table_headers(
       {"ENVIRONMENT", "PUBLISHED", "UNCHANGED", "DELETED", "EARLIER RELEASES", "DRAFTS", "GRAY RELEASES"}));
   for (const auto& [name, stats] : counts_by_environment)
-    table.add_row(make_row(name, stats.published, stats.unchanged, stats.deleted, stats.historical_releases, stats.drafts,
-                           stats.gray_releases));
+    table.add_row(make_row(name, stats.published, stats.unchanged, stats.deleted, stats.historical_releases,
+                           stats.drafts, stats.gray_releases));
   return reasons + (counts_by_environment.empty()
                         ? ""
-                        : table.render() +
-                              tr("other changes, such as to users, teams and access keys: {}\n", non_config_change_count));
+                        : table.render() + tr("other changes, such as to users, teams and access keys: {}\n",
+                                              non_config_change_count));
 }
 
 boost::json::object MigrationReport::to_json() const {
@@ -81,7 +81,7 @@ bool MigrationContext::allows_anonymous_read(const EnvironmentMigration& environ
 }
 
 Result<bool> MigrationContext::reconcile_property(const std::string& state_key, const std::string& desired,
-                                         const std::string& current, const std::function<Result<>()>& apply) {
+                                                  const std::string& current, const std::function<Result<>()>& apply) {
   if (current != desired) {
     if (desired.empty() && import_state.get(state_key).empty()) return false;  // not created by a migration
     if (!options.force && import_state.get(state_key) != mark_digest(current)) {

@@ -11,8 +11,8 @@
 #include <boost/json/object.hpp>
 
 #include "base/result.h"
-#include "cli/releases/transfer/import_state_store.h"
 #include "cli/releases/transfer/import_options.h"
+#include "cli/releases/transfer/import_state_store.h"
 #include "cli/session.h"
 #include "importers/migration/plan.h"
 #include "importers/migration/source_environment.h"
@@ -42,8 +42,8 @@ struct MigrationReport {
 // The source and local state of one environment before this run.
 struct EnvironmentMigration {
   std::string name, description;
-  importers::SourceEnvironment source{};                        // only the configs that the plan selects
-  std::set<std::string> source_addresses{};  // all source configs, whether selected or not
+  importers::SourceEnvironment source{};                       // only the configs that the plan selects
+  std::set<std::string> source_addresses{};                    // all source configs, whether selected or not
   std::map<std::string, std::string> target_md5_by_address{};  // the local configs
   std::map<std::string, MigratedConfig> migrated_by_address{};
 
@@ -64,12 +64,14 @@ struct MigrationContext {
   std::map<std::string, Application> applications{};  // the planned applications that exist locally
 
   // Calls `apply` to change one property, such as an application's team, from `current` to `desired`. "" means absent.
-  // The import mark `state_key` has a digest of the value that was last migrated. If `current` differs from that, it was
-  // modified locally and is left alone, except with --force. Returns true if the property now has the desired value.
+  // The import mark `state_key` has a digest of the value that was last migrated. If `current` differs from that, it
+  // was modified locally and is left alone, except with --force. Returns true if the property now has the desired
+  // value.
   Result<bool> reconcile_property(const std::string& state_key, const std::string& desired, const std::string& current,
-                         const std::function<Result<>()>& apply);
+                                  const std::function<Result<>()>& apply);
   // Like reconcile_property(), but for something that either exists or does not.
-  Result<bool> ensure_exists(const std::string& state_key, bool already_exists, const std::function<Result<>()>& create) {
+  Result<bool> ensure_exists(const std::string& state_key, bool already_exists,
+                             const std::function<Result<>()>& create) {
     return reconcile_property(state_key, "yes", already_exists ? "yes" : "", create);
   }
   // Returns true if clients need no credential.
@@ -82,7 +84,7 @@ struct MigrationContext {
   // Returns an `apply` callback for reconcile_property() that sends the request. It must not outlive the context.
   template <class Request, class Response>
   std::function<Result<>()> make_send_callback(const contract::Operation<Request, Response>& operation,
-                                                const std::type_identity_t<Request>& request) {
+                                               const std::type_identity_t<Request>& request) {
     return make_send_callback(api_client::make_request(operation, request));
   }
   std::function<Result<>()> make_send_callback(http::ClientRequest request);

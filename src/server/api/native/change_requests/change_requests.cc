@@ -138,8 +138,8 @@ Task<Result<ChangeRequestReply>> unschedule_request(ServiceContext& services, co
 }  // namespace
 
 void add_change_request_routes(RouteRegistry& routes) {
-  const JsonLimits limits{.max_bytes = routes.services().limits.max_transfer_bytes,
-                          .max_values = 10'000};  // for 1,000 configs
+  // For 1,000 configs.
+  const JsonLimits limits{.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = 10'000};
   routes.add_route(contract::kListChangeRequests, service::list_change_requests);
   routes.add_route(contract::kOpenChangeRequest, open_request, {.json_limits = limits});
   routes.add_route(contract::kProposeRollback, open_for_rollback);

@@ -30,29 +30,30 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
   const AccessKeyActor credential = can_see_access_key(services, caller, instance)
                                         ? parse_access_key_actor(instance.principal_name)
                                         : AccessKeyActor{};
-  contract::Instance record{.address = instance.config_address,
-                            .ip = instance.ip,
-                            .user_agent = escape_unprintable(instance.user_agent),
-                            .name = escape_unprintable(instance.name),
-                            .protocol = instance.protocol,
-                            .application = escape_unprintable(instance.identity.application),
-                            .release_number = instance.running_content.release_number,
-                            .revision = instance.running_content.revision,
-                            .gray_name = instance.running_content.gray_name,
-                            .has_outdated_release = latest != nullptr && view::effective_revision(*latest, instance.identity) >
-                                                                    instance.running_content.revision,
-                            .state = instance.state,
-                            .received_at = instance.received_at,
-                            .last_seen_at = instance.last_seen_at,
-                            .node = instance.node,
-                            .site = instance.site,
-                            .access_key_id = std::string(credential.id),
-                            .access_key_name = escape_unprintable(credential.name)};
+  contract::Instance record{
+      .address = instance.config_address,
+      .ip = instance.ip,
+      .user_agent = escape_unprintable(instance.user_agent),
+      .name = escape_unprintable(instance.name),
+      .protocol = instance.protocol,
+      .application = escape_unprintable(instance.identity.application),
+      .release_number = instance.running_content.release_number,
+      .revision = instance.running_content.revision,
+      .gray_name = instance.running_content.gray_name,
+      .has_outdated_release =
+          latest != nullptr && view::effective_revision(*latest, instance.identity) > instance.running_content.revision,
+      .state = instance.state,
+      .received_at = instance.received_at,
+      .last_seen_at = instance.last_seen_at,
+      .node = instance.node,
+      .site = instance.site,
+      .access_key_id = std::string(credential.id),
+      .access_key_name = escape_unprintable(credential.name)};
   if (const auto& refusal = instance.refusal) {
     record.refusal = contract::InstanceConfigRefusal{.release_number = refusal->content.release_number,
-                                               .gray_name = refusal->content.gray_name,
-                                               .reason = refusal->reason,
-                                               .time = refusal->refused_at};
+                                                     .gray_name = refusal->content.gray_name,
+                                                     .reason = refusal->reason,
+                                                     .time = refusal->refused_at};
   }
   return record;
 }

@@ -154,8 +154,7 @@ Task<http::Response> build_poll_response(service::ServiceContext& services, http
 Task<http::Response> wait_for_config(service::ServiceContext& services, http::Request& request) {
   auto dictionary = parse_dictionary_headers(request);  // waiting frees the headers
   auto watch_params = parse_watch_query(services, request);
-  if (!dictionary || !watch_params)
-    return serve_watch(services, request, std::move(watch_params), build_poll_response);
+  if (!dictionary || !watch_params) return serve_watch(services, request, std::move(watch_params), build_poll_response);
   identity::QuotaOwner owner = watch_params->session->quota_owner();
   InstanceIdentity instance = watch_params->instance;
   return try_encode_as_delta(services, std::move(owner), std::move(instance), *std::move(dictionary),
@@ -183,14 +182,14 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
   }
   CO_TRYV(validate_document_body(request));
   CO_TRY(const service::PublishResult change, co_await service::publish_config(services, ctx,
-                                                                        {.address = std::move(config.address),
-                                                                         .content = std::move(request.body),
-                                                                         .format = config.format,
-                                                                         .secret = config.secret,
-                                                                         .comment = std::move(config.comment),
-                                                                         .expected_revision = expected,
-                                                                         .force = config.force,
-                                                                         .allow_empty = config.allow_empty}));
+                                                                               {.address = std::move(config.address),
+                                                                                .content = std::move(request.body),
+                                                                                .format = config.format,
+                                                                                .secret = config.secret,
+                                                                                .comment = std::move(config.comment),
+                                                                                .expected_revision = expected,
+                                                                                .force = config.force,
+                                                                                .allow_empty = config.allow_empty}));
   co_return make_publish_reply(change);
 }
 
@@ -286,7 +285,8 @@ void add_config_routes(RouteRegistry& routes) {
         const bool events = accepts_event_stream(request);
         if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
           return make_ready_task(read_now(services, request));
-        if (const auto valid = validate_read_query_parameter_names(request, {"release", "after", "wait", "gray"}); !valid) {
+        if (const auto valid = validate_read_query_parameter_names(request, {"release", "after", "wait", "gray"});
+            !valid) {
           return make_ready_task(http::Response::error(valid.error(), request.request_id));
         }
         if (request.query_param("gray")) return by_gray(request);

@@ -30,11 +30,13 @@ Task<service::CachedResponsePtr> compute_delta(service::ServiceContext& services
   const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
     const ReleasePtr base = in_view ? in_view : service::find_delta_base_in_history(services, query);
     if (!base) return service::CachedResponse{};
-    std::string bytes = http::compress_with_dictionary(service::content_unless_secret(release), service::content_unless_secret(*base));
+    std::string bytes =
+        http::compress_with_dictionary(service::content_unless_secret(release), service::content_unless_secret(*base));
     if (!service::is_delta_worthwhile(bytes.size(), release.content.size())) return service::CachedResponse{};
     return service::CachedResponse{.bytes = std::move(bytes)};
   };
-  const std::uint64_t cost = in_view ? release.content.size() + in_view->content.size() : service::kLargeResponseThresholdBytes;
+  const std::uint64_t cost =
+      in_view ? release.content.size() + in_view->content.size() : service::kLargeResponseThresholdBytes;
   const auto cached = co_await service::get_or_build_response(services, owner, key, cost, build);
   co_return cached && !(*cached)->bytes.empty() ? *cached : nullptr;
 }

@@ -38,13 +38,13 @@ Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceConte
   CO_TRYV(validate_document_body(request));
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::DraftWriteResult saved, co_await service::save_draft(services, ctx,
-                                                                        {.address = std::move(draft.address),
-                                                                         .content = std::move(request.body),
-                                                                         .format = draft.format,
-                                                                         .expected_revision = expected,
-                                                                         .base_release = draft.base_release,
-                                                                         .force = draft.force,
-                                                                         .allow_empty = draft.allow_empty}));
+                                                                             {.address = std::move(draft.address),
+                                                                              .content = std::move(request.body),
+                                                                              .format = draft.format,
+                                                                              .expected_revision = expected,
+                                                                              .base_release = draft.base_release,
+                                                                              .force = draft.force,
+                                                                              .allow_empty = draft.allow_empty}));
   contract::SaveDraftResponse body{.address = saved.address,
                                    .revision = saved.revision,
                                    .base_release = saved.base_release,

@@ -10,7 +10,7 @@ namespace cc::api::native {
 namespace {
 
 Result<contract::ListNameMappingsResponse> list_mappings(service::ServiceContext& services,
-                                                     const service::RequestContext& ctx, contract::Empty) {
+                                                         const service::RequestContext& ctx, contract::Empty) {
   TRY(const std::vector<NameMappingEntry> mappings, service::list_mappings(services, ctx));
   contract::ListNameMappingsResponse response;
   for (const NameMappingEntry& mapping : mappings)
@@ -30,15 +30,16 @@ Task<Result<Reply<Body>>> mapping_reply(service::ServiceContext& services, const
 }
 
 Task<Result<Reply<contract::PutNameMappingResponse>>> put_mapping(service::ServiceContext& services,
-                                                              const service::RequestContext& ctx, NameMappingEntry mapping) {
+                                                                  const service::RequestContext& ctx,
+                                                                  NameMappingEntry mapping) {
   CO_TRY(const auto result, co_await service::put_mapping(services, ctx, mapping));
   const contract::PutNameMappingResponse saved{contract::to_mapping_info(mapping), result.revision};
   co_return co_await mapping_reply(services, ctx, mapping, saved, make_reply_metadata(result));
 }
 
 Task<Result<Reply<contract::DeleteNameMappingResponse>>> delete_mapping(service::ServiceContext& services,
-                                                                    const service::RequestContext& ctx,
-                                                                    contract::DeleteNameMappingRequest target) {
+                                                                        const service::RequestContext& ctx,
+                                                                        contract::DeleteNameMappingRequest target) {
   CO_TRY(const auto result, co_await service::delete_mapping(services, ctx, target.kind, target.name));
   const contract::DeleteNameMappingResponse removed{std::string(to_string(target.kind)), target.name, result.revision};
   const NameMappingEntry unmapped{.kind = target.kind, .name = target.name, .target = {}};

@@ -57,7 +57,8 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
     co_return http::Response();
   CO_TRYV(validate_name(sources_request.cluster, "cluster", services.limits.max_name_bytes));
   CO_TRYV(service::authorize_property_sources(services, ctx, sources_request));
-  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await service::resolve_property_sources(services, ctx, sources_request));
+  CO_TRY(const service::ResolvedPropertySourcesPtr found,
+         co_await service::resolve_property_sources(services, ctx, sources_request));
   record_instance_read(services, request, ctx, *found, kNativeProtocolName);
   omitted = service::exclude_resolved_config_names(std::move(omitted), found->sources);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("merged"),

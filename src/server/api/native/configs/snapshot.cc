@@ -28,7 +28,8 @@ class SnapshotPoll {
     CO_TRY(const std::chrono::milliseconds wait,
            parse_wait_duration(params_.wait_timeout.empty() ? "0s" : params_.wait_timeout));
     const SteadyTime deadline = services_.clock.now() + wait;
-    if (service::is_property_source_lookup_expensive(services_, ctx_, service::make_property_sources_request(services_, ctx_, params_)) &&
+    if (service::is_property_source_lookup_expensive(
+            services_, ctx_, service::make_property_sources_request(services_, ctx_, params_)) &&
         request_.try_defer_to_background())
       co_return http::Response();
     // Only a node that has all changes can tell that the program's snapshot is not newer than its own.
@@ -52,7 +53,8 @@ class SnapshotPoll {
 
   Task<Result<>> catch_up() {
     CO_TRY(const Authorization authorization, extract_authorization(services_, request_));
-    CO_TRY(ctx_, co_await await_read_consistency(services_, ctx_, request_, authorization.header_value(), {.linearizable = true}));
+    CO_TRY(ctx_, co_await await_read_consistency(services_, ctx_, request_, authorization.header_value(),
+                                                 {.linearizable = true}));
     co_return Result<>();
   }
 
@@ -108,8 +110,8 @@ class SnapshotPoll {
     co_return response;
   }
 
-  static constexpr std::uint64_t kParseCostFactor =
-      16;  // against copying: the types need the configs to be parsed again
+  // Against copying: the types need the configs to be parsed again.
+  static constexpr std::uint64_t kParseCostFactor = 16;
 
   service::ServiceContext& services_;
   http::Request& request_;

@@ -21,7 +21,8 @@ Task<Result<Reply<contract::LoginResponse>>> log_in(ServiceContext& services, co
 // A client that is logged in at another node calls this before it sends its token here. A man in the middle cannot
 // reuse the response as its own: the proof includes the connection.
 Result<contract::ClusterIdentityProofResponse> prove(ServiceContext& services, const RequestContext&,
-                                             const contract::ClusterIdentityProofRequest& params, http::Request& request) {
+                                                     const contract::ClusterIdentityProofRequest& params,
+                                                     http::Request& request) {
   const std::string& secret = identity::key_id_matches_secret(params.claims, services.previous_jwt_secret)
                                   ? services.previous_jwt_secret
                                   : services.jwt_secret;

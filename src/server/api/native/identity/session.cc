@@ -79,8 +79,8 @@ Task<Result<SessionReply>> create_session(ServiceContext& services, const Reques
   co_return reply;
 }
 
-Result<SessionReply> renew_session(ServiceContext& services, const RequestContext& ctx, const contract::ConsoleSessionRequest&,
-                                   http::Request& request) {
+Result<SessionReply> renew_session(ServiceContext& services, const RequestContext& ctx,
+                                   const contract::ConsoleSessionRequest&, http::Request& request) {
   TRY(const auto login, service::renew_login(services, ctx));
   return login_reply(services, request, login);
 }

@@ -213,7 +213,8 @@ TEST_F(SessionApi, AcceptsTheCookieOnlyForThisApi) {
   request.add_header("Cookie", log_in());
   for (const auto& [target, taken] : {std::pair{"/v1/whoami", true}, {"/apollo/dev/configs", false}, {"/", false}}) {
     request.target = target;
-    EXPECT_EQ(extract_authorization(api.node.services(), request).value().header_value().starts_with("Bearer ey"), taken)
+    EXPECT_EQ(extract_authorization(api.node.services(), request).value().header_value().starts_with("Bearer ey"),
+              taken)
         << target;
   }
 }

@@ -21,8 +21,9 @@ Result<TeamReply> team_reply(const ServiceContext& services, const RequestContex
   if (ctx.dry_run && result.dependents.empty()) return TeamReply{};
   TRY(contract::TeamResponse response, service::describe_team(services, ctx, name));
   response.dependents = result.dependents;
-  return TeamReply{std::move(response),
-                   {.status = result.created ? 201U : 200U, .is_idempotent_replay = result.replayed, .send_body_on_dry_run = true}};
+  return TeamReply{
+      std::move(response),
+      {.status = result.created ? 201U : 200U, .is_idempotent_replay = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Task<Result<TeamReply>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest change) {
@@ -44,7 +45,7 @@ Task<Result<TeamReply>> change_team_member(ServiceContext& services, const Reque
 }
 
 Task<Result<TeamReply>> add_or_revoke_team_grant(ServiceContext& services, const RequestContext& ctx,
-                                          contract::TeamGrantRequest change, http::Request& request) {
+                                                 contract::TeamGrantRequest change, http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
   CO_TRY(const auto result, co_await service::add_or_revoke_team_grant(services, ctx, change, revoke));
   co_return team_reply(services, ctx, change.team.name, result);

@@ -41,7 +41,8 @@ Result<Reply<UserResponse>> user_reply(const ServiceContext& services, const Req
   if (user == nullptr) return fail(errors::UserDeletedMeanwhile{});
   UserResponse response = to_user_response(services, ctx, *user);
   response.dependents = result.dependents;
-  return Reply{std::move(response), {.status = status, .is_idempotent_replay = result.replayed, .send_body_on_dry_run = true}};
+  return Reply{std::move(response),
+               {.status = status, .is_idempotent_replay = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Result<Page<UserResponse>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
@@ -85,7 +86,8 @@ Task<Result<Reply<contract::Empty>>> set_password(ServiceContext& services, cons
 Task<Result<Reply<UserResponse>>> change_grant(ServiceContext& services, const RequestContext& ctx,
                                                contract::UserGrantRequest change, http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
-  CO_TRY(const auto result, co_await service::add_or_revoke_grant(services, ctx, change.user.name, change.grant, revoke));
+  CO_TRY(const auto result,
+         co_await service::add_or_revoke_grant(services, ctx, change.user.name, change.grant, revoke));
   co_return user_reply(services, ctx, change.user.name, result);
 }
 

@@ -33,10 +33,11 @@ Task<Result<Reply<contract::PutSchemaResponse>>> put_schema(service::ServiceCont
                                                             contract::PutSchemaRequest params, http::Request& request) {
   ctx.dry_run = params.dry_run;
   CO_TRY(const auto expected, parse_precondition(request));
-  CO_TRY(const contract::PutSchemaResponse saved, co_await service::put_schema(services, ctx,
-                                                                               {.address_pattern = std::move(params.pattern),
-                                                                                .content = std::move(request.body),
-                                                                                .expected_revision = expected}));
+  CO_TRY(const contract::PutSchemaResponse saved,
+         co_await service::put_schema(services, ctx,
+                                      {.address_pattern = std::move(params.pattern),
+                                       .content = std::move(request.body),
+                                       .expected_revision = expected}));
   co_return Reply{saved, make_reply_metadata(saved)};
 }
 

@@ -71,11 +71,13 @@ Task<Result<Reply<contract::DeleteApplicationResponse>>> delete_application(Serv
       result, {.is_idempotent_replay = result.replayed, .send_body_on_dry_run = params.with_configs}};
 }
 
-Task<Result<Reply<contract::DeleteConfigClusterResponse>>> delete_cluster(ServiceContext& services, const RequestContext& ctx,
-                                                                    contract::ConfigClusterRef target) {
+Task<Result<Reply<contract::DeleteConfigClusterResponse>>> delete_cluster(ServiceContext& services,
+                                                                          const RequestContext& ctx,
+                                                                          contract::ConfigClusterRef target) {
   CO_TRY(const auto result, co_await service::delete_cluster(services, ctx, target));
-  co_return Reply{contract::DeleteConfigClusterResponse{target.environment, target.application, target.name, result.revision},
-                  make_reply_metadata(result)};
+  co_return Reply{
+      contract::DeleteConfigClusterResponse{target.environment, target.application, target.name, result.revision},
+      make_reply_metadata(result)};
 }
 
 }  // namespace
