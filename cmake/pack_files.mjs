@@ -42,7 +42,7 @@ namespace {
 
 constexpr EmbeddedFile kFiles[] = {
 ${lines.join("")}};
-[[maybe_unused]] const bool kEmbedded = register_embedded_files(Bundle::${site}, kFiles);
+[[maybe_unused]] const bool kEmbedded = register_embedded_files(AssetBundle::${site}, kFiles);
 
 }  // namespace
 }  // namespace cc::api::console

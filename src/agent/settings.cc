@@ -82,7 +82,7 @@ Result<> add_file_settings(YamlFieldReader& fields, std::vector<FileSettings>& f
   fields.read("url", file.on_change.url);
   fields.read("method", file.on_change.method);
   TRYV(validate_file_settings(file));
-  return check_no_path_conflict_with_last(files);
+  return validate_last_file_path(files);
 }
 
 // Each item is a config address or prefix, or a mapping with a key and its content.
@@ -178,7 +178,7 @@ Result<> validate_file_settings(const FileSettings& file) {
   return validate_hook(file.on_change);
 }
 
-Result<> check_no_path_conflict_with_last(const std::vector<FileSettings>& files) {
+Result<> validate_last_file_path(const std::vector<FileSettings>& files) {
   const FileSettings& last = files.back();
   // The same configs may be listed twice, for two commands.
   const bool is_replaced = std::ranges::any_of(

@@ -83,6 +83,6 @@ Result<AgentSettings> parse_agent_settings(const std::string& text, const std::s
 Result<> validate_file_settings(const FileSettings& file);
 // Fails with invalid_argument if the last file shares its path with an earlier one that has different configs, since
 // they would overwrite each other.
-Result<> check_no_path_conflict_with_last(const std::vector<FileSettings>& files);
+Result<> validate_last_file_path(const std::vector<FileSettings>& files);
 
 }  // namespace cc::agent

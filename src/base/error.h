@@ -7,7 +7,7 @@
 //   no_environment.en = 'there is no environment {name:q}; there are: {names}'
 //   no_environment.zh = '没有环境{name:q}；现有：{names}'
 //
-// The build generates an errors.h from each, with one struct per reason. Omitting a field is a compile error:
+// The build generates a header from each, with one struct per reason. Omitting a field is a compile error:
 //
 //   return fail(errors::NoEnvironment{.name = name, .names = names});  // Fields follow the English template's order.
 //   if (error.is<errors::NoEnvironment>()) ...                         // Never match on the message text.

@@ -61,8 +61,7 @@ Result<agent::AgentSettings> settings_from_options(const FileAgentOptions& optio
     file.selectors = {spec.substr(0, equals)};
     file.path = std::filesystem::absolute(spec.substr(equals + 1));
     if (auto valid = validate_file_settings(file); !valid) return usage_error(std::move(valid).error());
-    if (auto valid = check_no_path_conflict_with_last(settings.files); !valid)
-      return usage_error(std::move(valid).error());
+    if (auto valid = validate_last_file_path(settings.files); !valid) return usage_error(std::move(valid).error());
   }
   return settings;
 }

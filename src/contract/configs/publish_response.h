@@ -39,7 +39,7 @@ auto warnings_field() {
       .omit_empty();
 }
 
-// Use this instead of kDryRun if a dry run returns a result.
+// Use this instead of kAcceptsDryRun if a dry run returns a result.
 template <auto pointer>
 auto dry_run_query_param() {
   return query_param<pointer>("dry_run", "true: only show what would be done", "true");

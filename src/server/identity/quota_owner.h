@@ -14,7 +14,7 @@ struct AccessKey;
 
 namespace cc::identity {
 
-// Obtain it from Caller::owner() or service::RequestContext::owner().
+// Obtain it from Caller::owner() or service::RequestContext::quota_owner().
 class QuotaOwner {
  public:
   QuotaOwner() = default;  // the node itself: work that is done for all callers

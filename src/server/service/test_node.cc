@@ -150,7 +150,7 @@ TestNode::TestNode() {
     services_->command_version = changes.command_version;
     for (const std::string& user : changes.unlocked_users)
       lockout_.unlock(user);
-    view_.update(view::pack(changes.events), changes.revision);
+    view_.update(view::pack_releases(changes.events), changes.revision);
   });
   log::Command command;
   auto& init = *command.mutable_initialize_cluster();

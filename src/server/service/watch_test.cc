@@ -112,13 +112,13 @@ TEST_F(WatchTest, SeesAChangeBetweenTwoWaits) {
   // The second change arrives after the first has woken the watcher, and before the watcher runs.
   const auto seen = publish("dev/shop/default/a", "0");
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = seen}});
-  node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 1)}), seen + 1);
+  node.view().update(view::pack_releases(std::vector{change("dev/shop/default/a", seen + 1)}), seen + 1);
   EXPECT_EQ(node.view().waiter_count(), 0u) << "woken, and has not run yet";
-  node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
+  node.view().update(view::pack_releases(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
   EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(seen + 2));
 
   // The third arrives between that response and the next wait.
-  node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 3)}), seen + 3);
+  node.view().update(view::pack_releases(std::vector{change("dev/shop/default/a", seen + 3)}), seen + 3);
   watching = start({{.address = "dev/shop/default/a", .after_revision = seen + 2}});
   EXPECT_TRUE(watching->done());
   EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(seen + 3));
@@ -130,8 +130,8 @@ TEST_F(WatchTest, SeesAChangeWhileItReadsAgain) {
   const auto seen = publish("dev/other/default/a");
   auto watching =
       start({{.address = "dev/", .is_prefix = true, .after_revision = seen}}, node.make_bearer_token("vera"));
-  node.view().update(view::pack(std::vector{change("dev/other/default/a", seen + 1)}), seen + 1);
-  node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
+  node.view().update(view::pack_releases(std::vector{change("dev/other/default/a", seen + 1)}), seen + 1);
+  node.view().update(view::pack_releases(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
   EXPECT_THAT(watching->wait_for_result().keys, ElementsAre("dev/shop/default/a"));
 }
 
@@ -143,7 +143,7 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
     events.push_back(change("dev/other/default/" + std::to_string(i), before + i));
   const Revision visible = before + 20'001;
   events.push_back(change("dev/shop/default/a", visible));
-  node.view().update(view::pack(events), visible);
+  node.view().update(view::pack_releases(events), visible);
 
   Watch watch(node.services(), node.make_context(node.make_bearer_token("vera")).session, {},
               {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});

@@ -237,7 +237,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   } last_progress_;                    // while the log was last open
   bool sole_voter_ = false;            // As of when the log was last open.
   Index published_members_index_ = 0;  // log index of the members in status_
-  bool restoring_ = false;             // LogCallbacks::on_restore_allowed has been called.
+  bool restoring_ = false;             // LogCallbacks::on_ready_to_restore_backup has been called.
   std::uint64_t election_count_ = 0, snapshots_taken_ = 0;
   Disk::Usage disk_usage_;
 

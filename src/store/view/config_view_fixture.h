@@ -40,7 +40,7 @@ inline void load_view(ConfigView& view, const std::vector<ReleasePtr>& releases,
 
 inline void apply_events(ConfigView& view, std::initializer_list<ConfigChangeEvent> events) {
   const std::vector<ConfigChangeEvent> all(events);
-  view.update(pack(all), all.back().revision);
+  view.update(pack_releases(all), all.back().revision);
 }
 
 inline WatchKey make_address_watch_key(std::string address, Revision after_revision = 0) {

@@ -295,7 +295,7 @@ TEST(View, ReturnsEachChangeOnceInParts) {
         existing = next.release;
         events.push_back(std::move(next));
       }
-      view.update(pack(events), revision);
+      view.update(pack_releases(events), revision);
     }
     std::vector<WatchKey> watch_keys;
     for (std::size_t i = 1 + any(5); i > 0; --i)

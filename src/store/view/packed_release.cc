@@ -254,7 +254,7 @@ std::size_t PackedRelease::unpacked_size() const {
   return inline_header() == nullptr ? kOverheadBytes : sizeof(Release) + kOverheadBytes + content_size();
 }
 
-std::vector<PackedReleasePtr> pack(std::span<const ConfigChangeEvent> events) {
+std::vector<PackedReleasePtr> pack_releases(std::span<const ConfigChangeEvent> events) {
   std::vector<PackedReleasePtr> packed;
   packed.reserve(events.size());
   for (const ConfigChangeEvent& event : events)

@@ -103,7 +103,7 @@ class PackedRelease {
   Storage storage_;
 };
 
-std::vector<PackedReleasePtr> pack(std::span<const ConfigChangeEvent> events);
+std::vector<PackedReleasePtr> pack_releases(std::span<const ConfigChangeEvent> events);
 
 // Returns the revision of the release as `instance` sees it, taking gray releases into account.
 inline Revision effective_revision(const PackedRelease& release, const InstanceIdentity& instance) {

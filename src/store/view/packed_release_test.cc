@@ -161,8 +161,8 @@ TEST(PackedRelease, ReusesTheMemoryOfASmallRelease) {
   Release release = published(std::string(256, 'x'));
   const char* const memory = release.content.unchecked_bytes().data();
   PackedRelease::pack(std::move(release));
-  EXPECT_EQ(release.content.unchecked_bytes().data(),
-            memory);  // NOLINT(bugprone-use-after-move): pack() promises to keep the memory
+  // NOLINTNEXTLINE(bugprone-use-after-move): pack() promises to keep the memory
+  EXPECT_EQ(release.content.unchecked_bytes().data(), memory);
 }
 
 }  // namespace

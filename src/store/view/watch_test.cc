@@ -69,7 +69,7 @@ TEST(Watching, UpdatesTheMapBeforeWaking) {
            std::to_string(view.waiter_count());
   });
   const std::vector<ConfigChangeEvent> events{make_event("a", 1), make_event("b", 2, "content of b ")};
-  view.update(pack(events), 2);
+  view.update(pack_releases(events), 2);
   EXPECT_EQ(seen, "content of b 20");
 }
 
@@ -79,7 +79,7 @@ TEST(Watching, WakesAWaiterOfSeveralInterestsOnce) {
   entry.start_watching(view, {make_address_watch_key("a"), make_address_watch_key("b"), make_address_watch_key("a"),
                               make_prefix_watch_key("a"), make_prefix_watch_key("")});
   const std::vector<ConfigChangeEvent> events{make_event("a", 1), make_event("b", 1), make_event("a", 2)};
-  view.update(pack(events), 2);
+  view.update(pack_releases(events), 2);
   EXPECT_EQ(entry.wake_count, 1);
   EXPECT_EQ(view.waiter_count(), 0u);
   entry.start_watching(view, {make_address_watch_key("a", 2)});
@@ -279,7 +279,7 @@ TEST(Watching, AgreesWithASimpleModel) {
       events.push_back(next);
     }
     ++revision;
-    view.update(pack(events), revision);
+    view.update(pack_releases(events), revision);
     for (Waiting& entry : waiting) {
       const WatchKey& on = entry.watch_keys.front();
       const bool due = std::ranges::any_of(events, [&](const ConfigChangeEvent& happened) {

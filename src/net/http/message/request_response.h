@@ -175,7 +175,8 @@ class Response {
   // Sets the body without copying it. The response keeps `owner` alive, which must keep `bytes` valid.
   Response& set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &;
   Response&& set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &&;
-  // Uses the release's content as a shared body. See release_compressor and secret_guard in Server::Options.
+  // Uses the release's content as a shared body. See compress_release_response and secret_response_filter in
+  // Server::Options.
   Response& set_release_body(std::shared_ptr<const Release> release) &;
   Response& set_body(std::string bytes) &;
   Response&& set_body(std::string bytes) &&;

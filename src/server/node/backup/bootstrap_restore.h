@@ -1,5 +1,5 @@
 // Implements backup.restore_from, which starts a new cluster from a backup (decision 0049). The log decides whether the
-// cluster is new and which node restores; see consensus::LogCallbacks::on_restore_allowed.
+// cluster is new and which node restores; see consensus::LogCallbacks::on_ready_to_restore_backup.
 #pragma once
 
 #include <stop_token>

@@ -72,7 +72,7 @@ class PeerDiscovery {
   const std::optional<Error>& last_quorum_loss_error() const {
     return quorum_loss_error_;
   }  // Status::quorum_loss_error
-  // Returns true if the last bootstrap_or_join() found that LogCallbacks::on_restore_allowed is due.
+  // Returns true if the last bootstrap_or_join() found that LogCallbacks::on_ready_to_restore_backup is due.
   bool is_ready_to_restore_backup() const { return can_restore_; }
   void clear_bootstrap_wait_reason() { bootstrap_wait_reason_.clear(); }
 

@@ -17,7 +17,7 @@ bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>
 
 // Builds Status::quorum_loss_error. It recommends the voter with the latest log, or an observer if no voter is left,
 // and also mentions another node if that has a newer log.
-// requires: `survivors` is not empty, and each has `survivor_info`
+// requires: `survivors` is not empty, and each has `quorum_loss_survivor`
 Error quorum_loss_error(const std::vector<NodeInfo>& survivors);
 
 // Formats the result of Log::read_quorum_recovery_code(), such as "node-c:7:1042:9f3a61c2".

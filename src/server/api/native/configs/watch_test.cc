@@ -208,7 +208,7 @@ TEST_F(Watch, LetsOtherRequestsRunDuringALongStream) {
     release->revision = before + i;
     events.push_back({.revision = release->revision, .release = std::move(release)});
   }
-  api.node.view().update(view::pack(events), before + 2'000);
+  api.node.view().update(view::pack_releases(events), before + 2'000);
   const auto response = api.post("/v1/watch", R"({"items":[{"prefix":"dev/"}]})", {{"Accept", "text/event-stream"}});
   Reader reader(api.node.services().io);
   std::set<std::size_t> seen;  // number of chunks at each turn of another task
