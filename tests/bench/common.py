@@ -105,6 +105,12 @@ def use_binary(path):
         yield
 
 
+def parameter_name(admin, name):
+    """Returns the name under which a node knows a query parameter. --against can be a 1.x build, which has others."""
+    probe = admin.get("/v1/gray", query={"address": "dev/bench/default/probe.txt"}, expect=(200, 400))
+    return name if probe.status == 200 else {"address": "key", "release": "version", "scope": "place"}[name]
+
+
 def with_baseline(measure):
     """A measurement that also fills the column "before", if there is a build to compare with."""
 

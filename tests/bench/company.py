@@ -110,7 +110,7 @@ class Company:
         """The next contents, as the field `configs` of a request has them."""
         return [
             {
-                "address": config_address(environment, application, name),
+                "key": config_address(environment, application, name),  # A 1.x baseline rejects "address".
                 "content": self.next_content(environment, application, name),
             }
             for environment in environments

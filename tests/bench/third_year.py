@@ -24,6 +24,7 @@ from common import (
     cpu_seconds,
     format_rate,
     log_progress,
+    parameter_name,
     ratio,
     run_http_load,
     thread_seconds,
@@ -365,7 +366,7 @@ def long_requests(installation):
 @compare_builds
 def measure_rollback(installation, directory, options):
     application = installation.company.measured
-    query = {"scope": f"test/{application}", "to": installation.facts["halfway"]}
+    query = {parameter_name(installation.admin, "scope"): f"test/{application}", "to": installation.facts["halfway"]}
 
     def milliseconds():
         configs = installation.company.next_configs(["test"], application, PLAIN)
@@ -425,13 +426,14 @@ def other_reads(installation):
     app, halfway = installation.company.measured, installation.facts["halfway"]
     key, changes = config_address("prod", app, MAIN), "/v1/changes?limit=30"
     rejections = f"action=config.read&outcome=permission_denied&from={format_time(time.time() - 1)}&limit=1"
+    address, scope = (parameter_name(installation.admin, name) for name in ("address", "scope"))
     admin_reads = {
         "configs of an application": f"/v1/configs?application={app}&limit=1000",
         "history of a config": f"/v1/releases/{key}",
         "blame": f"/v1/blame/{key}",
         "explain": f"/v1/explain/prod/{app}/default?key=tuning0",
         "compare an application": f"/v1/compare?left=staging/{app}&right=prod/{app}",
-        "rollback of an application: preview": f"/v1/rollback?scope=prod/{app}&to={halfway}",
+        "rollback of an application: preview": f"/v1/rollback?{scope}=prod/{app}&to={halfway}",
         "export of an application": f"/v1/export/prod/{app}",
         "search in an application": f"/v1/configs?application={app}&in=all&q=no.such.key",
         "a change request": f"/v1/change-requests/{installation.facts['change_request']}",
@@ -445,7 +447,7 @@ def other_reads(installation):
         "recent changes until a time": f"{changes}&until={halfway}",
         "audit log: the first page": "/v1/audit",
         "search everywhere, by name": "/v1/configs?q=no.such.key",
-        "count the instances of the shared config": f"/v1/instances/counts?address={config_address('prod', SHARED, MAIN)}",
+        "count the instances of the shared config": f"/v1/instances/counts?{address}={config_address('prod', SHARED, MAIN)}",
     }
     developer_reads = {
         "applications of a developer": "/v1/applications?limit=1000",
@@ -461,9 +463,8 @@ def measure_others(installation, directory, options):
     admin, app = installation.admin, installation.company.measured
     yield Figure("applications whose schema was refused", installation.facts["refused_schemas"], "", guard=0)
     started = start_instances(installation)
-    counted = sum(
-        count["instances"] for count in admin.items("/v1/instances/counts", address=config_address("prod", app, MAIN))
-    )
+    query = {parameter_name(admin, "address"): config_address("prod", app, MAIN)}
+    counted = sum(count["instances"] for count in admin.items("/v1/instances/counts", **query))
     yield Figure("instances of the largest application that are not counted", started - counted, "", guard=0)
     for client, reads in zip((admin, installation.log_in(installation.company.developer)), other_reads(installation)):
         for description, path in reads.items():

@@ -195,7 +195,8 @@ def compare_checks(directory, options):
     ]
     measurements = []
     for extension in DOCUMENTS:
-        body = {"address": f"dev/bench/default/large.{extension}", "content": document(extension)}
+        # Both builds accept "key", whereas a 1.x baseline rejects "address".
+        body = {"key": f"dev/bench/default/large.{extension}", "content": document(extension)}
         best = {side: float("inf") for side in sides}
         for _ in range(10 * options.rounds):
             for side in sides:

@@ -9,7 +9,7 @@ import statistics
 import time
 import urllib.parse
 
-from common import Measurement, cpu_seconds, ratio, start_nginx, wrk_report
+from common import Measurement, cpu_seconds, parameter_name, ratio, start_nginx, wrk_report
 from harness import ROOT
 from harness.accounts import make_key
 from harness.client import Client, config_path, log_in
@@ -234,7 +234,8 @@ def measure_history(directory, options):
     resident, current = node.resident_bytes(), sum(published.values())
     node.stop()
     stored = sum(file.stat().st_blocks * 512 for file in pathlib.Path(node.data).glob("state.db*"))
-    old = log_in(node.start(), validate=False).get(config_path("prod/app7/default/c3.properties"), query={"release": 5})
+    admin = log_in(node.start(), validate=False)
+    old = admin.get(config_path("prod/app7/default/c3.properties"), query={parameter_name(admin, "release"): 5})
     assert old.text == document(7, 3, 4)
     node.stop()
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include <CLI/CLI.hpp>
+#include <boost/json/value.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -75,9 +76,11 @@ ConfigAddress BenchConfigs::reserve_address(const std::string& name) {
 }
 
 Result<Revision> BenchConfigs::publish(const ConfigAddress& address, const std::string& prefix) {
-  TRY(const auto outcome,
-      session_.call(contract::kPublishConfig, {address, make_content(prefix, config_options_.size)}));
-  return outcome.revision;
+  const std::string content = make_content(prefix, config_options_.size);
+  TRY(const auto response, session_.call(api_client::make_request(contract::kPublishConfig, {address, content})));
+  // Only the revision is read, because the baseline of a comparison can be a 1.x build, whose other members differ.
+  TRY(const boost::json::value body, session_.parse_json_body(response));
+  return body.at("revision").to_number<Revision>();
 }
 
 std::string BenchConfigs::make_content(const std::string& prefix, std::size_t size) {
