@@ -85,10 +85,10 @@ jobs:
       - name: Collect the packages
         run: |
           mkdir packages
-          for folder in artifacts/kept-*; do
-            (cd "$folder" && sha256sum --check --strict SHA256SUMS)
-            cp "$folder"/config-center* packages
-            cat "$folder/SHA256SUMS" >>packages/SHA256SUMS
+          for directory in artifacts/kept-*; do
+            (cd "$directory" && sha256sum --check --strict SHA256SUMS)
+            cp "$directory"/config-center* packages
+            cat "$directory/SHA256SUMS" >>packages/SHA256SUMS
           done
           (cd packages && sha256sum -- *) >signed.txt
 

@@ -10,7 +10,7 @@ export const questions: [english: string, chinese: string, ...pages: string[]][]
   ["require approval before publishing", "发布前需要审批", "change-requests"],
   ["canary release", "灰度发布", "gray-releases"],
   ["connect a Spring Boot application", "Spring Boot 应用如何接入", "connect", "spring"],
-  ["migrate from Nacos", "从 Nacos 迁移", "moving-in"],
+  ["migrate from Nacos", "从 Nacos 迁移", "migration"],
   ["copy configs from staging to production", "把测试环境的配置同步到生产环境", "promote"],
   ["restore a backup", "如何恢复备份", "backup"],
   ["add a node", "集群扩容", "cluster"],

@@ -194,7 +194,7 @@ class Soak:
 
 
 def measure_soak(directory, options):
-    file = (options.keep or options.folder) / time.strftime("soak-%Y%m%d-%H%M%S.jsonl")
+    file = (options.keep or options.dir) / time.strftime("soak-%Y%m%d-%H%M%S.jsonl")
     file.parent.mkdir(parents=True, exist_ok=True)
     log_progress(f"  the samples go to {file}; kill {os.getpid()} ends the run early")
     with contextlib.closing(Endpoint()) as receiver, stop_signals() as stopped:

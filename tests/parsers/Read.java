@@ -1,4 +1,4 @@
-// How Java parsers read documents. Input and output: script/readers. The argument is the name of the Spring Boot
+// How Java parsers read documents. Input and output: script/parsers. The argument is the name of the Spring Boot
 // version.
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.javaprop.JavaPropsMapper;

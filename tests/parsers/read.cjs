@@ -1,4 +1,4 @@
-// What readers for JavaScript make of documents. Input and output: script/readers.
+// How JavaScript parsers read documents. Input and output: script/parsers.
 const readline = require("node:readline");
 const jsYaml4 = require("js-yaml4"), jsYaml5 = require("js-yaml5"), yaml = require("yaml"), iarna = require("@iarna/toml");
 

@@ -1,4 +1,4 @@
-// How Go parsers read documents. Input and output: script/readers.
+// How Go parsers read documents. Input and output: script/parsers.
 package main
 
 import (

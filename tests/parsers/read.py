@@ -1,4 +1,4 @@
-"""How Python parsers read documents. Input and output: script/readers."""
+"""How Python parsers read documents. Input and output: script/parsers."""
 
 import base64
 import datetime
@@ -47,9 +47,9 @@ PARSERS = {
 
 for line in sys.stdin:
     name, format_, content = line.rstrip("\n").split("\t")
-    for reader, read in PARSERS.get(format_, {}).items():
+    for parser, read in PARSERS.get(format_, {}).items():
         try:
             result = to_tagged_json(read(base64.b64decode(content)))
         except Exception as error:
             result = {"refuses": f"{type(error).__name__}: {error}"}
-        print(json.dumps([reader, name, result]))
+        print(json.dumps([parser, name, result]))

@@ -1,4 +1,4 @@
-// What readers for Rust make of documents. Input and output: script/readers.
+// How Rust parsers read documents. Input and output: script/parsers.
 use base64::Engine;
 use serde_json::{json, Map, Value};
 use std::io::BufRead;
@@ -61,7 +61,7 @@ fn main() {
             .decode(fields[2])
             .unwrap();
         let text = || std::str::from_utf8(&content).map_err(|e| e.to_string());
-        let (reader, read) = match fields[1] {
+        let (parser, read) = match fields[1] {
             "yaml" => (
                 "serde_yaml",
                 serde_yaml::from_slice(&content)
@@ -83,7 +83,7 @@ fn main() {
         println!(
             "{}",
             json!([
-                reader,
+                parser,
                 fields[0],
                 read.unwrap_or_else(|e| json!({"refuses": e}))
             ])
