@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks every #include under src/ against cmake/Layers.cmake: which directory may include which, and that third-party
 headers are included only by the directories that own them, also indirectly. Also checks that no code detaches a coroutine,
-that only base/ reads the system's clock, that secrets are opened for a caller, that errors have reasons and all reasons
+that only base/ reads the system's clock, that secrets are decrypted for a caller, that errors have reasons and all reasons
 are used, and that files named in comments exist."""
 
 import pathlib
@@ -23,12 +23,14 @@ BANNED_APIS = [
     ),
 ]
 
-# Services and protocols open secrets for a caller. These files may get at them in another way, for these reasons.
-UNGUARDED = re.compile(r"unchecked_bytes\(|encryption::decrypt_(draft|values)\(|keyring_?(\.|->)decrypt\(")
+# Services and protocols decrypt secrets for a caller. These files may get at them in another way, for these reasons.
+UNGUARDED = re.compile(
+    r"unchecked_bytes\(|decrypt_without_access_check\(|encryption::decrypt_(draft|values)\(|keyring_?(\.|->)decrypt\("
+)
 CALLER_FACING_DIRS = ("src/server/service/", "src/server/api/")
 UNGUARDED_ALLOWLIST = (
     "src/server/service/secrets/",
-    "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get() opens for each
+    "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get() checks access for each
     "src/server/service/history/explain.cc",  # one value, after try_reveal()
     "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
     "src/server/service/gray/rollouts.cc",  # the contents of a command, for comparisons
