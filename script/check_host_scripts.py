@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the calls of host_script() in C++ with src/operations/deploy/scripts: each file and function exists, each variable that
+"""Compares the calls of make_host_script() in C++ with src/operations/deploy/scripts: each file and function exists, each variable that
 a function needs is set, each phrase exists and gets its fields, and nothing is unused. Also finds shell in C++ strings,
 which shellcheck would not read."""
 
@@ -11,7 +11,7 @@ import tomllib
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SCRIPTS = ROOT / "src/operations/deploy/scripts"
 FUNCTION = re.compile(r"^(\w+)\(\) [{(](.*?)(?=^\w+\(\) [{(]|\Z)", re.M | re.S)
-CALL = re.compile(r'host_script\(\s*"(\w+)",\s*"(\w+)"')
+CALL = re.compile(r'make_host_script\(\s*"(\w+)",\s*"(\w+)"')
 VARIABLE = re.compile(r'(?:\{|emplace_back\()"([a-z_0-9]+)",')
 # A C++ function that returns variables, with its body.
 PROVIDER = re.compile(r"^ShellVariables (\w+)\(.*?^\}", re.M | re.S)

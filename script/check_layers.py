@@ -30,8 +30,8 @@ UNGUARDED = re.compile(
 CALLER_FACING_DIRS = ("src/server/service/", "src/server/api/")
 UNGUARDED_ALLOWLIST = (
     "src/server/service/secrets/",
-    "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get() checks access for each
-    "src/server/service/history/explain.cc",  # one value, after try_reveal()
+    "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get_or_parse() authorizes each
+    "src/server/service/history/explain.cc",  # one value, after authorize_secret_reveal()
     "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
     "src/server/service/gray/rollouts.cc",  # the contents of a command, for comparisons
     "src/server/service/change_requests/",  # the same

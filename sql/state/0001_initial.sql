@@ -32,7 +32,7 @@ CREATE TABLE restore (
   backup_time INTEGER NOT NULL
 ) STRICT;
 
--- A clock that is equal on all nodes (src/store/state/cluster_clock.h): the newest revision and audit record at some times.
+-- A clock that is equal on all nodes (src/store/state/cluster_clock.h): the latest revision and audit record at some times.
 CREATE TABLE elapsed (
   ms INTEGER PRIMARY KEY,
   revision INTEGER NOT NULL,
@@ -234,7 +234,7 @@ CREATE TABLE token_key (
   public_key TEXT PRIMARY KEY  -- Ed25519, in base64url
 ) STRICT;
 
--- JSON Schemas that published configs must satisfy, by patterns of their keys (src/model/key_pattern.h).
+-- JSON Schemas that published configs must satisfy, by patterns of their addresses.
 CREATE TABLE json_schema (
   pattern TEXT PRIMARY KEY,
   revision INTEGER NOT NULL,
@@ -554,7 +554,7 @@ CREATE TABLE subscription (
   owner TEXT NOT NULL         -- the user who set its address or resumed it; it is paused without this user
 ) STRICT, WITHOUT ROWID;
 
--- The newest messages of each subscription, and those that were given up.
+-- The latest messages of each subscription, and those that were given up.
 CREATE TABLE delivery (
   subscription TEXT NOT NULL,
   first INTEGER NOT NULL,  -- audit.id of the first and the last record in the message

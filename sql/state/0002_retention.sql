@@ -1,5 +1,5 @@
--- A deleted config is forgotten after the setting history.age: its rows in `config` and `release` are deleted.
--- This is the newest of the forgotten deletions; zeros if there is none.
+-- A deleted config is purged after the setting history.age: its rows in `config` and `release` are deleted.
+-- This is the latest of the purged deletions; zeros if there is none.
 CREATE TABLE forgotten (
   one INTEGER PRIMARY KEY CHECK (one = 1),
   release INTEGER NOT NULL,  -- release.id of its tombstone

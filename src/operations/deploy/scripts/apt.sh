@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs packages with APT. `apt_variables` (steps/local_repository.h) has the variables.
+# Installs packages with APT. `apt_shell_variables` (steps/local_repository.h) has the variables.
 #
 #   $apt_sources  the only list of sources to use; empty: those of the host
 source common.sh

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Messages, and the ways in which a script ends early. These end the whole script, also the calls that follow in it.
 
-# say PHRASE [FIELD=VALUE]…: prints a line with a phrase of errors.toml. message_of_script() makes the sentence of it.
+# say PHRASE [FIELD=VALUE]…: prints a line with a phrase of errors.toml. script_output_to_message() parses it.
 say() {
   local IFS=$'\x1f'
   printf '\x1e%s\x1d\n' "$*"

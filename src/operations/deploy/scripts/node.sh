@@ -1,5 +1,5 @@
 #!/bin/bash
-# Commands for the node on this host. `node_variables` (files/node_service.h) has the variables.
+# Commands for the node on this host. `node_shell_variables` (files/node_service.h) has the variables.
 source common.sh
 source http.sh
 

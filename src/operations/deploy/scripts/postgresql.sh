@@ -1,5 +1,5 @@
 #!/bin/bash
-# The PostgreSQL server of this host. `database_variables` (files/database.h) has the variables.
+# The PostgreSQL server of this host. `database_shell_variables` (files/database.h) has the variables.
 source common.sh
 
 # That user may have no access to the current directory.

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The client for Redis and its sentinels. `redis_variables` (files/cache.h) has the variables.
+# The client for Redis and its sentinels. `redis_shell_variables` (files/cache.h) has the variables.
 
 # redis_cli ARGUMENTS
 # The password is in the environment, because all users can read the arguments of a process.
