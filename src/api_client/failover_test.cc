@@ -63,7 +63,7 @@ TEST_F(FailoverTest, ConnectsAgainToTheAddressOfALoadBalancer) {
   EXPECT_EQ(send_request(), "current");
 }
 
-TEST_F(FailoverTest, TakesTheNewestStaleResponseAndSaysSoOnce) {
+TEST_F(FailoverTest, TakesTheLatestStaleResponseAndSaysSoOnce) {
   nodes = {stale("1"), stale("3"), down()};
   EXPECT_EQ(send_request(), "3");
   EXPECT_EQ(send_request(), "3");

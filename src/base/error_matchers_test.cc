@@ -1,9 +1,8 @@
-#include "base/error_matchers.h"
-
 #include <gtest/gtest-spi.h>
 #include <gtest/gtest.h>
 
 #include "base/errors.h"
+#include "base/test_errors.h"
 
 namespace cc {
 namespace {

@@ -16,7 +16,7 @@ unsigned file_mode(const Path& file) {
   return status.st_mode & 0777;
 }
 
-TEST(Credentials, FindTheHomeFolderWithoutVariables) {
+TEST(Credentials, FindTheHomeDirectoryWithoutVariables) {
   const char* names[] = {"HOME", "XDG_CONFIG_HOME"};
   std::map<std::string, std::string> before;
   for (const char* name : names) {

@@ -3,7 +3,7 @@
 #include <boost/json.hpp>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "contract/errors.h"
 #include "contract/identity/roles.h"
 #include "contract/subscriptions/subscriptions.h"

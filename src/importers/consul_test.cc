@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "importers/source.h"
 
 namespace cc::importers {
@@ -30,7 +30,7 @@ std::vector<std::string> import_consul_pairs(const Pairs& pairs, const SourceOpt
   return out;
 }
 
-TEST(Consul, ImportsValuesAsConfigsAndSkipsFolders) {
+TEST(Consul, ImportsValuesAsConfigsAndSkipsDirectories) {
   EXPECT_THAT(import_consul_pairs({{"shop/", ""}, {"shop/app.json", "{}"}, {"shop/db/url", "x"}}),
               ElementsAre("shop/app.json -> shop/default/app.json: {}", "shop/db/url -> shop/default/db/url: x"));
   EXPECT_THAT(import_consul_pairs({{"shop/app.json", "{}"}}, {.target = {"dev", "orders", "north"}}),
@@ -54,7 +54,7 @@ TEST(Consul, CombinesPropertiesOfSpringCloudConsulIntoOneFile) {
               ElementsAre("config/shop/… -> shop/default/application.properties: db.url=jdbc:x\nport=80\n"));
 }
 
-TEST(Consul, ConvertsOnlyTheFolderOfSpring) {
+TEST(Consul, ConvertsOnlyTheDirectoryOfSpring) {
   EXPECT_THAT(import_consul_pairs({{"config/shop/data", "a: 1\n"}, {"shop/a.json", "{}"}}),
               ElementsAre("shop/a.json -> shop/default/a.json: {}",
                           "config/shop/data -> shop/default/application.yml: a: 1\n"));

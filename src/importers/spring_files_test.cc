@@ -83,7 +83,7 @@ TEST(SpringFiles, ThatOthersImportAreAlsoSharedUnderTheirName) {
   EXPECT_EQ(configs.back().path(), "application/default/common.yml");
 }
 
-TEST(SpringFiles, InFoldersBelongToTheApplicationOfTheFolder) {
+TEST(SpringFiles, InDirectoriesBelongToTheApplicationOfTheDirectory) {
   EXPECT_THAT(import_spring_files(
                   {"shop/application.yml", "shop/shop-dev.yml", "shop/shop.yml", "shop/tls/ca.pem", "logback.xml"}),
               UnorderedElementsAre("shop/application.yml -> shop/default/application.yml",

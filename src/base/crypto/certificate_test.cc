@@ -5,8 +5,8 @@
 #include <openssl/ssl.h>
 
 #include "base/crypto/test_certificate.h"
-#include "base/error_matchers.h"
 #include "base/system/file.h"
+#include "base/test_errors.h"
 
 namespace cc {
 namespace {

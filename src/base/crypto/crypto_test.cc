@@ -45,7 +45,7 @@ TEST(Zip, KeepsChineseNames) {
   EXPECT_EQ(back->at(0).content, entries[0].content);
 }
 
-TEST(Zip, RejectsPathsOutsideTheFolderLargeFilesAndOtherFormats) {
+TEST(Zip, RejectsPathsOutsideTheDirectoryLargeFilesAndOtherFormats) {
   EXPECT_FALSE(read_zip(write_zip({{"../etc/passwd", "x"}}).value(), 1000));
   EXPECT_FALSE(read_zip(write_zip({{"/etc/passwd", "x"}}).value(), 1000));
   EXPECT_EQ(read_zip(write_zip({{"a", std::string(2000, 'x')}}).value(), 1000).error().code, Code::exhausted);

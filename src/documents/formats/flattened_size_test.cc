@@ -5,7 +5,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "documents/formats/format.h"
 #include "documents/formats/format_test.h"
 #include "documents/keys/flat_keys.h"

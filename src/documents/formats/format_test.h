@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format.h"
 

@@ -47,7 +47,7 @@ TEST(ExportManifest, IsRemovedFromTheTree) {
   EXPECT_EQ(extract_manifest(files).value(), ExportManifest{});
 }
 
-TEST(ExportManifest, IsWrittenToAndReadFromAFolder) {
+TEST(ExportManifest, IsWrittenToAndReadFromADirectory) {
   const ExportManifest application_manifest{.origin = {"c", "dev/shop"},
                                             .configs = {{"default/a", {ConfigFormat::xml, false, 3}}}};
   const ExportManifest cluster_manifest{.origin = {"c", "dev/shop/default"},

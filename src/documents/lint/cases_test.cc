@@ -93,7 +93,7 @@ TEST(LintCases, WarnNamedParsersThatMergeOrDropKeys) {
   }
 }
 
-// script/readers --fixed compares how each parser reads the result. A correction may fix more than its own problem.
+// script/parsers --fixed compares how each parser reads the result. A correction may fix more than its own problem.
 TEST(LintCases, HaveNoNewProblemsAfterCorrection) {
   for (const Case& test_case : all_cases()) {
     const FixResult corrected = apply_fixes(test_case.format, test_case.content);

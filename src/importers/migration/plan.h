@@ -1,4 +1,4 @@
-// The plan for migrating an entire Apollo or Nacos installation, and its file format (see docs/users/moving-in.md). A
+// The plan for migrating an entire Apollo or Nacos installation, and its file format (see docs/users/migration.md). A
 // plan records only decisions. Contents and secrets are read from the source server on every run.
 #pragma once
 

@@ -150,7 +150,7 @@ TEST_F(HttpConnectionLimit, CountsLargeIncompleteHeaders) {
   wait_until([&] { return usage.request_memory.used_bytes == 0; });
 }
 
-TEST_F(HttpConnectionLimit, CreatesPiecesOnlyAsFastAsTheClientReceives) {
+TEST_F(HttpConnectionLimit, CreatesChunksOnlyAsFastAsTheClientReceives) {
   constexpr int kChunks = 500;
   std::atomic<int> created = 0;
   router.add(Method::get, "/pieces", [&](Request& request) -> Task<Response> {

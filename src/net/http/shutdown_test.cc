@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "base/async/wait_fixture.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "net/http/errors.h"
 #include "net/http/server_test_base.h"
 

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/api/native/test_api.h"
 #include "server/api/probe/routes.h"
 #include "server/api/protocol.h"

@@ -34,7 +34,7 @@ TEST_F(DumpFile, ReturnsItsLines) {
   EXPECT_TRUE(reader.verify_end());
 }
 
-TEST_F(DumpFile, IsDamagedIfAnyEndIsMissing) {
+TEST_F(DumpFile, IsCorruptIfAnyEndIsMissing) {
   ASSERT_TRUE(read_all());
   for (auto size = std::filesystem::file_size(file); size-- > 0;) {
     std::filesystem::resize_file(file, size);
@@ -44,7 +44,7 @@ TEST_F(DumpFile, IsDamagedIfAnyEndIsMissing) {
   }
 }
 
-TEST_F(DumpFile, IsDamagedWithAnUnexpectedLine) {
+TEST_F(DumpFile, IsCorruptWithAnUnexpectedLine) {
   DumpReader reader = DumpReader::open(file).value();
   EXPECT_FALSE(reader.read_tagged_line("schema"));
   EXPECT_FALSE(reader.verify_end());

@@ -6,8 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
 #include "base/system/process.h"
+#include "base/test_errors.h"
 #include "server/backup/encrypted_file.h"
 #include "server/backup/local_storage.h"
 #include "store/proto/command.pb.h"
@@ -109,7 +109,7 @@ TEST_F(BackupTest, HasAManifestOfItsContents) {
   EXPECT_EQ(created->size_bytes, std::filesystem::file_size(file_));
 }
 
-TEST_F(BackupTest, ChoosesItsNameInAFolder) {
+TEST_F(BackupTest, ChoosesItsNameInADirectory) {
   const auto created = create_test_backup(directory_.path() / "backups");
   ASSERT_TRUE(created) << created.error().message;
   EXPECT_THAT(files(), ElementsAre("19700102T000000Z-r21.ccbackup"));

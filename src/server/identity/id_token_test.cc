@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 
 namespace cc::identity {
 namespace {

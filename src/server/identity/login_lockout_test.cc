@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <sodium.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 
 namespace cc::identity {
 namespace {

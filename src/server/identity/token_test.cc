@@ -4,7 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {

@@ -6,7 +6,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "model/workload_rule.h"
 #include "server/identity/errors.h"
 #include "server/identity/token.h"

@@ -48,7 +48,7 @@ TEST(DataFolder, WaitsForAProcessThatIsStopping) {
   ending.join();
 }
 
-TEST(DataFolder, ReportsAFolderThatCannotBeWritten) {
+TEST(DataFolder, ReportsADirectoryThatCannotBeWritten) {
   const auto directory = DataDirectory::open("/proc/self/data");
   ASSERT_FALSE(directory);
   EXPECT_EQ(directory.error().code, Code::unavailable);

@@ -8,7 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/node/errors.h"
 
 namespace cc::node {

@@ -15,7 +15,7 @@ Settings make_settings(const Path& directory) {
       .value();
 }
 
-TEST(Recover, RejectsAFolderWithoutALog) {
+TEST(Recover, RejectsADirectoryWithoutALog) {
   const TempDirectory above;
   const Settings settings = make_settings(above.path() / "mistyped");
   for (const auto& rejected : {read_last_log_entry_id(settings), force_new_cluster(settings)}) {
@@ -25,7 +25,7 @@ TEST(Recover, RejectsAFolderWithoutALog) {
   EXPECT_FALSE(std::filesystem::exists(above.path() / "mistyped"));
 }
 
-TEST(Recover, RejectsTheFolderOfARunningNode) {
+TEST(Recover, RejectsTheDirectoryOfARunningNode) {
   const TempDirectory above;
   const auto running = DataDirectory::open(above.path());
   ASSERT_TRUE(running);

@@ -4,8 +4,8 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
 #include "base/system/local_addresses.h"
+#include "base/test_errors.h"
 #include "server/notifications/outbound_client.h"
 
 namespace cc::notifications {

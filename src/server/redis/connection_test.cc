@@ -1,7 +1,7 @@
 #include "server/redis/connection.h"
 
 #include "base/crypto/test_certificate.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/redis/primary.h"
 #include "server/redis/redis_fixture.h"
 

@@ -3,7 +3,7 @@
 #include <list>
 
 #include "base/async/wait_fixture.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/redis/full_sync.h"
 #include "server/redis/redis_fixture.h"
 #include "store/state/state_fixture.h"

@@ -8,7 +8,7 @@
 //
 // Nothing is ever invalidated. Each request first finds the releases that its caller may read now, and these form the
 // key. This is safe as long as **the builder depends on nothing but what is in the key.** For HTTP responses, use
-// api::make_cached_response(). See docs/decisions/0042-answers-are-made-once.md.
+// api::make_cached_response(). See docs/decisions/0042-responses-are-built-once.md.
 #pragma once
 
 #include <array>

@@ -85,7 +85,7 @@ class ResponseCacheTest : public testing::Test {
   TestNode node;
 };
 
-TEST_F(ResponseCacheTest, MakesAnAnswerOnceForEachVersion) {
+TEST_F(ResponseCacheTest, MakesAResponseOnceForEachVersion) {
   const ResponseCacheKey first = ResponseCacheKey("a").add_version(1), second = ResponseCacheKey("a").add_version(2);
   EXPECT_EQ(find_cached_response(node.services(), first), nullptr);
   const CachedResponsePtr response = get("ann", first);
@@ -101,7 +101,7 @@ TEST_F(ResponseCacheTest, MakesAnAnswerOnceForEachVersion) {
   EXPECT_EQ(cache().stats().misses, 2U);
 }
 
-TEST_F(ResponseCacheTest, KeepsTheErrorOfAnAnswerThatCannotBeMade) {
+TEST_F(ResponseCacheTest, KeepsTheErrorOfAResponseThatCannotBeMade) {
   const ResponseBuilder fails = [&]() -> Result<CachedResponse> {
     ++builds;
     return fail(Code::invalid_argument, "a cycle");
@@ -136,7 +136,7 @@ TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
   EXPECT_EQ(builds, 1);
 }
 
-TEST_F(ResponseCacheTest, AnotherRequestMakesTheAnswerWhenItsMakerFails) {
+TEST_F(ResponseCacheTest, AnotherRequestMakesTheResponseWhenItsMakerFails) {
   const auto first = node.start(
       fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseThresholdBytes, [&]() -> CachedResponse {
         (void)slowly()();

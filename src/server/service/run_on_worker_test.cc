@@ -6,7 +6,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/identity/password.h"
 #include "server/service/access/login.h"
 #include "server/service/access/users.h"

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/cluster_fixture.h"
 #include "store/consensus/storage/log_directory.h"
 #include "store/consensus/storage/offline_storage.h"
@@ -12,7 +12,7 @@
 namespace cc::consensus {
 namespace {
 
-TEST_F(ClusterTest, NodeThatLostItsFolderJoinsAgain) {
+TEST_F(ClusterTest, NodeThatLostItsDirectoryJoinsAgain) {
   configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.snapshot_threshold_entries = 100;
@@ -28,7 +28,7 @@ TEST_F(ClusterTest, NodeThatLostItsFolderJoinsAgain) {
 }
 
 // The other node has everything, but no majority: a cluster of two must recover from that without an operator.
-TEST_F(ClusterTest, OneOfTwoNodesThatLostItsFolderJoinsAgain) {
+TEST_F(ClusterTest, OneOfTwoNodesThatLostItsDirectoryJoinsAgain) {
   configure_cluster(2);
   start_all();
   for (const bool is_leader : {false, true}) {
@@ -45,7 +45,7 @@ TEST_F(ClusterTest, OneOfTwoNodesThatLostItsFolderJoinsAgain) {
   }
 }
 
-TEST_F(ClusterTest, RejectsAReplacedFolderThatReturns) {
+TEST_F(ClusterTest, RejectsAReplacedDirectoryThatReturns) {
   configure_cluster(3);
   start_all();
   propose_many(log(wait_for_leader()), 0, 10);
@@ -227,7 +227,7 @@ TEST_F(ClusterTest, NodeThatJoinedAgainMayFailImmediately) {
 }
 
 // It has received only the first entry, the list of initial members, by which it could lead alone.
-TEST_F(ClusterTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
+TEST_F(ClusterTest, NodeThatLostItsDirectoryDoesNotLeadWithOldMembers) {
   Options& options = configure_node(1, reserve_loopback_endpoint());
   options.join_existing = true;
   {
@@ -250,7 +250,7 @@ TEST_F(ClusterTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
 }
 
 // The last remaining node must not rely on its vote: the entries that it had acknowledged may be on no other node.
-TEST_F(ClusterTest, NodeThatLostItsFolderHasNoVote) {
+TEST_F(ClusterTest, NodeThatLostItsDirectoryHasNoVote) {
   configure_cluster(3);
   start_all();
   propose_many(log(wait_for_leader()), 0, 50);
@@ -269,7 +269,7 @@ TEST_F(ClusterTest, NodeThatLostItsFolderHasNoVote) {
 }
 
 // The leader only has a snapshot from before this node was added.
-TEST_F(ClusterTest, NodeThatLostItsFolderFetchesASnapshotFromANewerLeader) {
+TEST_F(ClusterTest, NodeThatLostItsDirectoryFetchesASnapshotFromANewerLeader) {
   configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.trailing_entries = 1;

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/cluster_fixture.h"
 
 namespace cc::consensus {

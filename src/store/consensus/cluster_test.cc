@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/error_matchers.h"
 #include "base/mutex.h"
+#include "base/test_errors.h"
 #include "store/consensus/cluster_fixture.h"
 
 namespace cc::consensus {

@@ -1,6 +1,6 @@
 // What an observer can do to a cluster whose nodes have certificates.
 #include "base/crypto/test_certificate.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/cluster_fixture.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/storage/log_directory.h"

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/log_fixture.h"
 #include "store/consensus/storage/metadata_files.h"
 
@@ -122,7 +122,7 @@ TEST_F(RecoveryTest, RejectsTheStateOfAnotherLog) {
   EXPECT_TRUE(open_log(options(), state_machine));
 }
 
-TEST_F(RecoveryTest, RejectsTheFolderOfAnotherNode) {
+TEST_F(RecoveryTest, RejectsTheDirectoryOfAnotherNode) {
   make_log(1);
   FakeStateMachine state_machine;
   Options invalid = options();
@@ -132,7 +132,7 @@ TEST_F(RecoveryTest, RejectsTheFolderOfAnotherNode) {
   EXPECT_THAT(error.message, HasSubstr("node 1"));
 }
 
-TEST_F(RecoveryTest, ReportsAFolderThatCannotBeWritten) {
+TEST_F(RecoveryTest, ReportsADirectoryThatCannotBeWritten) {
   FakeStateMachine state_machine;
   EXPECT_EQ(expect_open_error(options_for("/proc/self/raft"), state_machine).code, Code::unavailable);
 }
@@ -146,7 +146,7 @@ TEST_F(RecoveryTest, RejectsALogWithoutItsBeginning) {
   EXPECT_THAT(error, HasReason("raft_log_missing_beginning"));
 }
 
-TEST_F(RecoveryTest, RejectsADamagedSegmentAndKeepsIt) {
+TEST_F(RecoveryTest, RejectsACorruptSegmentAndKeepsIt) {
   make_log(100);
   const Path segment = find_file(raft_dir(), "0000000000000002-");
   flip_byte(segment, std::filesystem::file_size(segment) / 2);

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <fstream>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/log_fixture.h"
 
 namespace cc::consensus {

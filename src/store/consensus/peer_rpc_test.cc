@@ -119,7 +119,7 @@ TEST_F(PeerRpcTest, FailWhenTheConnectionEndsOrTheTimeIsUp) {
   EXPECT_TRUE(late.has_value());
 }
 
-TEST_F(PeerRpcTest, AcceptAnAnswerOnlyFromTheNodeThatGotTheQuestion) {
+TEST_F(PeerRpcTest, AcceptAResponseOnlyFromTheNodeThatGotTheQuestion) {
   connect(2, 3);
   const Outcome& outcome = send_query(2, 3);
   nodes.at(2).handle_response(1, {.request_id = 1, .payload = "forged"});

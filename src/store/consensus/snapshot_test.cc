@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/cluster_fixture.h"
 #include "store/consensus/log_fixture.h"
 
@@ -153,7 +153,7 @@ TEST_F(SnapshotTest, RejectsTheStateOfAnotherLog) {
   EXPECT_THAT(error, HasReason("state_of_another_log"));
 }
 
-TEST_F(SnapshotTest, RejectsADamagedFile) {
+TEST_F(SnapshotTest, RejectsACorruptFile) {
   {
     FakeStateMachine state_machine;
     auto log = open_log(often(), state_machine);

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "documents/keys/flat_keys.h"
 #include "store/encryption/errors.h"
 
@@ -88,7 +88,7 @@ TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {
   }
 }
 
-TEST(SealedValues, AreNotSealedAgainAfterTheDeadline) {
+TEST(SealedValues, AreNotEncryptedAgainAfterTheDeadline) {
   const SystemClock clock;
   const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
   const std::string content = "password: " + encrypted("correct-horse") + "\n";
@@ -122,7 +122,7 @@ std::string again(ConfigFormat format, const std::string& before, const std::str
   return restored ? *restored : restored.error().message;
 }
 
-TEST(SealedValues, AreSealedAgainWhenAUserSendsThemInPlainText) {
+TEST(SealedValues, AreEncryptedAgainWhenAUserSendsThemInPlainText) {
   const std::string value = encrypted("correct-horse"), pin = encrypted("0123");
   const std::string before = "pool: 1\npassword: " + value + "\npin: " + pin + "\n";
   EXPECT_EQ(again(ConfigFormat::yaml, before, "db:\n    secret:   correct-horse\n    pin: \"0123\"\npool: 2\n"),
@@ -168,7 +168,7 @@ TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
 }
 
 // Also by users who cannot see them: whether the plain text is the sealed value makes no difference.
-TEST(SealedValues, RemainSealedForAllUsers) {
+TEST(SealedValues, RemainEncryptedForAllUsers) {
   const std::string value = encrypted("correct-horse"), before = "a: " + value + "\nb: " + value + "\n";
   const auto accepts = [&](const std::string& content, ConfigFormat format = ConfigFormat::yaml) {
     return check_no_plaintext_downgrade(kAddress, {ConfigFormat::yaml, before}, {format, content}).has_value();
@@ -185,7 +185,7 @@ TEST(SealedValues, RemainSealedForAllUsers) {
 }
 
 // Drafts can be invalid, and other users read them.
-TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
+TEST(SealedValues, AreEncryptedAgainInInvalidDocuments) {
   const std::string value = encrypted(kHard);
   const std::string before = "password: " + value + "\npin: " + encrypted("0123") + "\n";
   const std::string displayed = decrypt_values(kKeys, kAddress, ConfigFormat::yaml, before);
@@ -198,7 +198,7 @@ TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
   EXPECT_THAT(restored("[" + displayed), testing::StartsWith("[password: \"" + value + "\"\n"));
 }
 
-TEST(SealedValues, AreSealedAgainInAnotherFormat) {
+TEST(SealedValues, AreEncryptedAgainInAnotherFormat) {
   const std::string value = encrypted("correct-horse"), before = "a: " + value + "\n";
   const auto restored =
       reencrypt_revealed_values(kKeys, kAddress, {ConfigFormat::yaml, before},

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/encryption/inline_values.h"
 
 namespace cc::encryption {
@@ -140,7 +140,7 @@ TEST(Keyring, GivesKeysOfSeparateRotationsDifferentIds) {
   EXPECT_EQ(both.encrypt(kConfig, "x"), later.encrypt(kConfig, "x"));
 }
 
-TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
+TEST(Keyring, DecryptsOnlyEncryptedReleasesAndDrafts) {
   const Keyring keyring = Keyring::generate();
   const auto plain = std::make_shared<Release>();
   plain->address_text = kConfig;

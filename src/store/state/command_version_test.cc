@@ -1,7 +1,7 @@
 // Tests of rolling upgrades. kUpgradeTestCommandVersion stands for the next release.
 #include "store/state/command_version.h"
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/state_fixture.h"
 

@@ -72,7 +72,7 @@ TEST_F(ViewOnDemand, KeepsLaterChangesWhenItTakesTheRest) {
   EXPECT_EQ(view_.content_bytes(), 8u);
 }
 
-TEST_F(ViewOnDemand, NeverTakesADamagedPartForAnEmptyOne) {
+TEST_F(ViewOnDemand, NeverTakesACorruptPartForAnEmptyOne) {
   corrupt_.insert(1);
   apply_events(view_, {make_event(name(1, 0), 11)});
   EXPECT_THROW(view_.find(name(1, 0)), std::runtime_error);

@@ -53,7 +53,7 @@ TEST(Folder, SkipsHiddenFilesWithAWarningUnlessRequestedOrListed) {
               ElementsAre("hidden: .git/, default/.a.swp, default/.d/c (to include them: --hidden)"));
 }
 
-TEST(Folder, FollowsOnlyLinksInsideTheFolder) {
+TEST(Folder, FollowsOnlyLinksInsideTheDirectory) {
   const TempDirectory above;
   const Path directory = above.path() / "in";
   ASSERT_TRUE(write_directory_tree(above.path(), {.entries = {{"secret", "s"}, {"in/real/a", "x"}}}));

@@ -54,7 +54,7 @@ TEST(MemberPlan, HandsOverTheLeadershipBeforeTheLeaderLeaves) {
               ElementsAre("remove 5", "transfer 1", "remove 4"));
 }
 
-TEST(MemberPlan, RemovesSilentNodesFirstAndTheAnsweringNodeLast) {
+TEST(MemberPlan, RemovesSilentNodesFirstAndTheResponseingNodeLast) {
   auto group = voters_led_by(2, 4);
   group.members[3].reachable = false;
   EXPECT_THAT(plan_all_steps(group, desired_voters({2})), ElementsAre("remove 4", "remove 3", "remove 1"));

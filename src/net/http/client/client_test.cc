@@ -9,7 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/crypto/test_certificate.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "net/http/client/url.h"
 #include "net/http/server_test_base.h"
 #include "net/http/transport/plain_http.h"

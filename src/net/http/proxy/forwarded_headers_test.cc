@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "net/http/proxy/proxy_hints.h"
 
 namespace cc::http {

@@ -3,7 +3,7 @@
 #include <openssl/ssl.h>
 
 #include "base/crypto/test_certificate.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "net/http/server_test_base.h"
 
 namespace cc::http {
@@ -43,7 +43,7 @@ TEST_F(Proxied, UsesTheClientOfTheProxyProtocolForTheWholeConnection) {
   EXPECT_EQ(round_trip("PROXY TCP4 192.0.2.8 10.0.0.1 51234 443\r\n" + make_request()), "192.0.2.8");
 }
 
-TEST_F(Proxied, AcceptsTheHeaderInPieces) {
+TEST_F(Proxied, AcceptsTheHeaderInChunks) {
   start();
   for (const std::string& header : {kClientHeader, "PROXY TCP4 192.0.2.7 10.0.0.1 51234 443\r\n"s}) {
     RawClient client(port());

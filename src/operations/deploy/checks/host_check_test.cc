@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/step.h"
 #include "operations/deploy/topology/errors.h"
@@ -147,7 +147,7 @@ TEST_F(HostCheckTest, ReportsAndCorrectsKernelLimits) {
   EXPECT_EQ(verdict(errors::CheckOpenFiles{}), Verdict::warn);
 }
 
-TEST_F(HostCheckTest, RejectsFoldersThatCannotBeWritten) {
+TEST_F(HostCheckTest, RejectsDirectoriesThatCannotBeWritten) {
   EXPECT_EQ(to_english(find(errors::CheckDirectories{}).check_name), "nothing was told");
   facts.read_only_dirs = {"/opt"};
   EXPECT_EQ(verdict(errors::CheckDirectories{}), Verdict::fail);

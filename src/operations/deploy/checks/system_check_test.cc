@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/step.h"
 

@@ -78,7 +78,7 @@ TEST(Container, HasTheDockerfileOfTheRepository) {
             "# Made by: config-center deploy container dockerfile\n" + read_file(source_path("Dockerfile")).value());
 }
 
-TEST(Container, AddsAnotherDataFolderToTheImage) {
+TEST(Container, AddsAnotherDataDirectoryToTheImage) {
   Topology topology = make_single_node_topology();
   topology.app.data_dir = "/srv/data";
   EXPECT_THAT(render_dockerfile(topology),
@@ -141,7 +141,7 @@ TEST(Container, PublishesThePortOfNacosWhereItsClientsExpectIt) {
   EXPECT_THAT(file, HasSubstr(R"(["444:8848/tcp", "1444:9848/tcp", "127.0.0.1:8405:8404"])"));
 }
 
-TEST(Container, CreatesADataFolderForEachNodeOnTheHost) {
+TEST(Container, CreatesADataDirectoryForEachNodeOnTheHost) {
   Topology topology = make_complete_topology();
   topology.container.volumes = {{.host_path = "/srv/data", .container_path = topology.app.data_dir}};
   EXPECT_THAT(render_compose_file(topology), HasSubstr("source: \"/srv/data/config-center-app2\""));

@@ -177,7 +177,7 @@ TEST(NodeService, PutsIpv6AddressesInBrackets) {
   EXPECT_THAT(text, HasSubstr("  host: \"::\"\n"));
 }
 
-TEST(NodeService, CanWriteToItsDataFolderAnywhere) {
+TEST(NodeService, CanWriteToItsDataDirectoryAnywhere) {
   Topology topology = make_full_topology();
   EXPECT_THAT(get_file(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nStateDirectory=config-center\n"));
   topology.app.data_dir = "/srv/center";

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
 #include "base/system/file.h"
+#include "base/test_errors.h"
 
 namespace cc::deploy {
 namespace {

@@ -141,7 +141,7 @@ TEST(FailoverRecords, NameThePromotedHostUntilTheFailoverIsCompleted) {
   EXPECT_EQ(find_incomplete_failover_target(records), "");
 }
 
-TEST_F(DeploymentHistoryTest, NameDamagedFiles) {
+TEST_F(DeploymentHistoryTest, NameCorruptFiles) {
   keep(1, "one");
   ASSERT_TRUE(write_file(directory.path() / "deployments/0001/record.json", "{"));
   EXPECT_THAT(records.list().error().message, HasSubstr("0001/record.json"));

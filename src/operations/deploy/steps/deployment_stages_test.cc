@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/scripts/errors.h"

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
 #include "base/system/file.h"
+#include "base/test_errors.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"

@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "operations/deploy/checks/network_check.h"
 #include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/steps/deployment_lock.h"

@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <yaml-cpp/yaml.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "base/text/text.h"
 #include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/topology_templates.h"

@@ -150,7 +150,7 @@ TEST_F(ConsulKv, DeletesATreeInOneCommit) {
   EXPECT_EQ(text(api.send(Method::delete_, "/v1/kv/nothing?recurse")), "true");
 }
 
-TEST_F(ConsulKv, ShowsFoldersThatAreNotEmpty) {
+TEST_F(ConsulKv, ShowsDirectoriesThatAreNotEmpty) {
   put("dev/", "");
   put("dev/shop/new/", "");
   EXPECT_EQ(api.get("/v1/kv/dev/shop/new/").status, 404u);
@@ -283,7 +283,7 @@ TEST_F(ConsulKv, RecordsAWaitingClientAsTheSameInstance) {
   EXPECT_EQ(instances.front().release_number, 2u);
 }
 
-TEST_F(ConsulKv, WakesClientsOfAFolderForChangesInItsEnvironment) {
+TEST_F(ConsulKv, WakesClientsOfADirectoryForChangesInItsEnvironment) {
   put("dev/shop/default/a", "1");
   const auto seen = std::to_string(index(api.get("/v1/kv/dev/none/?recurse")));
   const auto waiting = api.start_request(Method::get, "/v1/kv/dev/none/?recurse&index=" + seen);
@@ -296,7 +296,7 @@ TEST_F(ConsulKv, WakesClientsOfAFolderForChangesInItsEnvironment) {
   EXPECT_GT(index(response), std::stoull(seen));
 }
 
-TEST_F(ConsulKv, WaitsForTheFolderItselfWhenAnAnsweredQueryIsRepeated) {
+TEST_F(ConsulKv, WaitsForTheDirectoryItselfWhenAnAnsweredQueryIsRepeated) {
   put("dev/shop/default/a", "1");
   const auto modified = std::to_string(index(api.get("/v1/kv/dev/shop/default/a")));
   const std::string target = "/v1/kv/dev/shop/?recurse&index=" + modified;
@@ -314,14 +314,14 @@ TEST_F(ConsulKv, WaitsForTheFolderItselfWhenAnAnsweredQueryIsRepeated) {
   EXPECT_EQ(api.get(target, {}, login).status, 200u) << "the client may have lost the response";
 }
 
-TEST_F(ConsulKv, AnswersRepeatedQueriesForAMissingFolderAtOnce) {
+TEST_F(ConsulKv, AnswersRepeatedQueriesForAMissingDirectoryAtOnce) {
   const auto seen = std::to_string(index(api.get("/v1/kv/dev/none/?recurse")));
   put("dev/shop/default/a", "1");
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(api.get("/v1/kv/dev/none/?recurse&index=" + seen).status, 404u);
 }
 
-TEST_F(ConsulKv, ReturnsTheIndexOfTheClientAtTheEndOfAFolderWait) {
+TEST_F(ConsulKv, ReturnsTheIndexOfTheClientAtTheEndOfADirectoryWait) {
   put("dev/shop/default/a", "1");
   const auto seen = index(api.get("/v1/kv/dev/shop/?recurse"));
   put("prod/shop/default/a", "1");

@@ -11,7 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/api/nacos/payload.h"
 #include "server/service/access/users.h"
 #include "server/service/configs/configs.h"

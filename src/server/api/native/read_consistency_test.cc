@@ -2,7 +2,7 @@
 // as such.
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/api/native/test_api.h"
 
 namespace cc::api::native {

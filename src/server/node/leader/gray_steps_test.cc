@@ -5,7 +5,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "model/change_request.h"
 #include "server/node/raft_future.h"
 #include "server/node/state_machine_fixture.h"

@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "base/test_source_path.h"
 #include "server/node/settings/allowed_hosts.h"
 #include "server/node/settings/peers.h"

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/identity/login_code.h"
 #include "server/identity/password.h"
 #include "server/service/access/errors.h"

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "base/text/text.h"
 #include "server/identity/errors.h"
 #include "server/service/configs/drafts.h"

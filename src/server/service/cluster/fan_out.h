@@ -1,5 +1,5 @@
 // Queries all nodes for data that each keeps only in memory. The messages are declared in proto/peer.proto. See
-// docs/decisions/0045-any-node-answers-for-the-cluster.md.
+// docs/decisions/0045-cluster-queries-fan-out.md.
 #pragma once
 
 #include <chrono>

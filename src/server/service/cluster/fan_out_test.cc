@@ -92,7 +92,7 @@ class FanOutTest : public testing::Test {
   const RequestContext admin = call_with({{.role = Role::admin, .scope = {}}});
 };
 
-TEST_F(FanOutTest, TakesTheNewestRecordWhateverTheClocksSay) {
+TEST_F(FanOutTest, TakesTheLatestRecordWhateverTheClocksSay) {
   read(2, "a", 2, 30s);
   read(3, "a", 1, 10s);  // from a node that is behind
   const InstancePage found = list(admin);
@@ -143,7 +143,7 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
   EXPECT_THAT(without(), SizeIs(0));
 }
 
-TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
+TEST_F(FanOutTest, CountsTheWaitForAnotherDirectoryAtAnotherNode) {
   const InstanceDescriptor sender{.instance_name = "a",
                                   .credential_id = "key:1",
                                   .traits = {.protocol = "consul", .reads_consul_directories = true}};

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/service/configs/configs.h"
 #include "server/service/test_node.h"
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/history/history.h"
 #include "server/service/propose.h"

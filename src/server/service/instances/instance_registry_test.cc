@@ -259,7 +259,7 @@ TEST_F(ThreeNodeInstanceTest, IsNoOlderForTheWaitsFromItsConnectionWhichStandFor
   EXPECT_EQ(state(), InstanceState::running);
 }
 
-TEST_F(ThreeNodeInstanceTest, RunsWhileItWaitsForAnotherFolderAlsoAfterReadingASingleKey) {
+TEST_F(ThreeNodeInstanceTest, RunsWhileItWaitsForAnotherDirectoryAlsoAfterReadingASingleKey) {
   sender.traits.reads_consul_directories = true;
   wait(0);
   const Wait other{*this, nodes[2], nodes[2].record_poll(sender, nullptr, {}, next())};

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "documents/schema/errors.h"
 #include "server/service/checks/check_config.h"
 #include "server/service/configs/configs.h"

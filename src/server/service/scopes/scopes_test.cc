@@ -5,7 +5,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "server/service/audit/audit_queries.h"
 #include "server/service/cluster/status.h"
 #include "server/service/configs/configs.h"

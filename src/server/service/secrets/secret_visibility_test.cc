@@ -63,7 +63,7 @@ TEST_F(SecretVisibilityTest, RecordsWhatARequestHasOpenedOnce) {
 
 // The following tests are routes that forget a check.
 
-TEST_F(SecretVisibilityTest, RefusesTheAnswerAndTheChangesOfARequestThatOpensAHiddenContent) {
+TEST_F(SecretVisibilityTest, RefusesTheResponseAndTheChangesOfARequestThatOpensAHiddenContent) {
   const RequestContext ctx = as("paul");
   EXPECT_EQ(reveal_content(ctx, *secret()), kSecretMask);
   EXPECT_EQ(publish_as(ctx, "b=1\n").error().code, Code::permission_denied);

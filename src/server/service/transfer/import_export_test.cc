@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "base/text/text.h"
 #include "base/zip.h"
 #include "documents/import/export_manifest.h"

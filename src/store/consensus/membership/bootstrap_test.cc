@@ -41,7 +41,7 @@ TEST(Bootstrap, NeedsAllNodesWithTheSameList) {
   EXPECT_EQ(all.wait_reason, "");
 }
 
-TEST(Bootstrap, WaitsUntilAllNodesKnowOfALostFolder) {
+TEST(Bootstrap, WaitsUntilAllNodesKnowOfALostDirectory) {
   NodeInfo again = fresh(2, kNames, {10, 21, 30});
   again.member_id = 21;
   EXPECT_FALSE(evaluate_bootstrap(kFirst, 10, {{2, again}, {3, fresh(3)}}).can_bootstrap) << "node 3 knows the old one";

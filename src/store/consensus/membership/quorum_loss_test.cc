@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 
 namespace cc::consensus {
 namespace {
@@ -20,7 +20,7 @@ bool is_lost_with(int voters, std::initializer_list<int> empty_directories) {
   return has_lost_quorum(members, known_peers);
 }
 
-TEST(Survivors, MajorityIsLostOnlyWhenMostVotersReportEmptyFolders) {
+TEST(Survivors, MajorityIsLostOnlyWhenMostVotersReportEmptyDirectories) {
   EXPECT_FALSE(is_lost_with(3, {}));
   EXPECT_FALSE(is_lost_with(3, {2}));
   EXPECT_TRUE(is_lost_with(3, {2, 3}));

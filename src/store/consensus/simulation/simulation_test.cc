@@ -92,13 +92,13 @@ TEST(Simulation, ThreeNodesChangeMembers) {
 TEST(Simulation, FiveNodesChangeMembers) {
   run({.node_count = 5, .inject_membership_changes = true});
 }
-TEST(Simulation, OneNodeGrowsToAGroupThatLosesFolders) {
+TEST(Simulation, OneNodeGrowsToAGroupThatLosesDirectories) {
   run({.node_count = 1, .inject_membership_changes = true, .inject_data_dir_loss = true});
 }
-TEST(Simulation, ThreeNodesLoseFolders) {
+TEST(Simulation, ThreeNodesLoseDirectories) {
   run({.node_count = 3, .inject_membership_changes = true, .inject_data_dir_loss = true});
 }
-TEST(Simulation, FiveNodesLoseFolders) {
+TEST(Simulation, FiveNodesLoseDirectories) {
   run({.node_count = 5, .inject_membership_changes = true, .inject_data_dir_loss = true});
 }
 TEST(Simulation, OneVoterServesObservers) {

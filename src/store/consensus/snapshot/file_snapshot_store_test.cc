@@ -49,7 +49,7 @@ TEST_F(SnapshotsTest, DetectsAnyDamageOfAReference) {
   }
 }
 
-TEST_F(SnapshotsTest, DetectsDamagedAndMissingFiles) {
+TEST_F(SnapshotsTest, DetectsCorruptAndMissingFiles) {
   const SnapshotReference reference = write(7);
   const Path file = snapshots.file_path(reference);
   std::string content = read_file(file).value();

@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/storage/offline_storage.h"
 #include "store/consensus/storage/segment_files.h"
 #include "store/consensus/storage/segment_format.h"
@@ -150,7 +150,7 @@ TEST_F(FileLogStorageTest, KeepsEntriesThatFollowAnInterruptedReplacement) {
   }
 }
 
-TEST_F(FileLogStorageTest, FindsADamagedHeaderInASegmentWhoseClosingWasInterrupted) {
+TEST_F(FileLogStorageTest, FindsACorruptHeaderInASegmentWhoseClosingWasInterrupted) {
   const TempDirectory other = TempDirectory::create().value();
   OpenSegment segment = OpenSegment::allocate(other.path(), 1).value();
   const Entry entry{.term = 2, .bytes = "sixteen bytes..."};

@@ -35,7 +35,7 @@ TEST(SegmentFormat, DropsAWriteThatEndsAtAnySector) {
   }
 }
 
-TEST(SegmentFormat, DamagedCountOfABatchThatEndsAtASectorIsNotAnInterruptedWrite) {
+TEST(SegmentFormat, CorruptCountOfABatchThatEndsAtASectorIsNotAnInterruptedWrite) {
   std::string file = segment_with_batch_at(464, 1);
   ASSERT_EQ(file.size(), 512u);
   file[464 + 8] = 9;

@@ -1,5 +1,5 @@
 // Tests nodes that know the secret, but must reject each other.
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/transport/network_fixture.h"
 #include "store/consensus/transport/proxy_fixture.h"
 

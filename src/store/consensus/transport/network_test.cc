@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/transport/network_fixture.h"
 #include "store/consensus/transport/proxy_fixture.h"
 

@@ -1,5 +1,5 @@
 #include "base/crypto/test_certificate.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/transport/network_fixture.h"
 
 namespace cc::consensus {

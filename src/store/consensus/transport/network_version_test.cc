@@ -1,7 +1,7 @@
 // Tests nodes with different versions of the protocol or of the commands.
 #include <boost/asio/write.hpp>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/consensus/transport/framing.h"
 #include "store/consensus/transport/network_fixture.h"
 #include "store/consensus/transport/proxy_fixture.h"

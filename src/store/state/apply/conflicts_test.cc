@@ -1,5 +1,5 @@
 // Tests that changes of other users are not overwritten: the conflict shows the newer change.
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {

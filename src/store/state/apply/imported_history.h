@@ -1,4 +1,4 @@
-// Stores the history that a migration imports with each config. See docs/decisions/0081-what-a-move-brings-along.md.
+// Stores the history that a migration imports with each config. See docs/decisions/0081-what-a-migration-imports.md.
 #pragma once
 
 #include <string>

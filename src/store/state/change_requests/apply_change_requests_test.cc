@@ -1,4 +1,4 @@
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/state/change_requests/change_request_fixture.h"
 #include "store/state/restore/restore.h"
 

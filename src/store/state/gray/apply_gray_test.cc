@@ -105,7 +105,7 @@ TEST_F(ApplyGray, IsNotExtendedAfterALaterPublish) {
   EXPECT_NEAR(count("a: 4\n"), 50, 2) << "new content is made of the newest version";
 }
 
-TEST_F(ApplyGray, ReachesMoreInstancesOnlyAfterACheckWithTheNewestSchema) {
+TEST_F(ApplyGray, ReachesMoreInstancesOnlyAfterACheckWithTheLatestSchema) {
   log::Command start = put("canary", 20, "a: 2\n");
   start.mutable_put_gray_release()->set_steps(
       serialize(GraySteps{.shares = {kGraySlotCount}, .interval = std::chrono::minutes(1)}));

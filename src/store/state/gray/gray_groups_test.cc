@@ -1,5 +1,5 @@
 // Tests the gray releases of one change request, which change together.
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/state/change_requests/change_request_fixture.h"
 
 namespace cc::state {

@@ -169,7 +169,7 @@ TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
   EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "yellow"}), 1u);
 }
 
-TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
+TEST_F(SearchIndex, IsBuiltAgainIfItIsCorruptOrLost) {
   run_ok(commands.publish(kTestConfigAddress, "color: green\n"));
   for (const bool is_lost : {false, true}) {
     ASSERT_TRUE(SearchIndexWriter(file).index_next_batch());  // and closed

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/crypto/crypto.h"
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "model/change_request.h"
 #include "model/encrypted_content.h"
 #include "store/state/sqlite/inspect_file.h"

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <random>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
 
@@ -42,7 +42,7 @@ TEST_F(Corrupt, RejectsAFileThatIsNotADatabaseWithAnExplanation) {
   EXPECT_THAT(error.message, HasSubstr("move it"));
 }
 
-TEST_F(Corrupt, RejectsAFileWithDamagedPages) {
+TEST_F(Corrupt, RejectsAFileWithCorruptPages) {
   for (int i = 0; i < 100; ++i)
     apply(commands.publish("prod/shop/default/" + std::to_string(i), std::string(300, 'x'), "text"));
   commit();
@@ -104,7 +104,7 @@ TEST_F(Corrupt, RejectsTheDatabaseOfAnotherProgram) {
   EXPECT_EQ(refusal().code, Code::corruption);
 }
 
-TEST(UnavailableState, ReportsAMissingFolder) {
+TEST(UnavailableState, ReportsAMissingDirectory) {
   const TempDirectory directory;
   const auto opened = State::open(directory.path() / "none" / "state.db");
   ASSERT_FALSE(opened);
@@ -131,7 +131,7 @@ class ReadOnlyDirectory : public StateTest {
   }
 };
 
-TEST_F(ReadOnlyDirectory, ReportsAReadOnlyFolder) {
+TEST_F(ReadOnlyDirectory, ReportsAReadOnlyDirectory) {
   state.reset();
   std::filesystem::permissions(file, static_cast<std::filesystem::perms>(0444));
   std::filesystem::permissions(directory.path(), static_cast<std::filesystem::perms>(0555));

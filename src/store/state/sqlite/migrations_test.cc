@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "store/state/sqlite/inspect_file.h"
 #include "store/state/state.h"
 

@@ -57,7 +57,7 @@ TEST_F(PageChecksums, DetectAFlippedBitInEachPage) {
   EXPECT_TRUE(State::open(file));
 }
 
-TEST_F(PageChecksums, AreNotDisabledByADamagedHeader) {
+TEST_F(PageChecksums, AreNotDisabledByACorruptHeader) {
   constexpr std::size_t kNumberOfReservedBytes = 20;
   state.reset();
   flip(file, kNumberOfReservedBytes, 4);
@@ -115,7 +115,7 @@ TEST_F(PageChecksums, CoverPagesThatWereWrittenTwiceOrFreedInOneTransaction) {
   EXPECT_GT(std::filesystem::file_size(directory.path() / "snapshot"), 600'000u);
 }
 
-TEST_F(PageChecksums, RefuseDamagedFramesOnlyIfTheyWereCheckpointed) {
+TEST_F(PageChecksums, RefuseCorruptFramesOnlyIfTheyWereCheckpointed) {
   Database(file, Database::OpenMode::checkpoint).execute_script("PRAGMA wal_checkpoint(PASSIVE)");
   copy_files();
   EXPECT_FALSE(has_corrupt_checkpointed_wal_frames(copy));

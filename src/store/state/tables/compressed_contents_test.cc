@@ -65,7 +65,7 @@ TEST_F(StoredHistory, KeepsAContentWholeThatHasNothingInCommonWithTheNext) {
   EXPECT_EQ(number("SELECT max(base) FROM compressed_content"), 0u);
 }
 
-TEST_F(StoredHistory, FindsADamagedDifference) {
+TEST_F(StoredHistory, FindsACorruptDifference) {
   publish_versions(3);
   // A valid frame with another content. In the middle, which the older version copies.
   std::string other = make_content(2);
@@ -91,7 +91,7 @@ TEST_F(StoredHistory, FindsAChainThatIsBrokenOrHasNoEnd) {
   }
 }
 
-TEST_F(StoredHistory, ADamagedContentCanBeReplacedAndDeleted) {
+TEST_F(StoredHistory, ACorruptContentCanBeReplacedAndDeleted) {
   publish_versions(2);
   edit("UPDATE compressed_content SET frame = x'00' WHERE id = 2");
   run_ok(commands.publish(kTestConfigAddress, make_content(3), "text"));

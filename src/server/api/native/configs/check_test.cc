@@ -1,7 +1,7 @@
 // POST /v1/check: problems and completions for the content in an editor.
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "documents/formats/errors.h"
 #include "server/api/native/test_api.h"
 

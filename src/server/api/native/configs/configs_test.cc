@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "base/zip.h"
 #include "server/api/native/test_api.h"
 

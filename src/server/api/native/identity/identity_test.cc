@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/error_matchers.h"
+#include "base/test_errors.h"
 #include "base/text/text.h"
 #include "server/api/native/test_api.h"
 #include "server/identity/errors.h"
