@@ -22,7 +22,8 @@ export const messages = defineMessages("login", {
     sso_second_factor:
       "Two-factor authentication is required. Log out of your identity provider, then log in again with a second factor.",
     emergency: "Emergency login with a reset password",
-    first: "First time here? Log in as “admin”. The password is in the admin-password file in the node’s data directory.",
+    first:
+      "First time here? Log in as “admin”. The password is in the admin-password file in the node’s data directory.",
   },
   zh: {
     title: "登录 config-center",
