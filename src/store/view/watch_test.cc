@@ -180,7 +180,7 @@ TEST(WaitingDeathTest, StopsTheProgramIfAWaiterWaitsTwiceOrForThePast) {
   CountingWaiter entry;
   EXPECT_DEATH(view.add_revision_waiter(entry.waiter, 3, [] {}), "revision_ < revision");
   entry.start_watching(view, {make_address_watch_key("a")});
-  EXPECT_DEATH(entry.start_watching(view, {make_address_watch_key("b")}), "waiter.waiting");
+  EXPECT_DEATH(entry.start_watching(view, {make_address_watch_key("b")}), "waiter.is_waiting");
 }
 
 TEST(ViewDeathTest, StopsTheProgramIfAnotherThreadUsesIt) {
