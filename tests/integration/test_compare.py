@@ -118,7 +118,7 @@ def test_compares_only_places_of_the_same_kind(admin, cli, scopes):
     assert has_reason(cli("diff", "staging", scopes[1], expect=1).stderr, "compare_different_kinds")
     admin.get("/v1/compare", query={"left": "staging"}, expect=400)
     assert has_reason(cli("diff", "stagin", "prod", expect=1).stderr, "unknown_environment", name="stagin")
-    assert "specify a second place to compare with" in cli("diff", "staging", expect=2).stderr
+    assert "specify a second scope to compare with" in cli("diff", "staging", expect=2).stderr
 
 
 def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, scopes):

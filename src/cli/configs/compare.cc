@@ -142,7 +142,7 @@ Result<bool> print_scope_diff(Session& session, DiffOptions options) {
   options.left = strip_trailing_slashes(options.left);
   options.right = options.right.empty() ? options.left : strip_trailing_slashes(options.right);
   if (options.left == options.right && options.left_as_of == options.right_as_of)
-    return usage_error(tr("specify a second place to compare with, or an earlier time with --left-at"));
+    return usage_error(tr("specify a second scope to compare with, or an earlier time with --left-at"));
   TRY(const auto left, parse_comparison_side(options.left, options.left_as_of));
   TRY(const auto right, parse_comparison_side(options.right, options.right_as_of));
   const auto environment = [](const std::string& scope) { return scope.substr(0, scope.find('/')); };

@@ -146,13 +146,13 @@ Result<int> run_diff(Session& session, const DiffOptions& options) {
 void add_diff_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<DiffOptions>();
   CLI::App* command = add_command(
-      root, "diff", "Compare a config with its releases, its draft or a file; or two places or times, key by key");
+      root, "diff", "Compare a config with its releases, its draft or a file; or two scopes or times, key by key");
   command->add_option("left", options->left, "environment[/application[/cluster[/name]]]")
       ->required()
       ->type_name("SCOPE");
   command
       ->add_option("right", options->right,
-                   "A second place. Or, for a config, A..B: each a release, draft, published, or @REVISION of a gray "
+                   "A second scope. Or, for a config, A..B: each a release, draft, published, or @REVISION of a gray "
                    "release; A alone: compared with "
                    "published; default: published..draft")
       ->type_name("SCOPE|A..B");

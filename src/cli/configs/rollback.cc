@@ -367,7 +367,7 @@ Result<> run_rollback(Session& session, RollbackOptions options) {
   const bool by_release = options.release_number != 0, by_revision = options.revision != 0;
   if (int{by_release} + int{by_revision} + int{!options.to.empty()} != 1 || (!by_revision && options.scope.empty()))
     return usage_error(
-        tr("specify a config, or --revision N to revert all changes of revision N, or a place and --to"));
+        tr("specify a config, or --revision N to revert all changes of revision N, or a scope and --to"));
   if (!by_release && options.if_match)
     return usage_error(tr("--if-match requires a single config; --revision checks all of its configs"));
   if (options.change_request.is_set() || (!by_release && !options.scope.empty()))

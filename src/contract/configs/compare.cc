@@ -97,10 +97,10 @@ RecordDescriptor describe(TypeTag<KeyDiff> tag) {
 RecordDescriptor describe(TypeTag<ConfigDiff> tag) {
   using T = ConfigDiff;
   return make_descriptor(
-      tag, {}, member<&T::name>("name", "The name within both places; empty if these are configs"),
+      tag, {}, member<&T::name>("name", "The name within both scopes; empty if these are configs"),
       member<&T::kind>(
           "difference",
-          "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values "
+          "left_only, right_only: the config exists in only one scope. keys: see keys. text: the same keys and values "
           "in a different text. other: contents that are not compared, such as a secret text. hidden: a secret config "
           "that the caller may not see."),
       member<&T::left_release>("left_release").with_schema(kPositiveIntegerSchema),

@@ -27,7 +27,7 @@ RecordDescriptor describe(TypeTag<PutEnvironmentKeyPatternsRequest>);
 inline constexpr Operation<Empty, EnvironmentKeyPatternsResponse> kReadEnvironmentKeyPatterns{
     {.path = "/v1/environment-keys",
      .id = "readEnvironmentKeys",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "List the environment-specific keys",
      .description = "Addresses, credentials and secrets are recognised without patterns. In patterns, `*` matches any "
                     "text, and `!` excludes keys. The last matching pattern decides; those of an "
@@ -39,7 +39,7 @@ inline constexpr Operation<PutEnvironmentKeyPatternsRequest, EnvironmentKeyPatte
     {.method = Method::put,
      .path = "/v1/environment-keys",
      .id = "putEnvironmentKeys",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Set the environment-specific keys",
      .features = kMutation,
      .responses = {{{200, "All current patterns"}}},

@@ -82,7 +82,7 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
                                    "The configs that contain JSON with comments, and were published as text"),
       member<&T::was_conflict_checked>(
           "compared",
-          "Whether the revisions in the zip were compared: it was exported from the same place in the "
+          "Whether the revisions in the zip were compared: it was exported from the same scope in the "
           "same cluster of nodes"),
       member<&T::retained_configs>(
           "kept", "With migration: the configs that were skipped, because they have changed only here"),
@@ -92,7 +92,7 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
           "or a freeze time. A change request may be possible"),
       emergency_field<&T::emergency>(), rollout_member<&T::rollout>(),
       member<&T::conflicts>("conflicts", "With skip_conflicts: the configs that were skipped").omit_empty(),
-      member<&T::other_sources>("other_sources", "The other parts of the product from which configs came to this place")
+      member<&T::other_sources>("other_sources", "The other parts of the product from which configs came to this scope")
           .omit_empty(),
       member<&T::imported_history_count>("earlier_releases", "The number of earlier releases that entered the history")
           .omit_empty(),

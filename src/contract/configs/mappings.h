@@ -68,9 +68,9 @@ inline constexpr std::string_view kNameMappingChangeDescription =
 inline constexpr Operation<Empty, ListNameMappingsResponse> kListNameMappings{
     {.path = "/v1/mappings",
      .id = "listMappings",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "List the mappings of names",
-     .description = "Mappings to places and configs in which the caller may read nothing are omitted. A caller who may "
+     .description = "Mappings to scopes and configs in which the caller may read nothing are omitted. A caller who may "
                     "edit drafts gets all mappings of dataIds, because an import needs them.",
      .features = kAcceptsConsistency,
      .responses = {{{200, "All mappings, by kind and name"}}}}};
@@ -79,7 +79,7 @@ inline constexpr Operation<NameMappingEntry, PutNameMappingResponse> kPutNameMap
     {.method = Method::put,
      .path = "/v1/mappings/{kind}/{name...}",
      .id = "putMapping",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Map a name that clients of Nacos, Spring or Consul send",
      .description = kNameMappingChangeDescription,
      .features = kMutation | kAcceptsEmergencyHeader,
@@ -90,7 +90,7 @@ inline constexpr Operation<DeleteNameMappingRequest, DeleteNameMappingResponse> 
     {.method = Method::delete_,
      .path = "/v1/mappings/{kind}/{name...}",
      .id = "deleteMapping",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Delete a mapping",
      .description = kNameMappingChangeDescription,
      .features = kMutation | kAcceptsEmergencyHeader,

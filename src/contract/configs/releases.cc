@@ -189,7 +189,7 @@ RecordDescriptor describe(TypeTag<WatchRevisionsResponse> tag) {
                    {"kind": "config", "environment": "prod", "application": "order-service"}]})"},
       member<&WatchRevisionsResponse::revision>("revision", "The value of after for the next request"),
       member<&WatchRevisionsResponse::changed>("changed",
-                                               "What has changed since the revision in `after`, excluding the places "
+                                               "What has changed since the revision in `after`, excluding the scopes "
                                                "that the caller may not read. Absent: anything may have changed"));
 }
 

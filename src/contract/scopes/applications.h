@@ -31,7 +31,7 @@ RecordDescriptor describe(TypeTag<PutApplicationRequest>);
 inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
     {.path = "/v1/applications",
      .id = "listApplications",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "List applications",
      .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
@@ -42,7 +42,7 @@ inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
 
 inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path = "/v1/applications/{app}",
                                                                           .id = "readApplication",
-                                                                          .tag = "Places",
+                                                                          .tag = "Scopes",
                                                                           .summary = "Read an application",
                                                                           .features = kAcceptsConsistency,
                                                                           .auth = AuthPolicy::allow_anonymous_read,
@@ -53,7 +53,7 @@ inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
     {.method = Method::put,
      .path = "/v1/applications/{app}",
      .id = "putApplication",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Create or change an application",
      .features = kMutation,
      .responses = {{{200, "The application was changed"}, {201, "The application was created"}}},
@@ -85,7 +85,7 @@ inline constexpr Operation<DeleteApplicationRequest, DeleteApplicationResponse> 
     {.method = Method::delete_,
      .path = "/v1/applications/{app}",
      .id = "deleteApplication",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Delete an application",
      .description =
          "Also deletes its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
@@ -122,7 +122,7 @@ RecordDescriptor describe(TypeTag<DeleteConfigClusterResponse>);
 inline constexpr Operation<ListConfigClustersRequest, Page<ConfigCluster>> kListConfigClusters{
     {.path = "/v1/clusters",
      .id = "listClusters",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "List clusters",
      .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
@@ -133,7 +133,7 @@ inline constexpr Operation<PutConfigClusterRequest, ConfigCluster> kPutConfigClu
     {.method = Method::put,
      .path = "/v1/clusters/{env}/{app}/{cluster}",
      .id = "putCluster",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Create or change a cluster",
      .features = kMutation,
      .responses = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
@@ -143,7 +143,7 @@ inline constexpr Operation<ConfigClusterRef, DeleteConfigClusterResponse> kDelet
     {.method = Method::delete_,
      .path = "/v1/clusters/{env}/{app}/{cluster}",
      .id = "deleteCluster",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Delete a cluster without configs",
      .features = kMutation,
      .responses = {{{200, "Deleted"}}},

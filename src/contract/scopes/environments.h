@@ -45,7 +45,7 @@ RecordDescriptor describe(TypeTag<EnvironmentRef>);
 inline constexpr Operation<PageRequest, Page<EnvironmentResponse>> kListEnvironments{
     {.path = "/v1/environments",
      .id = "listEnvironments",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "List environments",
      .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
@@ -56,7 +56,7 @@ inline constexpr Operation<PageRequest, Page<EnvironmentResponse>> kListEnvironm
 inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment{
     {.path = "/v1/environments/{env}",
      .id = "readEnvironment",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Read an environment",
      .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
@@ -67,7 +67,7 @@ inline constexpr Operation<EnvironmentUpdate, EnvironmentResponse> kPutEnvironme
     {.method = Method::put,
      .path = "/v1/environments/{env}",
      .id = "putEnvironment",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Create or change an environment",
      .features = kMutation,
      .responses = {{{200, "The environment was changed"}, {201, "The environment was created"}}}}};
@@ -90,7 +90,7 @@ inline constexpr Operation<CopyEnvironmentRequest, CopyEnvironmentResponse> kCop
     {.method = Method::post,
      .path = "/v1/environments/{env}",
      .id = "copyEnvironment",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Create an environment as a copy of another one",
      .description = "Publishes all published configs of `from` in the new environment, in one revision. Their values "
                     "stay the same, also addresses and passwords. Rules, roles and access keys are not copied.",
@@ -102,7 +102,7 @@ inline constexpr Operation<EnvironmentRef, DeleteResponse> kDeleteEnvironment{
     {.method = Method::delete_,
      .path = "/v1/environments/{env}",
      .id = "deleteEnvironment",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Delete an empty environment",
      .features = kMutation,
      .responses = {{{200, "Deleted, with its empty clusters"}}},
