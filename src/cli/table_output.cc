@@ -23,7 +23,7 @@ std::string render_table(const TextTable& table) {
   if (!is_stdout_tty()) return table.render();
   // The columns that are omitted first on a narrow terminal. -o json contains all.
   const std::vector<std::string> optional_columns =
-      translate_table_headers({"MD5", "SIZE", "FORMAT", "ADDRESS", "REVISION"});
+      translate_table_headers({"MD5", "SIZE", "FORMAT", "ADDRESS", "IP", "REVISION"});
   return table.render(terminal_width(), {optional_columns.begin(), optional_columns.end()});
 }
 

@@ -142,9 +142,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     session.add_notice(tr("incomplete: a node started within the last minute, so instances may be missing"));
   return session.print_list(
       rows,
-      translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE",
-                               "APPLICATION", "CLIENT", "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN",
-                               "LAST REFUSAL"}),
+      translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "IP", "INSTANCE", "APPLICATION",
+                               "CLIENT", "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN", "LAST REFUSAL"}),
       [](const contract::Instance& instance) {
         return make_row(instance.address, to_cell_if_nonzero(instance.release_number),
                         translate_term("instance", std::string(to_string(instance.state))),
