@@ -151,7 +151,7 @@ def test_setting_names_the_url_whether_or_not_the_proxy_removes_its_path(with_pa
 
 @pytest.mark.parametrize("left", ["", "/tools/config"])
 def test_client_of_apollo_signs_the_outer_path(with_path_prefix, left):
-    fleet = types.SimpleNamespace(key=ADDRESS, token=with_path_prefix.token)
+    fleet = types.SimpleNamespace(config_address=ADDRESS, token=with_path_prefix.token)
     target = "/apollo/dev/configs/shop/default/application"
     sign = Apollo(types.SimpleNamespace(fleet=fleet)).headers
     client_from(with_path_prefix).get(left + target, headers=sign("/tools/config" + target), expect=200)

@@ -84,7 +84,7 @@ def test_fails_if_it_can_only_name_differences(admin, cli, app):
     admin.put(f"/v1/mappings/nacos-group/unrelated{app}", {"target": "application"}, expect=201)
 
     seen = preview(admin, scope=scope, to=earlier)
-    assert reasons(seen) == ["changed_gray", "ended_gray", "other_place", "new_mapping"]
+    assert reasons(seen) == ["changed_gray", "ended_gray", "other_scope", "new_mapping"]
     output = cli("rollback", scope, "--to", earlier, "--yes", expect=1).stderr
     commands = [line.split("config-center ")[-1].split() for line in output.splitlines() if ": config-center " in line]
     for command in commands[-2:]:
