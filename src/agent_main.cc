@@ -1,21 +1,22 @@
-// config-center-agent: the commands `agent` and `run` as a small program of their own, for images without libraries.
+// config-center-agent: the commands `agent` and `run_cli` as a small program of their own, for images without
+// libraries.
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "net/http/transport/static_build.h"
 
 namespace {
-constexpr cc::cli::Command kCommands[] = {{"agent", cc::cli::add_agent, "Keep files in sync with configs"},
-                                          {"run", cc::cli::add_run, "Start a program with its configs"}};
+constexpr cc::cli::CommandSpec kCommands[] = {{"agent", cc::cli::add_agent_command, "Keep files in sync with configs"},
+                                              {"run", cc::cli::add_run_command, "Start a program with its configs"}};
 constexpr cc::cli::CommandGroup kGroups[] = {{"Commands", kCommands}};
 }  // namespace
 
 int main(int argc, char** argv) {
-  cc::http::prepare_static_binary();
-  return cc::cli::run(
+  cc::http::disable_dynamic_module_loading();
+  return cc::cli::run_cli(
       argc, argv,
-      {.meaning = "Files and environment variables from configs of a config-center server.",
-       .start = "Start here:\n  config-center-agent run --from dev/shop/default/application.yaml -- env\n"
-                "  config-center-agent --config /etc/config-center/agent.yaml",
+      {.description = "Files and environment variables from configs of a config-center server.",
+       .quick_start = "Start here:\n  config-center-agent run --from dev/shop/default/application.yaml -- env\n"
+                      "  config-center-agent --config /etc/config-center/agent.yaml",
        .groups = kGroups,
-       .usual_command = "agent"});
+       .default_command = "agent"});
 }

@@ -16,7 +16,8 @@ import (
 	"unicode"
 )
 
-// Options are the settings of a client. An empty field takes its value from the variable in its comment.
+// Options configures a client. A zero field takes its default. The CONFIG_CENTER_* names are environment variables,
+// which [Open] reads once.
 type Options[T any] struct {
 	// Defaults returns the value that each snapshot is decoded over. It must return new maps, slices and pointers
 	// each time, because decoding writes to them. By default it is the zero value.
@@ -26,22 +27,41 @@ type Options[T any] struct {
 	// name the key in it, but not the value.
 	Check func(*T) error
 
-	Configs  []string // the configs to merge, the last with priority; by default all configs with keys
-	Profiles []string // with "eu", order-eu.yaml has priority over order.yaml
-	Resolve  bool     // replace placeholders such as ${server.port}
+	// Configs lists the configs to merge; later ones override earlier ones. By default, all configs that have keys are
+	// merged.
+	Configs []string
+	// Profiles lists the active profiles. With "eu", order-eu.yaml overrides order.yaml.
+	Profiles []string
+	// Resolve makes the server replace placeholders such as ${server.port}. It is off by default.
+	Resolve bool
 
-	Servers     []string // CONFIG_CENTER_SERVER; by default http://127.0.0.1:8848
-	Token       string   // CONFIG_CENTER_TOKEN: the access key
-	TokenFile   string   // CONFIG_CENTER_TOKEN_FILE: a file with an access key or token, read for each request
-	CAFile      string   // CONFIG_CENTER_CA_FILE: the certificate authorities; by default those of the system
-	CertFile    string   // CONFIG_CENTER_CERT_FILE: a client certificate, read for each connection
-	CertKeyFile string   // CONFIG_CENTER_CERT_KEY_FILE: the key of that certificate
-	Instance    string   // CONFIG_CENTER_INSTANCE: the name for gray releases; by default the host name
-	Labels      []string // CONFIG_CENTER_LABELS: labels for gray releases, such as "blue" and "zone=a"
-	Copies      string   // CONFIG_CENTER_COPIES: the folder of copies, or "none"; by default ~/.cache/config-center
+	// Servers lists the server URLs. It defaults to CONFIG_CENTER_SERVER, then to http://127.0.0.1:8848.
+	Servers []string
+	// Token is the access key. It defaults to CONFIG_CENTER_TOKEN, unless the token file option is set.
+	Token string
+	// TokenFile names a file that holds an access key or token, and is reread for every request. It defaults to
+	// CONFIG_CENTER_TOKEN_FILE.
+	TokenFile string
+	// CAFile names a PEM file of trusted certificate authorities. It defaults to CONFIG_CENTER_CA_FILE, then to the
+	// system's trust store.
+	CAFile string
+	// CertFile names a PEM client certificate, reread for each connection. It defaults to CONFIG_CENTER_CERT_FILE.
+	CertFile string
+	// CertKeyFile names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE.
+	CertKeyFile string
+	// Instance identifies this instance in gray releases. It defaults to CONFIG_CENTER_INSTANCE, then to the host name.
+	Instance string
+	// Labels lists labels that gray releases can select, such as "zone=a". It defaults to CONFIG_CENTER_LABELS.
+	Labels []string
+	// Copies names the directory that caches the last accepted snapshot, or is "none" to disable the cache. It defaults
+	// to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
+	Copies string
 
-	StartTimeout time.Duration // how long Open waits for a server before it uses the copy; by default 10 s
-	Logger       *slog.Logger  // by default slog.Default()
+	// StartTimeout limits how long [Open] waits for a server before it falls back to the copy on disk. It defaults to
+	// 10 seconds.
+	StartTimeout time.Duration
+	// Logger receives the client's log messages. It defaults to [slog.Default].
+	Logger *slog.Logger
 }
 
 // settings are the options after variables and defaults have been applied.
@@ -52,24 +72,24 @@ type settings struct {
 	token, tokenFile string
 	tls              *tls.Config
 	instance, labels string
-	copies           string
+	copiesDir        string
 	startTimeout     time.Duration
 }
 
-func newSettings[T any](application string, o Options[T]) (*settings, error) {
+func resolveSettings[T any](application string, o Options[T]) (*settings, error) {
 	s := &settings{
 		selection:    selection{slices.Clone(o.Configs), slices.Clone(o.Profiles), o.Resolve},
 		token:        o.Token,
 		tokenFile:    o.TokenFile,
-		instance:     orVariable(o.Instance, "INSTANCE"),
-		labels:       orVariable(strings.Join(o.Labels, ","), "LABELS"),
-		copies:       orVariable(o.Copies, "COPIES"),
+		instance:     optionOrEnv(o.Instance, "INSTANCE"),
+		labels:       optionOrEnv(strings.Join(o.Labels, ","), "LABELS"),
+		copiesDir:    optionOrEnv(o.Copies, "COPIES"),
 		startTimeout: o.StartTimeout,
 	}
 	if s.token == "" && s.tokenFile == "" { // either option has priority over both variables
-		s.token, s.tokenFile = orVariable("", "TOKEN"), orVariable("", "TOKEN_FILE")
+		s.token, s.tokenFile = optionOrEnv("", "TOKEN"), optionOrEnv("", "TOKEN_FILE")
 	}
-	s.tokenFile = absolute(s.tokenFile)
+	s.tokenFile = absPath(s.tokenFile)
 	if s.instance == "" {
 		s.instance, _ = os.Hostname() // without a name, the server uses the address
 	}
@@ -83,44 +103,44 @@ func newSettings[T any](application string, o Options[T]) (*settings, error) {
 	}
 
 	var err error
-	if s.path, err = parseApplication(application); err != nil {
+	if s.path, err = requestPath(application); err != nil {
 		return nil, err
 	}
-	if s.servers, err = parseServers(orVariable(strings.Join(o.Servers, ","), "SERVER")); err != nil {
+	if s.servers, err = parseServers(optionOrEnv(strings.Join(o.Servers, ","), "SERVER")); err != nil {
 		return nil, err
 	}
 	if _, err = s.readToken(); err != nil {
 		return nil, err
 	}
-	s.tls, err = loadTLS(orVariable(o.CAFile, "CA_FILE"),
-		absolute(orVariable(o.CertFile, "CERT_FILE")), absolute(orVariable(o.CertKeyFile, "CERT_KEY_FILE")))
+	s.tls, err = loadTLS(optionOrEnv(o.CAFile, "CA_FILE"),
+		absPath(optionOrEnv(o.CertFile, "CERT_FILE")), absPath(optionOrEnv(o.CertKeyFile, "CERT_KEY_FILE")))
 	return s, err
 }
 
-func orVariable(option, name string) string {
+func optionOrEnv(option, name string) string {
 	if option != "" {
 		return option
 	}
 	return os.Getenv("CONFIG_CENTER_" + name)
 }
 
-// absolute is for files that are read again, because the program may change its directory. "" stays "".
-func absolute(path string) string {
+// absPath is for files that are read again, because the program may change its directory. "" stays "".
+func absPath(path string) string {
 	if full, err := filepath.Abs(path); err == nil && path != "" {
 		return full
 	}
 	return path
 }
 
-// parseApplication returns the path of the request.
-func parseApplication(application string) (string, error) {
+// requestPath returns the path of the request.
+func requestPath(application string) (string, error) {
 	names := strings.Split(application, "/")
 	if len(names) > 3 || slices.Contains(names, "") || slices.Contains(names, ".") ||
 		slices.Contains(names, "..") {
 		return "", fmt.Errorf("%q is not an application; write prod/shop or prod/shop/north", application)
 	}
 	if len(names) == 1 {
-		names = []string{orVariable("", "ENVIRONMENT"), application}
+		names = []string{optionOrEnv("", "ENVIRONMENT"), application}
 		if names[0] == "" {
 			return "", fmt.Errorf("%q has no environment; write prod/%[1]s, or set CONFIG_CENTER_ENVIRONMENT",
 				application)

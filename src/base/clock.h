@@ -1,5 +1,5 @@
-// Clocks as an interface, so that tests control the time. No other code in src/ reads the system time; durations may be
-// measured with std::chrono::steady_clock.
+// An injectable clock, so that tests can control time. Code in src/ gets the time of day from a Clock, but may measure
+// durations directly with std::chrono::steady_clock.
 #pragma once
 
 #include <atomic>
@@ -7,33 +7,34 @@
 
 namespace cc {
 
-using Mono = std::chrono::steady_clock::time_point;             // deadlines
-using Wall = std::chrono::sys_time<std::chrono::milliseconds>;  // history, audit, times shown to users
+using SteadyTime = std::chrono::steady_clock::time_point;            // Monotonic time, for deadlines.
+using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;  // Wall time, for history, audit and display.
 
-// Thread-safe.
-inline Mono mono_now() {
-  return Mono::clock::now();
+// Reads the real monotonic clock, which tests cannot control.
+inline SteadyTime steady_now() {
+  return SteadyTime::clock::now();
 }
 
+// Implementations must be thread-safe.
 class Clock {
  public:
   virtual ~Clock() = default;
-  virtual Mono now() const = 0;
-  virtual Wall wall() const = 0;
+  virtual SteadyTime now() const = 0;
+  virtual Timestamp wall_time() const = 0;
 };
 
 class SystemClock final : public Clock {
  public:
-  Mono now() const override;
-  Wall wall() const override;
+  SteadyTime now() const override;
+  Timestamp wall_time() const override;
 };
 
-// Advances only by advance(). Starts at 2026-01-01T00:00:00Z.
+// A clock for tests that starts at 2026-01-01T00:00:00Z and moves only when advance() is called.
 class ManualClock final : public Clock {
  public:
-  Mono now() const override;
-  Wall wall() const override;
-  void advance(std::chrono::milliseconds by);
+  SteadyTime now() const override;
+  Timestamp wall_time() const override;
+  void advance(std::chrono::milliseconds duration);
 
  private:
   std::atomic<std::int64_t> elapsed_ms_{0};

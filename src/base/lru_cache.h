@@ -1,6 +1,7 @@
-// A cache limited by its size in bytes. The least recently used value is removed first. Not thread-safe.
+// A least-recently-used cache with a capacity in bytes. Not thread-safe.
 //
-// Values can have owners. The owner with the most bytes then loses a value, so that nobody can replace all others.
+// Entries can be charged to an owner. The cache evicts from the owner that uses the most bytes, so one owner cannot
+// push out everyone else's entries.
 #pragma once
 
 #include <cstddef>
@@ -21,74 +22,78 @@ class LruCache {
  public:
   explicit LruCache(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  // Null if there is none. Valid until the next put().
+  // Returns the value and marks it as recently used, or returns null. The pointer is valid until the next put().
   Value* find(std::string_view key) {
-    const auto at = by_key_.find(key);
-    if (at == by_key_.end()) return nullptr;
-    Entries& by_use = at->second->share->second.by_use;
-    by_use.splice(by_use.begin(), by_use, at->second);
-    return &at->second->value;
+    const auto it = entries_by_key_.find(key);
+    if (it == entries_by_key_.end()) return nullptr;
+    Entries& entries = it->second->partition->second.entries;
+    entries.splice(entries.begin(), entries, it->second);
+    return &it->second->value;
   }
 
-  // `bytes`: the size of the value. It is not stored if it is larger than the cache, or if it is larger than half of it
-  // and needs the room of other owners.
-  void put(std::string_view key, Value value, std::size_t bytes, std::string_view owner = {}) {
-    if (const auto known = by_key_.find(key); known != by_key_.end()) remove(known->second);
-    if (bytes > max_bytes_) return;
-    while (bytes_ + bytes > max_bytes_) {
-      const auto own = shares_.find(owner);
-      if (own == shares_.end() && bytes > max_bytes_ / 2) return;
-      const auto [largest, its_owner] = *by_size_.rbegin();
-      const auto loser = own != shares_.end() && own->second.bytes + bytes >= largest ? own : shares_.find(its_owner);
-      remove(std::prev(loser->second.by_use.end()));
+  // Inserts or replaces an entry, charging `size_bytes` to `partition_key`. The value is dropped if it exceeds the
+  // capacity, or if it exceeds half the capacity and would evict other owners' entries.
+  void put(std::string_view key, Value value, std::size_t size_bytes, std::string_view partition_key = {}) {
+    if (const auto existing = entries_by_key_.find(key); existing != entries_by_key_.end()) remove(existing->second);
+    if (size_bytes > max_bytes_) return;
+    while (used_bytes_ + size_bytes > max_bytes_) {
+      const auto owner_partition = partitions_.find(partition_key);
+      if (owner_partition == partitions_.end() && size_bytes > max_bytes_ / 2) return;
+      const auto [largest_bytes, largest_owner] = *owners_by_size_.rbegin();
+      const auto victim =
+          owner_partition != partitions_.end() && owner_partition->second.used_bytes + size_bytes >= largest_bytes
+              ? owner_partition
+              : partitions_.find(largest_owner);
+      remove(std::prev(victim->second.entries.end()));
     }
-    const auto share = shares_.try_emplace(std::string(owner)).first;
-    Entries& by_use = share->second.by_use;
-    by_use.push_front({.key = std::string(key), .value = std::move(value), .bytes = bytes, .share = share});
-    by_key_.emplace(by_use.front().key, by_use.begin());
-    resize(share, share->second.bytes + bytes);
+    const auto partition = partitions_.try_emplace(std::string(partition_key)).first;
+    Entries& entries = partition->second.entries;
+    entries.push_front(
+        {.key = std::string(key), .value = std::move(value), .size_bytes = size_bytes, .partition = partition});
+    entries_by_key_.emplace(entries.front().key, entries.begin());
+    set_partition_size(partition, partition->second.used_bytes + size_bytes);
   }
 
-  std::size_t bytes() const { return bytes_; }
+  std::size_t used_bytes() const { return used_bytes_; }
 
  private:
   struct Entry;
   using Entries = std::list<Entry>;
-  struct Share {
-    Entries by_use;  // most recently used first
-    std::size_t bytes = 0;
+  struct Partition {
+    Entries entries;  // most recently used first
+    std::size_t used_bytes = 0;
   };
-  using Shares = std::map<std::string, Share, std::less<>>;  // by owner; none is empty
+  using Partitions = std::map<std::string, Partition, std::less<>>;  // Keyed by owner. No partition is empty.
   struct Entry {
     std::string key;
     Value value;
-    std::size_t bytes;
-    typename Shares::iterator share;
+    std::size_t size_bytes;
+    typename Partitions::iterator partition;
   };
 
   void remove(typename Entries::iterator entry) {
-    const auto share = entry->share;
-    const std::size_t left = share->second.bytes - entry->bytes;
-    by_key_.erase(entry->key);
-    share->second.by_use.erase(entry);
-    resize(share, left);
+    const auto partition = entry->partition;
+    const std::size_t remaining_bytes = partition->second.used_bytes - entry->size_bytes;
+    entries_by_key_.erase(entry->key);
+    partition->second.entries.erase(entry);
+    set_partition_size(partition, remaining_bytes);
   }
 
-  void resize(typename Shares::iterator share, std::size_t bytes) {
-    by_size_.erase({share->second.bytes, share->first});
-    bytes_ = bytes_ - share->second.bytes + bytes;
-    share->second.bytes = bytes;
-    if (share->second.by_use.empty()) {
-      shares_.erase(share);
+  void set_partition_size(typename Partitions::iterator partition, std::size_t size_bytes) {
+    owners_by_size_.erase({partition->second.used_bytes, partition->first});
+    used_bytes_ = used_bytes_ - partition->second.used_bytes + size_bytes;
+    partition->second.used_bytes = size_bytes;
+    if (partition->second.entries.empty()) {
+      partitions_.erase(partition);
     } else {
-      by_size_.emplace(bytes, share->first);
+      owners_by_size_.emplace(size_bytes, partition->first);
     }
   }
 
-  std::size_t max_bytes_, bytes_ = 0;
-  Shares shares_;
-  std::set<std::pair<std::size_t, std::string_view>> by_size_;               // of shares_
-  std::unordered_map<std::string_view, typename Entries::iterator> by_key_;  // points into the entries
+  std::size_t max_bytes_, used_bytes_ = 0;
+  Partitions partitions_;
+  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;                // Views into partitions_.
+  std::unordered_map<std::string_view, typename Entries::iterator> entries_by_key_;  // Keys are views of Entry::key.
 };
 
 }  // namespace cc

@@ -14,36 +14,36 @@ namespace cc {
 //
 //   EXPECT_THAT(result.error(), HasReason("config_not_found", {{"key", "dev/shop/default/a"}}));
 //
-// Matches a text if it contains the catalog's English sentence for them. Values are compared as they are printed.
-// The value "context" is what precedes the sentence and its colon. An unknown reason or field fails the test.
+// Also matches a string that contains the corresponding English message. Values are compared in their rendered form.
+// The field "context" matches the prefix added by with_context(). An unknown reason or field fails the test.
 class HasReason {
  public:
   using is_gtest_matcher = void;
 
   struct Field {
     std::string_view name;
-    ErrorValue value;
+    MessageArg value;
   };
 
   explicit HasReason(std::string_view reason, std::initializer_list<Field> fields = {});
 
-  bool matches(const ErrorValue& actual) const { return occurs_in(actual.json()); }
+  bool matches(const MessageArg& actual) const { return matches_json(actual.json()); }
 
-  bool MatchAndExplain(const ErrorValue& actual, std::ostream* explanation) const;
+  bool MatchAndExplain(const MessageArg& actual, std::ostream* explanation) const;
   void DescribeTo(std::ostream* out) const;
   void DescribeNegationTo(std::ostream* out) const;
 
  private:
-  bool occurs_in(const boost::json::value& value) const;
-  bool occurs_in_text(std::string_view text) const;
+  bool matches_json(const boost::json::value& value) const;
+  bool matches_text(std::string_view text) const;
 
   std::string reason_;
-  std::string pattern_;  // the sentence, with a wildcard for each field that may have any value
+  std::string pattern_;  // The English message, with a wildcard for each unspecified field.
 };
 
-// The English sentence of an error or phrase, for comparing a whole text.
-inline std::string message_for(const ErrorValue& error) {
-  return sentence_of(error, ErrorLanguage::english);
+// Renders an error or phrase in English, for tests that compare a whole string.
+inline std::string english_message(const MessageArg& error) {
+  return format_message(error, MessageLanguage::english);
 }
 
 }  // namespace cc

@@ -1,5 +1,4 @@
-// The shared state of a command: servers, authentication, output format, confirmation. Exists until the process ends;
-// not thread-safe.
+// The state that all commands share: servers, authentication, output format and confirmation.
 #pragma once
 
 #include <chrono>
@@ -12,13 +11,13 @@
 
 #include <boost/json/value.hpp>
 
+#include "api_client/call.h"
+#include "api_client/failover.h"
+#include "api_client/token_source.h"
 #include "base/result.h"
 #include "base/text/table.h"
-#include "cli/administration/credentials.h"
+#include "cli/credential_store.h"
 #include "cli/table_output.h"
-#include "client/call.h"
-#include "client/failover.h"
-#include "client/token_source.h"
 #include "contract/common.h"
 #include "model/page.h"
 #include "net/http/client/client.h"
@@ -29,201 +28,211 @@ class App;
 
 namespace cc::cli {
 
-enum class Output { table, json, yaml };
+enum class OutputFormat { table, json, yaml };
 
-// A usage error: exit status 2 instead of 1.
-[[nodiscard]] std::unexpected<Error> wrong_usage(std::string message);
-// Converts the error of another layer about a typed value.
-[[nodiscard]] std::unexpected<Error> wrong_usage(Error error);
-bool is_wrong_usage(const Error& error);
+// Returns an error that makes the program exit with status 2 instead of 1.
+[[nodiscard]] std::unexpected<Error> usage_error(std::string message);
+// Turns another layer's error about a command-line value into a usage error.
+[[nodiscard]] std::unexpected<Error> usage_error(Error error);
+bool is_usage_error(const Error& error);
 
 // The requested part of a list.
 struct ListOptions {
-  std::size_t limit = 0;  // 0: all
-  std::string cursor;     // the end of an earlier page
+  std::size_t limit = 0;  // 0 means no limit
+  std::string cursor;     // resumes after an earlier page
 };
 
 using contract::ReadConsistency;
 
+// Lives until the process exits. Not thread-safe. All requests block.
 class Session {
  public:
-  // Values of options, set by add_shared_options().
-  std::string server_option;    // --server, several separated by commas; empty: not given
-  TlsFiles tls_option;          // --ca-file, --cert-file, --cert-key-file
-  std::string idempotency_key;  // --idempotency-key; empty: each change has its own
-  Output output = Output::table;
-  bool yes = false;      // --yes: destructive commands do not ask
-  bool dry_run = false;  // --dry-run: say what would change
-  bool no_wait = false;  // --no-wait: do not wait for a rollout
+  // Values of options, set by add_global_options().
+  std::string server_option;    // --server: comma-separated URLs, or empty
+  TlsFiles tls_file_options;    // --ca-file, --cert-file, --cert-key-file
+  std::string idempotency_key;  // --idempotency-key; if empty, each change gets a random key
+  OutputFormat output_format = OutputFormat::table;
+  bool assume_yes = false;  // --yes: destructive commands do not prompt
+  bool dry_run = false;     // --dry-run: print what would change
+  bool no_wait = false;     // --no-wait: do not wait for a rollout
 
-  std::string emergency;  // --emergency: the reason for ignoring approvals and freeze times
-  std::string pipeline;   // the header X-Config-Pipeline of changes; empty: none
+  std::string emergency_reason;  // --emergency: the reason for ignoring approvals and freeze times
+  std::string pipeline_header;   // sent with changes as X-Config-Pipeline, unless empty
 
-  std::string notice;  // printed to standard error after the command
-  void add_notice(std::string_view line) { notice.append(notice.empty() ? "" : "\n").append(line); }
-  // Adds the notice that a change of the config `key` does not reach the instances of this gray release.
-  void warn_of_gray_release(const std::string& key, const std::string& name);
-  // Adds a notice for each variable that later commands prefer to the login to server().
-  void warn_of_overridden_login();
+  std::string notice_text;  // printed to standard error after the command
+  void add_notice(std::string_view line) { notice_text.append(notice_text.empty() ? "" : "\n").append(line); }
+  // Adds the notice that a change of the config `address` does not reach the instances of this gray release.
+  void warn_about_gray_release(const std::string& address, const std::string& gray_name);
+  // Adds a notice for each environment variable that would override the saved login in later commands.
+  void warn_if_login_overridden();
 
   // Runs the selected command with its arguments. Set by the parser.
-  std::function<Result<int>()> chosen;
-  // Returns not_found if the command was given an environment, application, cluster or config that does not exist, so
-  // that a typing mistake does not look like an empty answer. Set by the parser; print() calls it for an empty list.
-  std::function<Result<>()> check_places = [] { return Result<>(); };
+  std::function<Result<int>()> command_handler;
+  // Fails with not_found if the command was given an environment, application, cluster or config that does not exist,
+  // so that a typo does not look like an empty result. Set by the parser; print() calls it for an empty list.
+  std::function<Result<>()> validate_scopes = [] { return Result<>(); };
 
-  // --server, CONFIG_CENTER_SERVER, the last server logged in to, or http://127.0.0.1:8848.
-  Result<std::vector<std::string>> servers();
-  // The server in use. If it cannot be reached or is stale, the next one is used.
-  Result<std::string> server();
-  // CONFIG_CENTER_TOKEN, that of the job if its value is "github-actions", the content of
-  // CONFIG_CENTER_TOKEN_FILE, or the token that `login` saved for the server or for another one of servers(), which
-  // belong to the same cluster. Empty: none. Refuses a token that is meant for another service.
-  Result<client::TokenSource> token_source();  // stays with the present servers()
+  // Returns the URLs from --server, CONFIG_CENTER_SERVER or the last login, in that order of precedence. The default is
+  // http://127.0.0.1:8848.
+  Result<std::vector<std::string>> server_urls();
+  // Returns the server in use. Requests fail over to the next one if it is unreachable or stale.
+  Result<std::string> current_server_url();
+  // Returns a source for the first of these tokens, or for "" if there is none:
+  // * CONFIG_CENTER_TOKEN, where "github-actions" stands for the job's token
+  // * the content of CONFIG_CENTER_TOKEN_FILE
+  // * the token that `login` saved for this server, or for another of server_urls(), which form one cluster
+  // Rejects a token that is meant for another service. The source stays bound to the current server_urls().
+  Result<api_client::TokenSource> token_source();
   Result<std::string> token();
-  // For each file: the option, the variable (such as CONFIG_CENTER_CA_FILE), or the value that `login` saved for the
-  // server.
+  // Takes each file from its option, else from its environment variable (such as CONFIG_CENTER_CA_FILE), else from what
+  // `login` saved for the server.
   Result<TlsFiles> tls_files();
-  Credentials& credentials() { return credentials_; }
+  CredentialStore& credential_store() { return credential_store_; }
 
-  // Returns a response with any status. Changes get an Idempotency-Key. Without a response they are repeated with the
-  // same key, a few times within two seconds. Any request but a long poll is repeated after a short Retry-After. Tries
-  // all of servers(), and warns if all are stale.
+  // Sends the request and returns the response, whatever its status. Fails over between server_urls(), and warns if all
+  // are stale. If no server is available, a change is retried a few times within two seconds, which is safe because it
+  // keeps its Idempotency-Key. Any request except a long poll is also retried after a short Retry-After.
   Result<http::ClientResponse> send(http::ClientRequest request);
   // Sends the request once, only to this server.
   Result<http::ClientResponse> send_to(const std::string& url, const http::ClientRequest& request);
-  // Uses this token instead of the session's; empty: none. Tries all of servers().
-  Result<http::ClientResponse> send_as(const std::string& bearer, const http::ClientRequest& request);
-  // Passes the body of a response with a status below 400 to `on_bytes`, until it returns false.
-  Result<http::ClientResponse> stream(http::ClientRequest request,
-                                      const std::function<bool(std::string_view)>& on_bytes);
+  // Sends the request with `bearer_token`, which may be empty, instead of the session's token. Tries all server_urls().
+  Result<http::ClientResponse> send_with_token(const std::string& bearer_token, const http::ClientRequest& request);
+  // Passes the body of a response with a status below 400 to `on_chunk`, until it returns false.
+  Result<http::ClientResponse> send_streaming(http::ClientRequest request,
+                                              const std::function<bool(std::string_view)>& on_chunk);
   // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each rollout that a change has
   // abandoned.
   Result<http::ClientResponse> call(http::ClientRequest request);
   // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
   // nothing. Warns of the gray releases that would keep the change from instances.
-  Result<> check_change(http::ClientRequest request);
-  Result<boost::json::value> json_of(const http::ClientResponse& answer);
-  Error error_of_answer(const http::ClientResponse& answer);
-  bool has_asked() const { return has_asked_; }
-  // How long a server has asked to wait after the last failure.
+  Result<> send_dry_run(http::ClientRequest request);
+  // Returns null for an empty body. Fails with corruption if the body is not JSON.
+  Result<boost::json::value> parse_json_body(const http::ClientResponse& response);
+  // Converts an error response to an Error, and adds advice such as how to log in.
+  Error to_error(const http::ClientResponse& response);
+  bool has_sent_request() const { return has_sent_request_; }
+  // Returns the Retry-After delay of the last failure.
   std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }
 
-  // Prints `value` as JSON or YAML, or the result of `as_text`.
-  Result<> print(const boost::json::value& value, const std::function<std::string()>& as_text);
-  // Prints `items`, an array, or the table of them.
-  Result<> print_table(const boost::json::value& items, const Table& table, std::string_view when_empty);
+  // Prints `value` as JSON or YAML, or the result of `format_text`.
+  Result<> print(const boost::json::value& value, const std::function<std::string()>& format_text);
+  // Prints the array `items` as JSON or YAML. In table format, prints `table`, or `empty_message` if there are no
+  // items.
+  Result<> print_table(const boost::json::value& items, const TextTable& table, std::string_view empty_message);
 
-  // Asks for confirmation of `what` ("delete prod/shop/default/a.yaml"). Returns a usage error if there is no terminal.
-  Result<> confirm(std::string_view what);
+  // Prompts the user to confirm `action` ("delete prod/shop/default/a.yaml"), except with --yes or --dry-run. Fails
+  // with conflict if the user declines, and with a usage error if there is no terminal.
+  Result<> confirm(std::string_view action);
   // For --dry-run: prints what would be done.
-  Result<> print_dry_run(std::string_view what);
-  // The same after check_change().
-  Result<> print_checked(http::ClientRequest request, std::string_view what);
+  Result<> print_dry_run(std::string_view action);
+  // Calls send_dry_run(), then print_dry_run().
+  Result<> validate_and_print_dry_run(http::ClientRequest request, std::string_view action);
 
   // --- The operations of contract/ ---
 
   template <class Request, class Response>
-  Result<client::Received<Response>> call(const contract::Operation<Request, Response>& operation,
-                                          const std::type_identity_t<Request>& request = {}) {
-    TRY(const http::ClientResponse response, call(client::request_of(operation, request)));
-    return client::response_of(operation, response);
+  Result<api_client::ParsedResponse<Response>> call(const contract::Operation<Request, Response>& operation,
+                                                    const std::type_identity_t<Request>& request = {}) {
+    TRY(const http::ClientResponse response, call(api_client::make_request(operation, request)));
+    return api_client::parse_response(operation, response);
   }
 
-  // Like call(); nullopt for not_found.
+  // Like call(), but returns nullopt instead of failing with not_found.
   template <class Request, class Response>
-  Result<std::optional<client::Received<Response>>> find(const contract::Operation<Request, Response>& operation,
-                                                         const std::type_identity_t<Request>& request) {
+  Result<std::optional<api_client::ParsedResponse<Response>>> call_ignoring_not_found(
+      const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request) {
     auto found = call(operation, request);
     if (found) return *std::move(found);
     if (found.error().code == Code::not_found) return std::nullopt;
     return fail(std::move(found).error());
   }
 
-  // The items of all pages; `json` is the array of them. If there are more than options.limit, prints to standard error
-  // how to continue. Leave the request's own page as it is.
+  // Fetches all pages and returns their items, with the raw array in `json`. Stops at `options.limit`, with a notice on
+  // how to continue. Overwrites the limit and cursor in `request`.
   template <class Request, class Item>
-  Result<client::Received<std::vector<Item>>> list(const contract::Operation<Request, Page<Item>>& operation,
-                                                   std::type_identity_t<Request> request = {},
-                                                   const ListOptions& options = {},
-                                                   const ReadConsistency& consistency = {}) {
-    client::Received<std::vector<Item>> all{};
-    TRY(all.json, read_pages(operation, &request, page_in(request), options, consistency));
-    TRY(static_cast<std::vector<Item>&>(all),
-        contract::from_json<std::vector<Item>>(all.json, contract::Reading::lenient, "items"));
-    return all;
+  Result<api_client::ParsedResponse<std::vector<Item>>> list_all(
+      const contract::Operation<Request, Page<Item>>& operation, std::type_identity_t<Request> request = {},
+      const ListOptions& options = {}, const ReadConsistency& consistency = {}) {
+    api_client::ParsedResponse<std::vector<Item>> items{};
+    TRY(items.json, read_pages(operation, &request, page_request(request), options, consistency));
+    TRY(static_cast<std::vector<Item>&>(items),
+        contract::from_json<std::vector<Item>>(items.json, contract::DecodeMode::lenient, "items"));
+    return items;
   }
 
-  // Makes a change, and prints the response or `done`. With --dry-run it checks the change, and prints that it would do
-  // `what`.
+  // Makes a change, and prints the response or `success_message`. With --dry-run it checks the change, and prints that
+  // it would do `action`.
   template <class Request, class Response>
-  Result<> change(const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request,
-                  std::string_view what, const std::string& done) {
-    if (dry_run) return print_checked(client::request_of(operation, request), what);
+  Result<> call_and_print(const contract::Operation<Request, Response>& operation,
+                          const std::type_identity_t<Request>& request, std::string_view action,
+                          const std::string& success_message) {
+    if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), action);
     TRY(const auto response, call(operation, request));
-    return print(response.json, [&] { return done; });
+    return print(response.json, [&] { return success_message; });
   }
 
-  // Prints a list; as a table with these `titles`, `row_of` returns the cells() of an item.
-  template <class Item, class RowOf>
-  Result<> print_list(const client::Received<std::vector<Item>>& items, const std::vector<std::string>& titles,
-                      const RowOf& row_of, std::string_view when_empty) {
-    Table table(titles);
+  // Prints the result of list_all(). `to_row` converts an item to a table row, typically with make_row().
+  template <class Item, class ToRow>
+  Result<> print_list(const api_client::ParsedResponse<std::vector<Item>>& items,
+                      const std::vector<std::string>& headers, const ToRow& to_row, std::string_view empty_message) {
+    TextTable table(headers);
     for (const Item& item : items)
-      table.add(row_of(item));
-    return print_table(items.json, table, when_empty);
+      table.add_row(to_row(item));
+    return print_table(items.json, table, empty_message);
   }
 
  private:
-  static PageRequest& page_in(PageRequest& request) { return request; }
-  static PageRequest& page_in(auto& request) { return request.page; }
-  // `page` is a part of `request`.
+  static PageRequest& page_request(PageRequest& request) { return request; }
+  static PageRequest& page_request(auto& request) { return request.page; }
+  // `page` must point into `request`, so that updating it changes the next request.
   Result<boost::json::array> read_pages(const contract::OperationInfo& operation, const void* request,
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
-  Result<http::Client> client_to(const std::string& url, client::TokenSource bearer,
-                                 http::ChooseBearer choose_bearer = {});
-  // For a server without a login: uses the last login if the server belongs to the same cluster.
-  Result<http::ChooseBearer> login_of_cluster(const std::string& url);
+  Result<http::Client> make_client(const std::string& url, api_client::TokenSource bearer,
+                                   http::ConnectionAuthenticator token_selector = {});
+  // For a server without a saved login: reuses the last login's token, but only after the server has proved that it
+  // belongs to the same cluster. That keeps the token from leaking to other servers.
+  Result<http::ConnectionAuthenticator> make_cluster_token_selector(const std::string& url);
   Result<http::Client*> current_client();
-  static void tell_of_staleness(bool all_stale);
+  static void report_staleness(bool all_stale);
   std::string next_idempotency_key();
-  using Answer = client::Failover::Answer;
-  // Calls `ask` for the server, and for the next ones while `has_failed` is true or the response is stale.
-  Answer send_to_any(client::Failover::Kind kind, const std::function<Answer(http::Client&)>& ask,
-                     const std::function<bool(const Answer&)>& has_failed);
+  using SendResult = api_client::ServerFailover::ResponseResult;
+  // Calls `send_request` for the server, and for the next ones while `has_failed` is true or the response is stale.
+  SendResult send_with_failover(api_client::ServerFailover::RequestKind kind,
+                                const std::function<SendResult(http::Client&)>& send_request,
+                                const std::function<bool(const SendResult&)>& has_failed);
 
-  Credentials credentials_ = Credentials::at_home();
+  CredentialStore credential_store_ = CredentialStore::for_current_user();
   std::optional<http::Client> client_;
-  client::Failover failover_{0, tell_of_staleness};
-  bool has_asked_ = false;
-  std::size_t changes_ = 0;  // number of changes sent by this command
+  api_client::ServerFailover failover_{0, report_staleness};
+  bool has_sent_request_ = false;
+  std::size_t sent_change_count_ = 0;
 };
 
 // Adds a command to `parent`. A function, so that this part of CLI11 is compiled only once.
-CLI::App* add_command(CLI::App& parent, const std::string& name, const std::string& meaning);
+CLI::App* add_command(CLI::App& parent, const std::string& name, const std::string& description);
 
-// --server, -o, --ca-file and the like on the root command.
-void add_shared_options(CLI::App& root, Session& session);
-void add_yes(CLI::App& command, Session& session);
-void add_dry_run(CLI::App& command, Session& session);
-void add_emergency(CLI::App& command, Session& session);
-void add_page_options(CLI::App& command, ListOptions& page);
+// Adds --server, -o, --ca-file and so on to the root command.
+void add_global_options(CLI::App& root, Session& session);
+void add_yes_flag(CLI::App& command, Session& session);
+void add_dry_run_flag(CLI::App& command, Session& session);
+void add_emergency_option(CLI::App& command, Session& session);
+void add_pagination_options(CLI::App& command, ListOptions& options);
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency);
-void add_if_match(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& meaning);
+void add_if_match_option(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& description);
 
-// Sets the function of a command. `run` returns Result<> or Result<int> (the exit status).
-void on_run(CLI::App& command, Session& session, std::function<Result<int>()> run);
-template <class Run>
-  requires std::is_same_v<std::invoke_result_t<Run&>, Result<>>
-void on_run(CLI::App& command, Session& session, Run run) {
-  on_run(command, session, std::function<Result<int>()>([run]() -> Result<int> {
-           TRYV(run());
-           return 0;
-         }));
+// Sets the function of a command. `handler` returns Result<> or Result<int> (the exit status).
+void set_handler(CLI::App& command, Session& session, std::function<Result<int>()> handler);
+template <class Handler>
+  requires std::is_same_v<std::invoke_result_t<Handler&>, Result<>>
+void set_handler(CLI::App& command, Session& session, Handler handler) {
+  set_handler(command, session, std::function<Result<int>()>([handler]() -> Result<int> {
+                TRYV(handler());
+                return 0;
+              }));
 }
 
-// The examples in --help, below the options.
-std::string examples(std::initializer_list<std::string_view> lines);
+// Formats the examples that --help shows below the options.
+std::string format_examples(std::initializer_list<std::string_view> lines);
 
 }  // namespace cc::cli

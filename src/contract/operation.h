@@ -1,5 +1,5 @@
-// An operation of the HTTP API, declared once. From it come the route and the checks of the server
-// (server/api/native/serve.h), the requests of clients (client/call.h), and its part of openapi.json (openapi.h).
+// Each operation of the HTTP API is declared once. The server's routes and checks (server/api/native/route_registry.h),
+// client requests (api_client/call.h) and openapi.json (openapi.h) are derived from the declaration.
 #pragma once
 
 #include <array>
@@ -15,67 +15,71 @@ namespace cc::contract {
 
 using http::Method;
 
-// As a request: it has no parameters. As a response: it has no body.
-struct Nothing {};
-Record describe(Of<Nothing>);
+// A request without parameters, or a response without a body.
+struct Empty {};
+RecordDescriptor describe(TypeTag<Empty>);
 
-// A response that is not the JSON of one record: raw content, a stream, a zip. Its handler makes it.
-struct Raw {};
+// A response that the handler builds itself instead of returning a record, such as raw content, a stream or a zip file.
+struct RawResponse {};
 
-// What an operation accepts beside the fields of its request. Each brings its statuses and headers.
-enum Accepts : unsigned {
-  kConsistency = 1U << 0,     // ?consistency= and ?min_revision=
-  kDryRun = 1U << 1,          // ?dry_run=true only checks the change: 204, or its error
-  kIdempotencyKey = 1U << 2,  // the header Idempotency-Key
-  kEmergency = 1U << 3,       // the header X-Config-Emergency
-  kPipeline = 1U << 4,        // the header X-Config-Pipeline
-  kChange = kDryRun | kIdempotencyKey,
+// Standard parameters that an operation accepts besides its request fields. Each implies certain statuses and headers.
+enum OperationFeatures : unsigned {
+  kAcceptsConsistency = 1U << 0,      // ?consistency= and ?min_revision=
+  kAcceptsDryRun = 1U << 1,           // ?dry_run=true only checks the change: 204, or its error
+  kAcceptsIdempotencyKey = 1U << 2,   // the header Idempotency-Key
+  kAcceptsEmergencyHeader = 1U << 3,  // the header X-Config-Emergency
+  kAcceptsPipelineHeader = 1U << 4,   // the header X-Config-Pipeline
+  kMutation = kAcceptsDryRun | kAcceptsIdempotencyKey,
 };
 
-enum class Login : unsigned char {
+enum class AuthPolicy : unsigned char {
   required,
-  unless_anonymous_read,  // the setting security.anonymous_read
-  ignored,                // the handler's caller is anonymous
+  allow_anonymous_read,  // no login is needed if security.anonymous_read is enabled
+  none,                  // the handler always sees an anonymous caller
 };
 
-// What a node that may be behind does with a request other than GET and HEAD (server/service/current.h).
-enum class IfBehind : unsigned char {
-  wait,    // until it is current; otherwise 503
-  answer,  // as for a read, with X-Config-Stale. The operation cannot propose a command
+// What a node that may be behind does with a request other than GET and HEAD (server/service/freshness.h).
+enum class StaleNodePolicy : unsigned char {
+  wait,         // waits until it has caught up, or responds with 503
+  serve_stale,  // responds as to a read, with X-Config-Stale; the operation cannot propose a command
 };
 
 template <class T>
-const Type& type_for() {
-  return type_of(Of<T>());
+const Codec& default_codec() {
+  return get_codec(TypeTag<T>());
 }
 
-struct Success {
-  unsigned status = 0;  // 0: no entry
+// Describes one response of an operation in the OpenAPI document.
+struct ResponseSpec {
+  unsigned status = 0;  // 0 marks an unused entry
   std::string_view description;
-  std::string_view headers{};           // further ones of openapi_common.json, separated by spaces
-  std::string_view example{};           // JSON; default: that of the response's record
-  std::string_view content{};           // of a Raw response: OpenAPI's "content", as JSON
-  const Type& (*response)() = nullptr;  // in place of that: type_for<T> of the record with this status
+  std::string_view header_names{};             // extra headers from openapi_common.json, separated by spaces
+  std::string_view example{};                  // JSON; defaults to the response record's example
+  std::string_view openapi_content{};          // OpenAPI "content" of a RawResponse, as JSON
+  const Codec& (*response_codec)() = nullptr;  // default_codec<T> of the body, instead of `openapi_content`
 };
 
+// The type-independent part of an Operation.
 struct OperationInfo {
   Method method = Method::get;
-  std::string_view path;  // as for http::Router
+  std::string_view path;  // in the syntax of http::Router
   std::string_view id, tag, summary, description;
-  unsigned accepts = 0;
-  Login login = Login::required;
-  IfBehind if_behind = IfBehind::wait;
-  std::string_view body;  // of a raw request: OpenAPI's "requestBody", as JSON
-  std::array<Success, 3> successes{};
-  // The usual errors are 400, 414, 431, 500, 503 and 504; with a login 401, 403 and 429; with a body 408 and 413.
-  std::array<unsigned, 5> further_errors{}, never{};
-  std::string_view not_found = "NotFound";  // the response of openapi_common.json for 404
+  unsigned features = 0;  // a mask of OperationFeatures
+  AuthPolicy auth = AuthPolicy::required;
+  StaleNodePolicy stale_policy = StaleNodePolicy::wait;
+  std::string_view openapi_request_body;  // OpenAPI "requestBody" of a raw request, as JSON
+  std::array<ResponseSpec, 3> responses{};
+  // Adjustments to the documented error statuses. The defaults are 400, 414, 431, 500, 503 and 504, plus 401, 403 and
+  // 429 with authentication, and 408 and 413 with a request body.
+  std::array<unsigned, 5> extra_statuses{}, excluded_statuses{};
+  std::string_view not_found_response = "NotFound";  // names the 404 response in openapi_common.json
 
-  std::array<const Type& (*)(), 4> schemas{};  // type_for<T> of the records that `body` and Success::content refer to
+  // default_codec<T> of each record that `openapi_request_body` or ResponseSpec::openapi_content refers to.
+  std::array<const Codec& (*)(), 4> referenced_codecs{};
 
   // Set by Operation.
-  const Record& (*request)() = nullptr;
-  const Type& (*response)() = nullptr;  // null for Nothing and Raw
+  const RecordDescriptor& (*request_descriptor)() = nullptr;
+  const Codec& (*response_codec)() = nullptr;  // null for Empty and RawResponse
 };
 
 template <class RequestType, class ResponseType>
@@ -84,22 +88,25 @@ struct Operation : OperationInfo {
   using Response = ResponseType;
 
   constexpr Operation(const OperationInfo& info) : OperationInfo(info) {
-    request = record_of<Request>;
-    if constexpr (!std::same_as<Response, Nothing> && !std::same_as<Response, Raw>) response = type_for<Response>;
+    request_descriptor = get_descriptor<Request>;
+    if constexpr (!std::same_as<Response, Empty> && !std::same_as<Response, RawResponse>)
+      response_codec = default_codec<Response>;
   }
 };
 
-// Whether only a node that is current handles it.
-constexpr bool needs_current_node(const OperationInfo& operation) {
-  return operation.method != Method::get && operation.method != Method::head && operation.if_behind == IfBehind::wait;
+// Returns true if a node must catch up before it handles the operation.
+constexpr bool requires_up_to_date_node(const OperationInfo& operation) {
+  return operation.method != Method::get && operation.method != Method::head &&
+         operation.stale_policy == StaleNodePolicy::wait;
 }
 
-// Whether the request has members, and so a JSON body.
+// Returns true if the request has at least one body member.
 bool has_json_body(const OperationInfo& operation);
 
-// Reads a parameter from its text. Errors: invalid_argument, with its name.
-Result<> read_parameter(const BoundField& bound, const std::optional<std::string>& text);
-// The reverse. nullopt: it is not sent.
-std::optional<std::string> write_parameter(const BoundField& bound);
+// Parses `text`, which is nullopt for an absent parameter, into the bound member. Fails with invalid_argument if the
+// parameter is malformed, or required and absent.
+Result<> decode_parameter(const BoundField& bound_field, const std::optional<std::string>& text);
+// Returns the text of a parameter, or nullopt if it should be omitted.
+std::optional<std::string> encode_parameter(const BoundField& bound_field);
 
 }  // namespace cc::contract

@@ -1,14 +1,14 @@
-// The table of a struct: one line for each member. From it come JSON in both directions, the parameters of a request,
-// and the description in openapi.json. The struct stays a plain struct.
+// A record is a plain struct with a descriptor that lists its members. JSON encoding and decoding, request parameters
+// and the schema in openapi.json are all derived from the descriptor:
 //
-//   Record describe(Of<Application> of) {
-//     return record(of, {.name = "Application", .example = R"({"name": "shop", "team": "sales"})"},
-//                   member<&Application::name>("name"),
-//                   member<&Application::readers>("readers", "The parsers that read its configs").if_set(),
-//                   hidden<&Application::revision>());
+//   RecordDescriptor describe(TypeTag<Application> tag) {
+//     return make_descriptor(tag, {.name = "Application", .example = R"({"name": "shop"})"},
+//                        member<&Application::name>("name"),
+//                        member<&Application::parsers>("parsers", "The parsers that read its configs").omit_empty(),
+//                        ignored_member<&Application::revision>());
 //   }
 //
-// A table that lacks a member of its struct does not compile.
+// A descriptor that omits a member does not compile. Descriptors do not copy their strings, so pass literals.
 #pragma once
 
 #include <cstddef>
@@ -16,75 +16,93 @@
 #include <string_view>
 #include <vector>
 
-#include "contract/type.h"
+#include "contract/codec.h"
 
 namespace cc::contract {
 
-struct Record;
+struct RecordDescriptor;
 
-struct Field {
-  enum class In : unsigned char { body, path, query, header, content, nowhere };
-  enum class Presence : unsigned char { required, if_set, defaulted, or_null };
+struct FieldDescriptor {
+  enum class Location : unsigned char { body, path, query, header, raw_body, none };
+  enum class Presence : unsigned char { required, omit_empty, default_if_absent, nullable };
 
-  In in = In::body;
+  Location location = Location::body;
   Presence presence = Presence::required;
   std::string_view name, description;
-  std::string_view keywords;  // JSON: further keywords of its schema
-  std::string_view example;   // JSON: of a parameter
-  const Type* type = nullptr;
-  const Record* flattened = nullptr;
-  void* (*of)(void* owner) = nullptr;  // the member of this struct
+  std::string_view former_name{};  // see FieldBuilder::formerly()
+  bool writes_former_name = false;
+  std::string_view schema_keywords;  // extra JSON Schema keywords, as JSON
+  std::string_view example;          // JSON; only for parameters
+  const Codec* codec = nullptr;
+  const RecordDescriptor* flattened_record = nullptr;
+  void* (*get_member)(void* owner) = nullptr;  // returns the member's address within `owner`
+
+  bool accepts_name(std::string_view candidate) const {
+    return candidate == name || (!former_name.empty() && candidate == former_name);
+  }
 };
 
-struct Record {
-  struct About {
-    std::string_view name;  // of its schema; empty: it is described in place
+struct RecordDescriptor {
+  struct Metadata {
+    std::string_view name;  // the schema's name; if empty, the schema is inlined
     std::string_view description;
     std::string_view example;  // JSON; required for the body of a request or a response
   };
-  About about;
-  std::vector<Field> fields;
-  Result<> (*check)(const void* value) = nullptr;  // see checked_by()
+  Metadata metadata;
+  std::vector<FieldDescriptor> fields;
+  Result<> (*validate)(const void* value) = nullptr;  // see with_validator()
 };
 
-// A line of the table of Owner.
+// Describes one member of Owner for make_descriptor().
 template <class Owner>
-struct FieldOf {
-  Field field;
+struct FieldBuilder {
+  FieldDescriptor field;
 
-  // Left out if it is false, 0 or empty; it need not be sent. The default of optionals and of parameters.
-  FieldOf if_set() && { return with(Field::Presence::if_set); }
-  // Always written, but it need not be sent.
-  FieldOf defaulted() && { return with(Field::Presence::defaulted); }
-  // Always written, and refused if it is missing.
-  FieldOf required() && { return with(Field::Presence::required); }
-  // For an optional: always there, and null if it is empty.
-  FieldOf or_null() && { return with(Field::Presence::or_null); }
-  // Further keywords of its schema, as JSON: {"maximum": 10}. They only describe: the service checks the values.
-  FieldOf schema(std::string_view keywords) && {
-    field.keywords = keywords;
+  // Omits the field if it is unset (see Codec::is_set), and accepts input without it. This is the default for
+  // optionals, query parameters and headers.
+  FieldBuilder omit_empty() && { return with_presence(FieldDescriptor::Presence::omit_empty); }
+  // Always writes the field, but accepts input without it.
+  FieldBuilder default_if_absent() && { return with_presence(FieldDescriptor::Presence::default_if_absent); }
+  // Always writes the field, and rejects input without it.
+  FieldBuilder required() && { return with_presence(FieldDescriptor::Presence::required); }
+  // Like required(), but for a std::optional, which is null in JSON if it is empty.
+  FieldBuilder nullable() && { return with_presence(FieldDescriptor::Presence::nullable); }
+  // Adds JSON Schema keywords, such as {"maximum": 10}. They are documentation only: the service validates the values.
+  FieldBuilder with_schema(std::string_view schema_keywords) && {
+    field.schema_keywords = schema_keywords;
     return *this;
   }
-  // In place of the usual Type. Requires: it is for the C++ type of the member.
-  FieldOf as(const Type& type) && {
-    field.type = &type;
+  // Also reads this member of a body under the name that it had in 1.x. If both are present, the current name wins.
+  FieldBuilder formerly(std::string_view name) && {
+    field.former_name = name;
+    return *this;
+  }
+  // Also writes the member under its former name, which the schema marks as deprecated. Requires formerly().
+  FieldBuilder write_both_names() && {
+    field.writes_former_name = true;
+    return *this;
+  }
+  // Overrides the default codec. `codec` must be for the member's C++ type, and outlive the descriptor.
+  FieldBuilder with_codec(const Codec& codec) && {
+    field.codec = &codec;
     return *this;
   }
 
  private:
-  FieldOf with(Field::Presence presence) {
+  FieldBuilder with_presence(FieldDescriptor::Presence presence) {
     field.presence = presence;
     return *this;
   }
 };
 
 template <class T>
-concept Described = requires { describe(Of<T>()); };
+concept HasDescriptor = requires { describe(TypeTag<T>()); };
 
-template <Described T>
-const Record& record_of() {
-  static const Record kRecord = describe(Of<T>());
-  return kRecord;
+// Returns T's descriptor, which is built on first use. Thread-safe.
+template <HasDescriptor T>
+const RecordDescriptor& get_descriptor() {
+  static const RecordDescriptor kDescriptor = describe(TypeTag<T>());
+  return kDescriptor;
 }
 
 namespace detail {
@@ -97,13 +115,13 @@ struct MemberPointer<V O::*> {
   using Value = V;
 };
 template <auto member>
-using OwnerOf = MemberPointer<decltype(member)>::Owner;
+using MemberClass = MemberPointer<decltype(member)>::Owner;
 template <auto member>
-using ValueOf = MemberPointer<decltype(member)>::Value;
+using MemberValueType = MemberPointer<decltype(member)>::Value;
 
 template <auto member>
-void* member_of(void* owner) {
-  return &(static_cast<OwnerOf<member>*>(owner)->*member);
+void* access_member(void* owner) {
+  return &(static_cast<MemberClass<member>*>(owner)->*member);
 }
 
 template <class T>
@@ -112,128 +130,132 @@ template <class T>
 constexpr bool kIsOptional<std::optional<T>> = true;
 
 template <auto member>
-FieldOf<OwnerOf<member>> field_in(Field::In in, std::string_view name, std::string_view description,
-                                  std::string_view example) {
-  const bool required = in == Field::In::path || (in == Field::In::body && !kIsOptional<ValueOf<member>>);
-  return {{.in = in,
-           .presence = required ? Field::Presence::required : Field::Presence::if_set,
+FieldBuilder<MemberClass<member>> make_field(FieldDescriptor::Location location, std::string_view name,
+                                             std::string_view description, std::string_view example) {
+  const bool required = location == FieldDescriptor::Location::path ||
+                        (location == FieldDescriptor::Location::body && !kIsOptional<MemberValueType<member>>);
+  return {{.location = location,
+           .presence = required ? FieldDescriptor::Presence::required : FieldDescriptor::Presence::omit_empty,
            .name = name,
            .description = description,
            .example = example,
-           .type = &type_of(Of<ValueOf<member>>()),
-           .of = member_of<member>}};
+           .codec = &get_codec(TypeTag<MemberValueType<member>>()),
+           .get_member = access_member<member>}};
 }
 
 // Initializes any member of an aggregate, so that its members can be counted.
 template <class Ignored>
-struct AnyMember {
+struct ConvertibleToAny {
   template <class T>
   operator T() const;
 };
 template <class T, class... Members>
-constexpr bool kHasAtLeast = requires { T{AnyMember<Members>()...}; };
+constexpr bool kHasAtLeastMembers = requires { T{ConvertibleToAny<Members>()...}; };
 
 }  // namespace detail
 
-// A member of the JSON body.
+// Declares a member of the JSON body. It is required unless it is a std::optional.
 template <auto pointer>
 auto member(std::string_view name, std::string_view description = {}) {
-  return detail::field_in<pointer>(Field::In::body, name, description, {});
+  return detail::make_field<pointer>(FieldDescriptor::Location::body, name, description, {});
 }
 
-// Parameters of a request. `example`: JSON.
+// These declare request parameters. `example` is JSON.
 template <auto pointer>
-auto in_path(std::string_view name, std::string_view description, std::string_view example) {
-  return detail::field_in<pointer>(Field::In::path, name, description, example);
+auto path_param(std::string_view name, std::string_view description, std::string_view example) {
+  return detail::make_field<pointer>(FieldDescriptor::Location::path, name, description, example);
 }
 template <auto pointer>
-auto in_query(std::string_view name, std::string_view description, std::string_view example = {}) {
-  return detail::field_in<pointer>(Field::In::query, name, description, example);
+auto query_param(std::string_view name, std::string_view description, std::string_view example = {}) {
+  return detail::make_field<pointer>(FieldDescriptor::Location::query, name, description, example);
 }
 template <auto pointer>
-auto in_header(std::string_view name, std::string_view description, std::string_view example = {}) {
-  return detail::field_in<pointer>(Field::In::header, name, description, example);
-}
-
-// The body of a request as raw bytes, a std::string that a client sends. The server's handler takes the bytes from the
-// HTTP request, so that they are not copied. Operation::body describes them.
-template <auto pointer>
-  requires std::same_as<detail::ValueOf<pointer>, std::string>
-auto content() {
-  return detail::field_in<pointer>(Field::In::content, {}, {}, {});
+auto header_param(std::string_view name, std::string_view description, std::string_view example = {}) {
+  return detail::make_field<pointer>(FieldDescriptor::Location::header, name, description, example);
 }
 
-// A member that the API does not have.
+// Declares the string that a client sends as the raw request body. To avoid a copy, the server's handler takes the
+// bytes directly from the HTTP request. OperationInfo::openapi_request_body documents them.
 template <auto pointer>
-FieldOf<detail::OwnerOf<pointer>> hidden() {
-  return {{.in = Field::In::nowhere}};
+  requires std::same_as<detail::MemberValueType<pointer>, std::string>
+auto raw_body_field() {
+  return detail::make_field<pointer>(FieldDescriptor::Location::raw_body, {}, {}, {});
 }
 
-// The fields of a member, as if they were fields of its owner. `table`: another one than that of its type.
+// Declares a member that is not part of the API.
 template <auto pointer>
-FieldOf<detail::OwnerOf<pointer>> flat(const Record& table) {
-  return {{.flattened = &table, .of = detail::member_of<pointer>}};
-}
-template <auto pointer>
-auto flat() {
-  return flat<pointer>(record_of<detail::ValueOf<pointer>>());
+FieldBuilder<detail::MemberClass<pointer>> ignored_member() {
+  return {{.location = FieldDescriptor::Location::none}};
 }
 
-// The same for a base.
+// Inlines the fields of a nested struct into its owner. `descriptor` overrides the nested type's own descriptor.
+template <auto pointer>
+FieldBuilder<detail::MemberClass<pointer>> flattened_member(const RecordDescriptor& descriptor) {
+  return {{.flattened_record = &descriptor, .get_member = detail::access_member<pointer>}};
+}
+template <auto pointer>
+auto flattened_member() {
+  return flattened_member<pointer>(get_descriptor<detail::MemberValueType<pointer>>());
+}
+
+// Inlines the fields of a base class.
 template <class Base, class Owner>
-FieldOf<Owner> base(Of<Owner>) {
-  return {{.flattened = &record_of<Base>(),
-           .of = [](void* owner) -> void* { return static_cast<Base*>(static_cast<Owner*>(owner)); }}};
+FieldBuilder<Owner> base_fields(TypeTag<Owner>) {
+  return {{.flattened_record = &get_descriptor<Base>(),
+           .get_member = [](void* owner) -> void* { return static_cast<Base*>(static_cast<Owner*>(owner)); }}};
 }
 
-// The order of the fields is that of the JSON.
-template <class T, std::same_as<FieldOf<T>>... Fields>
-Record record(Of<T>, Record::About about, const Fields&... fields) {
-  static_assert(detail::kHasAtLeast<T, Fields...> && !detail::kHasAtLeast<T, Fields..., void>,
+// Builds a descriptor from one field per member and base class of T. Fields are encoded in the given order.
+template <class T, std::same_as<FieldBuilder<T>>... Fields>
+RecordDescriptor make_descriptor(TypeTag<T>, RecordDescriptor::Metadata metadata, const Fields&... fields) {
+  static_assert(detail::kHasAtLeastMembers<T, Fields...> && !detail::kHasAtLeastMembers<T, Fields..., void>,
                 "the table needs one line for each member and each base of the struct");
-  return {.about = about, .fields = {fields.field...}};
+  return {.metadata = metadata, .fields = {fields.field...}};
 }
 
-// Adds a check of the whole value, which the server makes after it has read one.
-template <class T, Result<> (*check)(const T&)>
-Record checked_by(Record table) {
-  table.check = [](const void* value) { return check(*static_cast<const T*>(value)); };
-  return table;
+// Adds a check of the whole record. It runs after strict decoding, so only on the server.
+template <class T, Result<> (*validate)(const T&)>
+RecordDescriptor with_validator(RecordDescriptor descriptor) {
+  descriptor.validate = [](const void* value) { return validate(*static_cast<const T*>(value)); };
+  return descriptor;
 }
 
-// A field, and its member in a struct. The member is null if there is no struct.
+// A field with a pointer to its member in a particular struct. `value` is null if no struct was given.
 struct BoundField {
-  const Field& field;
+  const FieldDescriptor& field;
   void* value;
 };
-// The fields in one part of a request, with those of flattened members.
-std::vector<BoundField> fields_in(Field::In in, const Record& table, const void* value);
-// Runs the checks of the table and of its flattened members.
-Result<> run_checks(const Record& table, const void* value);
-// The JSON of the member; nullopt if its presence leaves it out.
-std::optional<json::value> write_field(const BoundField& bound);
-// The field's schema, without its description.
-json::object field_schema(const Field& field, json::object& named);
-// Returns the reference to it.
-json::object add_named_schema(json::object& named, std::string_view name, json::object schema);
-Phrase phrase_of(Type::Kind kind);  // "a string"
+// Returns the fields at `location`, including flattened ones, bound to the struct `value`, which may be null.
+std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor,
+                                    const void* value);
+// Runs the validators of the flattened members, then the record's own. Returns the first error.
+Result<> run_validators(const RecordDescriptor& descriptor, const void* value);
+// Returns the member as JSON, or nullopt if omit_empty() omits it.
+std::optional<json::value> encode_field(const BoundField& bound_field);
+// Returns the field's schema, without its description.
+json::object make_field_schema(const FieldDescriptor& field, json::object& named_schemas);
+// Adds `schema` to `named_schemas`, and returns a $ref to it.
+json::object add_named_schema(json::object& named_schemas, std::string_view name, json::object schema);
+LocalizedMessage describe_kind(Codec::Kind kind);  // "a string"
 
-// These handle the members of the body, and no parameters. Only the first runs no checks.
-Result<> read_members(const Record& table, const json::object& from, void* into, Reading reading);
-Result<> read_record(const Record& table, const json::value& from, void* into, Reading reading);
-json::value write_record(const Record& table, const void* value);
-json::object record_schema(const Record& table, json::object& named);
-json::value record_example(const Record& table);  // null if it has none
+// These handle only body members, not parameters. decode_record() is decode_members() plus, in strict mode,
+// run_validators().
+Result<> decode_members(const RecordDescriptor& descriptor, const json::object& input, void* out, DecodeMode mode);
+Result<> decode_record(const RecordDescriptor& descriptor, const json::value& input, void* out, DecodeMode mode);
+json::value encode_record(const RecordDescriptor& descriptor, const void* value);
+json::object make_record_schema(const RecordDescriptor& descriptor, json::object& named_schemas);
+json::value make_record_example(const RecordDescriptor& descriptor);  // null if it has none
 
-template <Described T>
-const Type& type_of(Of<T>) {
-  static constexpr Type kType{.kind = Type::Kind::object,
-                              .write = [](const void* value) { return write_record(record_of<T>(), value); },
-                              .read = [](const json::value& from, void* into, std::string_view,
-                                         Reading reading) { return read_record(record_of<T>(), from, into, reading); },
-                              .schema = [](json::object& named) { return record_schema(record_of<T>(), named); },
-                              .example = [] { return record_example(record_of<T>()); }};
-  return kType;
+template <HasDescriptor T>
+const Codec& get_codec(TypeTag<T>) {
+  static constexpr Codec kCodec{
+      .kind = Codec::Kind::object,
+      .encode = [](const void* value) { return encode_record(get_descriptor<T>(), value); },
+      .decode = [](const json::value& input, void* out, std::string_view,
+                   DecodeMode mode) { return decode_record(get_descriptor<T>(), input, out, mode); },
+      .make_schema = [](json::object& named_schemas) { return make_record_schema(get_descriptor<T>(), named_schemas); },
+      .make_example = [] { return make_record_example(get_descriptor<T>()); }};
+  return kCodec;
 }
 
 }  // namespace cc::contract

@@ -1,5 +1,6 @@
-// The content of a release. It may be secret, so it converts to no string and cannot be compared: code that answers a
-// caller gets its bytes from server/service/secrets/open_secrets.h, which checks the permission and notes the access.
+// The content of a release. Because it may be secret, it deliberately cannot be compared or converted to a string.
+// Request handlers get the bytes through server/service/secrets/secret_access.h, which checks the caller's permission
+// and records the access.
 #pragma once
 
 #include <concepts>
@@ -9,11 +10,11 @@
 
 namespace cc {
 
-class Content {
+class ConfigContent {
  public:
   template <class Text>
     requires std::constructible_from<std::string, Text>
-  Content& operator=(Text&& bytes) {
+  ConfigContent& operator=(Text&& bytes) {
     bytes_ = std::forward<Text>(bytes);
     return *this;
   }
@@ -21,9 +22,9 @@ class Content {
   std::size_t size() const { return bytes_.size(); }
   bool empty() const { return bytes_.empty(); }
 
-  // For code that stores or encrypts contents, and has no caller. script/check_layers.py refuses it in services and
-  // protocols.
-  const std::string& unguarded() const { return bytes_; }
+  // Returns the bytes without a permission check, for storage and encryption code that acts for no caller.
+  // script/check_layers.py forbids its use in services and protocol handlers.
+  const std::string& unchecked_bytes() const { return bytes_; }
 
  private:
   std::string bytes_;

@@ -1,4 +1,4 @@
-// The formats of configs.
+// The names of the supported config formats.
 #pragma once
 
 #include <array>
@@ -11,18 +11,19 @@
 
 namespace cc {
 
-// With their names, in the order for lists.
-inline constexpr auto kFormats = std::to_array<std::pair<Format, std::string_view>>({{Format::properties, "properties"},
-                                                                                     {Format::yaml, "yaml"},
-                                                                                     {Format::json, "json"},
-                                                                                     {Format::toml, "toml"},
-                                                                                     {Format::env, "env"},
-                                                                                     {Format::xml, "xml"},
-                                                                                     {Format::text, "text"}});
+// The entries are in display order.
+inline constexpr auto kFormatNames =
+    std::to_array<std::pair<ConfigFormat, std::string_view>>({{ConfigFormat::properties, "properties"},
+                                                              {ConfigFormat::yaml, "yaml"},
+                                                              {ConfigFormat::json, "json"},
+                                                              {ConfigFormat::toml, "toml"},
+                                                              {ConfigFormat::env, "env"},
+                                                              {ConfigFormat::xml, "xml"},
+                                                              {ConfigFormat::text, "text"}});
 
-std::vector<std::string> format_names();
+std::vector<std::string> supported_format_names();
 
-// As format_of_name(), but text for .env: Nacos stores such files as text, without any check.
-Format binding_format_of_name(std::string_view config_name) noexcept;
+// Like format_from_extension(), but treats .env files as text, because Nacos stores them without validation.
+ConfigFormat infer_validation_format(std::string_view config_name) noexcept;
 
 }  // namespace cc

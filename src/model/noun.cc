@@ -5,11 +5,11 @@
 
 namespace cc {
 
-ErrorValue noun(std::string_view english) {
-  std::string reason = "noun_" + std::string(english);
+MessageArg localize_noun(std::string_view english_noun) {
+  std::string reason = "noun_" + std::string(english_noun);
   std::ranges::replace(reason, ' ', '_');
-  const Error phrase = restore_error(Code::internal, reason, {});
-  return phrase.reason.empty() ? ErrorValue(english) : ErrorValue(phrase);
+  const Error localized = error_from_fields(Code::internal, reason, {});
+  return localized.reason.empty() ? MessageArg(english_noun) : MessageArg(localized);
 }
 
 }  // namespace cc

@@ -4,9 +4,9 @@
 
 namespace cc {
 
-std::string quote(std::string_view text) {
-  constexpr std::size_t kLongest = 80;
-  return '"' + printable(text, kLongest, "\"\\") + '"';
+std::string quote_for_message(std::string_view text) {
+  constexpr std::size_t kMaxBytes = 80;
+  return '"' + escape_unprintable(text, kMaxBytes, "\"\\") + '"';
 }
 
 }  // namespace cc

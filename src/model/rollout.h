@@ -1,5 +1,5 @@
-// A rollout is a gray release with steps that the rule of an environment has made of a change:
-// docs/users/gray-releases.md.
+// A rollout is a gray release that starts automatically because the environment requires changes to go out in steps.
+// See docs/users/gray-releases.md.
 #pragma once
 
 #include <chrono>
@@ -13,43 +13,42 @@ namespace cc {
 
 struct GraySteps;  // model/gray.h
 
-// The steps that an environment requires for each change. The members are those of GraySteps.
-struct RequiredSteps {
-  std::uint32_t instances = 0;
+// The steps that an environment requires for every change. See GraySteps for the meaning of the fields.
+struct RequiredRolloutSteps {
+  std::uint32_t instance_count = 0;
   std::vector<std::uint32_t> shares{};
-  std::chrono::milliseconds every{0};
-  bool operator==(const RequiredSteps&) const = default;
+  std::chrono::milliseconds interval{0};
+  bool operator==(const RequiredRolloutSteps&) const = default;
 
-  static RequiredSteps of(const GraySteps& steps);
-  GraySteps with_promotion() const;
+  static RequiredRolloutSteps from_gray_steps(const GraySteps& steps);
+  GraySteps to_gray_steps() const;
 };
-// Whether a content reaches, at each time after the start, no more instances with `steps` than with `required`, and is
-// promoted no earlier.
-bool is_as_careful(const RequiredSteps& steps, const RequiredSteps& required);
-// Steps that are as careful as each of the two: one of them, if it is.
-RequiredSteps steps_for_both(const RequiredSteps& first, const RequiredSteps& second);
-// "1,10%,50%,100% every 1m"
-std::string to_string(const RequiredSteps& steps);
+// Returns true if `steps` is at least as cautious as `required`: it never exposes more instances at any point in time,
+// and it does not promote earlier.
+bool satisfies_required_steps(const RequiredRolloutSteps& steps, const RequiredRolloutSteps& required);
+// Returns steps that satisfy both arguments, preferring one of the two if it satisfies the other.
+RequiredRolloutSteps merge_required_steps(const RequiredRolloutSteps& first, const RequiredRolloutSteps& second);
+// Formats the steps as in "1,10%,50%,100% every 1m".
+std::string to_string(const RequiredRolloutSteps& steps);
 
-// "rollout-42", after the revision that starts it. No other gray release can have such a name.
-std::string rollout_name(std::uint64_t revision);
-// That revision; nullopt if the name is not that of a rollout.
-std::optional<std::uint64_t> start_of_rollout(std::string_view gray_name);
+// Returns the name of the rollout that starts at `revision`, such as "rollout-42". These names are reserved.
+std::string make_rollout_name(std::uint64_t revision);
+// Inverts make_rollout_name(). Returns nullopt for the name of any other gray release.
+std::optional<std::uint64_t> parse_rollout_revision(std::string_view gray_name);
 
-// What has become of a rollout.
 struct RolloutStatus {
   enum class Phase : unsigned char { rolling_out, paused, published, abandoned };
-  struct Config {
-    std::string key;
-    std::uint64_t version = 0;  // of its release; 0 until it is published
+  struct ConfigRelease {
+    std::string address;
+    std::uint64_t release_number = 0;  // 0 until the config is published.
   };
 
-  std::string name{};  // empty after a dry run
+  std::string name{};  // Empty after a dry run.
   Phase phase = Phase::rolling_out;
-  std::vector<Config> configs{};
-  std::uint64_t revision = 0;  // of its end; until then of its start
-  std::string reason{};        // why it waits, is paused, or was abandoned
-  std::string ended_by{};      // a user, an access key, or "system"
+  std::vector<ConfigRelease> configs{};
+  std::uint64_t revision = 0;  // The revision at which it ended or, while in progress, started.
+  std::string reason{};        // Why it is waiting, paused or abandoned.
+  std::string ended_by{};      // A user, an access key, or "system".
 };
 std::string_view to_string(RolloutStatus::Phase phase);
 

@@ -13,19 +13,19 @@ TEST(Memberships, GiveTheRolesOfTeamsByNameAndByGroup) {
   const Grant develops{.role = Role::developer, .scope = {.team = "sales"}};
   const std::vector<Team> teams{{.name = "sales",
                                  .members = {TeamMember{.name = "li"}},
-                                 .groups = {TeamMember{.name = "leads", .admin = true}},
+                                 .groups = {TeamMember{.name = "leads", .is_admin = true}},
                                  .grants = {develops}}};
-  const Memberships memberships(teams);
+  const TeamMembershipIndex memberships(teams);
   User user{.name = "li", .grants = {own}};
   EXPECT_THAT(memberships.effective_grants(user), ElementsAre(own, develops));
   user.groups = {"leads"};
-  EXPECT_THAT(memberships.effective_grants(user), ElementsAre(own, develops, administrator_of("sales")));
-  EXPECT_EQ(memberships.held_by(user).back().group, "leads");
+  EXPECT_THAT(memberships.effective_grants(user), ElementsAre(own, develops, team_admin_grant("sales")));
+  EXPECT_EQ(memberships.grants_with_sources(user).back().group, "leads");
 }
 
 TEST(Memberships, DoNotTakeAUserForAGroupWithItsName) {
-  const std::vector<Team> teams{{.name = "sales", .groups = {TeamMember{.name = "leads", .admin = true}}}};
-  EXPECT_THAT(Memberships(teams).effective_grants(User{.name = "leads"}), IsEmpty());
+  const std::vector<Team> teams{{.name = "sales", .groups = {TeamMember{.name = "leads", .is_admin = true}}}};
+  EXPECT_THAT(TeamMembershipIndex(teams).effective_grants(User{.name = "leads"}), IsEmpty());
 }
 
 }  // namespace

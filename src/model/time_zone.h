@@ -11,15 +11,15 @@
 
 namespace cc {
 
-// The offset of a zone from UTC, starting at a time.
-struct UtcOffset {
-  Wall from{};
-  std::chrono::seconds ahead{0};
-  bool operator==(const UtcOffset&) const = default;
+// A zone's offset from UTC, in effect from `starts_at` until the next entry in the list.
+struct TimeZoneTransition {
+  Timestamp starts_at{};
+  std::chrono::seconds utc_offset{0};
+  bool operator==(const TimeZoneTransition&) const = default;
 };
 
-// The offsets of a zone such as "Europe/Berlin" for twenty years after `since`, from the database of this machine.
-// Returns invalid_argument if the zone is unknown.
-Result<std::vector<UtcOffset>> utc_offsets(const std::string& zone, Wall since);
+// Reads the offsets of a zone such as "Europe/Berlin" for the twenty years after `since` from this machine's time zone
+// database. Fails with invalid_argument if the zone is unknown.
+Result<std::vector<TimeZoneTransition>> load_time_zone_transitions(const std::string& zone_name, Timestamp since);
 
 }  // namespace cc

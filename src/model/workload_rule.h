@@ -1,4 +1,5 @@
-// The rule of an access key without a secret: which tokens of pods and CI jobs are accepted in its place.
+// An access key can have a workload rule instead of a secret. The rule says which identity tokens, issued to pods or CI
+// jobs, authenticate as that access key.
 #pragma once
 
 #include <map>
@@ -11,21 +12,21 @@
 
 namespace cc {
 
-struct WorkloadRule {
-  std::string issuer;  // its name in the setting workloads.issuers
-  // A token needs one of the values in each of these claims: server/identity/workload_rules.h.
+struct WorkloadIdentityRule {
+  std::string issuer;  // The issuer's name in the workloads.issuers setting.
+  // For every claim listed, a token must match one of the values. See server/identity/workload_rules.h.
   std::map<std::string, std::vector<std::string>> claims;
 };
 
-// As text, this is the AccessKey::secret_hash of a key with the rule. No secret has such a hash.
-boost::json::object stored_form(const WorkloadRule& rule);
-inline bool is_stored_workload_rule(std::string_view secret_hash) {
-  return secret_hash.starts_with('{');
+// The serialized result is stored in AccessKey::stored_credential. It cannot be mistaken for a real hash, which is hex.
+boost::json::object encode_workload_rule(const WorkloadIdentityRule& rule);
+inline bool is_encoded_workload_rule(std::string_view stored_credential) {
+  return stored_credential.starts_with('{');
 }
-// Nothing for the hash of a secret.
-std::optional<WorkloadRule> stored_workload_rule(std::string_view secret_hash);
+// Returns nullopt if `stored_credential` is an ordinary hash or a malformed rule.
+std::optional<WorkloadIdentityRule> decode_workload_rule(std::string_view stored_credential);
 
-// AuditRecord::message: the message of a refusal and the workload, either of which may be empty.
-std::string audit_message(std::string_view refusal, std::string_view workload);
+// Builds AuditRecord::message as "workload <workload>: <error_message>", omitting whichever part is empty.
+std::string format_audit_message(std::string_view error_message, std::string_view workload_identity);
 
 }  // namespace cc

@@ -38,13 +38,13 @@ cc_fuzz(fuzz_http LINK cc_http OpenSSL::SSL)
 cc_fuzz(fuzz_grpc LINK cc_grpc)
 cc_fuzz(fuzz_settings LINK cc_node)
 cc_fuzz(fuzz_ldap LINK cc_ldap)
-cc_fuzz(fuzz_move_plan LINK cc_importers)
+cc_fuzz(fuzz_migration_plan LINK cc_importers)
 cc_fuzz(fuzz_peer LINK cc_consensus)
 cc_fuzz(fuzz_consul LINK cc_api)
 cc_fuzz(fuzz_nacos LINK cc_api)
 cc_fuzz(fuzz_api MUTATIONS 2000 LINK cc_api cc_service_testing OpenSSL::SSL)
 
-cc_test(fuzz/seeds_of_api fuzz ci COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/seeds_of_api.py --check)
+cc_test(fuzz/api_seeds fuzz ci COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/generate_api_seeds.py --check)
 
 add_executable(dies_replay dies.cc)  # for tests/integration/test_fuzz_replay.py
 target_link_libraries(dies_replay PRIVATE fuzz_replay_main cc_warnings)

@@ -23,13 +23,18 @@ class Area:
     runner: str = "pytest"  # or "ctest"; empty for a command
     root: bool = False  # none of its tests can run without root
     workers: int = 0  # runs by itself with this many pytest processes, instead of in the common pool
-    wrapper: str = ""  # runs pytest in another environment; it needs `workers`
+    wrapper: str = ""  # runs pytest by itself in another environment, by default with one process
     build: str = ""  # a command that must succeed first; it runs in the background of earlier areas
     command: str = ""  # for bash, with further arguments in "$@"
 
     @property
     def default_tier(self):
         return self.tiers.split()[0]
+
+    @property
+    def dedicated_workers(self):
+        """The number of pytest processes with which the area runs by itself, or 0 if it runs in the common pool."""
+        return self.workers or (1 if self.wrapper else 0)
 
 
 def stress(name, summary, command, root=False):
@@ -52,11 +57,11 @@ AREAS = {area.name: area for area in [
     Area("monitoring", "alerts, dashboards and runbooks", "ci release", "services operations"),
     Area("proxies", "real clients behind nginx, Traefik, Caddy and HAProxy", "release", "services clients proxies"),
     Area("clients", "public Apollo, Nacos, Spring and Consul clients", "release", "services clients", PROGRAMS),
-    Area("stack", "PostgreSQL 18, PgBouncer, Valkey, rclone and SeaweedFS", "release", "services clients stack"),
-    Area("originals", "the same requests to real Consul and Spring servers", "release", "clients originals"),
+    Area("backends", "PostgreSQL 18, PgBouncer, Valkey, rclone and SeaweedFS", "release", "services clients backends"),
+    Area("differential", "the same requests to real Consul and Spring servers", "release", "clients differential"),
     Area("frameworks", "Dubbo, Micronaut, flagd, OpenTofu and others as clients", "release", "clients frameworks"),
     Area("vault", "the root key in Vault", "release", "vault"),
-    Area("deploy", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
+    Area("artifacts", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
     Area("cluster", "real clusters under faults", "ci short stress", "services faults", f"{PROGRAM} disk_faults"),
     Area("services", "with PostgreSQL, Redis, HAProxy and object stores", "ci", "services"),
     Area("conformance", "our client libraries and the agent", "ci", "libraries"),
@@ -64,13 +69,13 @@ AREAS = {area.name: area for area in [
          targets=f"{PROGRAMS} http_load dies_replay"),
     Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runner="ctest"),
     # Linux can share the processors by session, and every service on a host has one: other tests would starve.
-    Area("hosts", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
+    Area("deployment", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
          PROGRAMS, root=True, workers=3),
     Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
-         workers=1, wrapper="tests/ldap/isolated"),
+         wrapper="tests/ldap/isolated"),
     Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services clients kubernetes", PROGRAMS,
-         root=True, workers=1, wrapper="tests/kubernetes/with_cluster"),
-    Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, workers=1, wrapper="tests/arm64/emulated",
+         root=True, wrapper="tests/kubernetes/with_cluster"),
+    Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, wrapper="tests/arm64/emulated",
          build="script/package --architecture arm64"),
     stress("asan", "unit and integration tests with ASan and UBSan",
            "script/test --preset asan --short --ci unit integration services", root=True),
@@ -84,7 +89,7 @@ AREAS = {area.name: area for area in [
            """trap 'kill $(jobs -p)' EXIT
               for _ in $(seq $((2 * $(nproc)))); do while :; do :; done & done
               script/test --short --ci""", root=True),
-    stress("hosts-13", "installations on Debian 13", 'CONFIG_CENTER_TEST_RELEASE=13 script/test hosts "$@"', root=True),
+    stress("deployment-13", "installations on Debian 13", 'CONFIG_CENTER_TEST_RELEASE=13 script/test deployment "$@"', root=True),
     stress("kubernetes-ipv6", "installation, upgrade and the agent with only IPv6",
            'TK_IPV6=1 script/test kubernetes -k "without_values or rolling_update or keeps_objects"', root=True),
     stress("fresh", "the README's commands on a minimal Debian 12 and 13", "tests/fresh/run 12; tests/fresh/run 13",

@@ -9,29 +9,59 @@ import tarfile
 import tempfile
 
 from harness import ROOT
-from harness.client import config, draft, log_in, releases
+from harness.client import config_path, draft_path, log_in, releases_path
 from harness.command import Command
-from harness.encryption import retired
+from harness.encryption import wait_until_keys_retired
 from harness.node import ADMIN_PASSWORD, Node
 
 RELEASES = ROOT / "tests/data/releases"
 RELEASE = RELEASES / "1.1.0"
 BACKUP = RELEASE / "backup.ccbackup"
+RENAMED_MEMBERS = {
+    "key": "address",
+    "version": "release",
+    "base_version": "base_release",
+    "published_version": "published_release",
+    "left_version": "left_release",
+    "right_version": "right_release",
+    "places": "scopes",
+    "place_count": "scope_count",
+}
 # Nothing happens because time has passed since the release.
-TIMELESS = {"backup_schedule_enabled": "false", "maintenance_schedule_enabled": "false", "history_audit": "36500d"}
+NO_EXPIRY_SETTINGS = {
+    "backup_schedule_enabled": "false",
+    "maintenance_schedule_enabled": "false",
+    "history_audit": "36500d",
+}
 
 APPLICATION = "prod/shop/default/application.yaml"
 REVIEWED = "prod/shop/default/limits.yaml"
 SECRET = "prod/shop/default/database.properties"
-SEALED = "prod/shop/default/payment.yaml"
+ENCRYPTED = "prod/shop/default/payment.yaml"
 MESSAGES = "dev/shop/default/messages.properties"
 DELETED = "dev/shop/default/old.json"
 GRAY = "dev/shop/default/features.json"
 IN_STEPS = "dev/shop/default/cache.yaml"
 
 
+def with_current_names(response):
+    """Renames the members of a 1.1.0 response. Below "keys", a key is that of a document and keeps its name."""
+    if isinstance(response, list):
+        return [with_current_names(item) for item in response]
+    if not isinstance(response, dict):
+        return response
+    return {
+        RENAMED_MEMBERS.get(name, name): value if name == "keys" else with_current_names(value)
+        for name, value in response.items()
+    }
+
+
 def load_recorded():
-    return json.loads((RELEASE / "recorded.json").read_text())
+    recorded = json.loads((RELEASE / "recorded.json").read_text())
+    recorded["answers"] = {
+        path.replace("?version=", "?release="): with_current_names(body) for path, body in recorded["answers"].items()
+    }
+    return recorded
 
 
 def messages(version):
@@ -59,15 +89,15 @@ def add_configs(admin):
     admin.put("/v1/clusters/prod/shop/shanghai", {"description": "上海"}, expect=201)
     admin.publish(APPLICATION, "pool: 10\n", comment="first")
     admin.publish(APPLICATION, "pool: 99\n", comment="too large")
-    admin.post(releases(APPLICATION), query={"rollback": 1}, expect=(200, 201))
+    admin.post(releases_path(APPLICATION), query={"rollback": 1}, expect=(200, 201))
     admin.publish("prod/shop/shanghai/application.yaml", "pool: 5\n")
     admin.publish(REVIEWED, "orders: 1\n")
     for version in (1, 2, 3):
         admin.publish(MESSAGES, messages(version))
     admin.publish("dev/shop/default/shop.env", "POOL=8\n", format="env")
     admin.publish(DELETED, "{}")
-    admin.delete(config(DELETED), expect=200)
-    admin.put(draft("dev/shop/default/next.toml"), "ready = false\n", expect=(200, 201))
+    admin.delete(config_path(DELETED), expect=200)
+    admin.put(draft_path("dev/shop/default/next.toml"), "ready = false\n", expect=(200, 201))
     admin.publish(GRAY, '{"checkout": "old"}')
     abandoned = {"content": '{"checkout": "broken"}', "labels": ["alpha"]}
     admin.put(f"/v1/gray/{GRAY}", abandoned, query={"gray": "alpha"}, expect=(200, 201))
@@ -84,10 +114,10 @@ def add_configs(admin):
 def add_secrets(admin):
     """With an encryption key that was rotated, and with the one after it."""
     admin.publish(SECRET, "password=first\n", secret="true")
-    sealed = admin.post("/v1/seal/prod/shop", b"token of the bank", expect=200).json()["sealed"]
-    admin.publish(SEALED, f"token: {sealed}\n")
+    encrypted = admin.post("/v1/encrypt/prod/shop", b"token of the bank", expect=200).json()["encrypted"]
+    admin.publish(ENCRYPTED, f"token: {encrypted}\n")
     admin.post("/v1/encryption/rotate", expect=200)
-    retired(admin)
+    wait_until_keys_retired(admin)
     admin.publish(SECRET, "password=second\n", secret="true")
 
 
@@ -104,13 +134,13 @@ def add_rules(admin):
 def add_change_requests(author, reviewer):
     """Number 1 is published, number 2 waits for an approval, and number 3 is scheduled."""
     for number in (1, 2):
-        configs = [{"key": REVIEWED, "content": f"orders: {number + 1}\n"}]
+        configs = [{"address": REVIEWED, "content": f"orders: {number + 1}\n"}]
         author.post("/v1/change-requests", {"title": "More orders", "configs": configs}, expect=201)
-        comment = {"verdict": "comment", "text": "为什么？", "key": REVIEWED, "line": 1}
+        comment = {"verdict": "comment", "text": "为什么？", "address": REVIEWED, "line": 1}
         reviewer.post(f"/v1/change-requests/{number}/reviews", comment, expect=200)
         if number == 1:
             approve_and_publish(1, author, reviewer)
-    configs = [{"key": "prod/shop/default/sale.yaml", "content": "discount: 10\n"}]
+    configs = [{"address": "prod/shop/default/sale.yaml", "content": "discount: 10\n"}]
     author.post("/v1/change-requests", {"title": "Sale", "configs": configs}, expect=201)
     approve(3, reviewer)
     author.post("/v1/change-requests/3/publish", {"at": "2096-01-01T00:00:00Z"}, expect=202)
@@ -144,37 +174,37 @@ def add_subscription(admin):
 
 
 def paths_to_record(admin):
-    keys = [item["key"] for item in admin.items("/v1/configs")]
+    keys = [item["address"] for item in admin.items("/v1/configs")]
     lists = "environments applications configs drafts gray changes change-requests schemas environment-keys mappings"
     lists += " teams teams/sales users keys encryption notifications/subscriptions"
     return [
         *(f"/v1/{name}" for name in lists.split()),
         *(f"/v1/users/{user['name']}" for user in admin.items("/v1/users")),
         *(f"/v1/change-requests/{number}" for number in (1, 2, 3)),
-        *map(config, keys),
-        *map(releases, [*keys, DELETED]),
-        *(f"{config(key)}?version=1" for key in [*keys, DELETED]),
+        *map(config_path, keys),
+        *map(releases_path, [*keys, DELETED]),
+        *(f"{config_path(address)}?release=1" for address in [*keys, DELETED]),
         "/v1/clusters?environment=prod&application=shop",
-        draft("dev/shop/default/next.toml"),
-        f"{config(GRAY)}?gray=beta",
+        draft_path("dev/shop/default/next.toml"),
+        f"{config_path(GRAY)}?gray=beta",
         f"/v1/schemas/{APPLICATION}",
     ]
 
 
-def answer_of(client, target):
+def fetch_body(client, target):
     """Contents as text, the rest as JSON."""
     path, _, query = target.partition("?")
-    answer = client.get(path, query=dict(pair.split("=") for pair in query.split("&") if pair), expect=200)
-    return answer.text if path.startswith(("/v1/configs/", "/v1/drafts/")) else answer.json()
+    response = client.get(path, query=dict(pair.split("=") for pair in query.split("&") if pair), expect=200)
+    return response.text if path.startswith(("/v1/configs/", "/v1/drafts/")) else response.json()
 
 
-def as_kept(member):
+def filter_tar_member(member):
     member.uid, member.gid, member.uname, member.gname = 0, 0, "", ""
     return None if member.name.startswith("data/reserve") else member  # 36 MiB of zeros, which a node makes again
 
 
-def make(folder, work):
-    node = Node(work / "node", **TIMELESS).start()
+def record_release(directory, work):
+    node = Node(work / "node", **NO_EXPIRY_SETTINGS).start()
     admin = log_in(node)
     passwords = add_users(admin)
     add_configs(admin)
@@ -187,19 +217,19 @@ def make(folder, work):
         "passwords": passwords,
         "keys": keys,
         "encryption_key": (node.data / "secrets/encryption_key").read_text().strip(),
-        "answers": {path: answer_of(admin, path) for path in paths_to_record(admin)},
-        "cluster": answer_of(admin, "/v1/cluster"),
+        "answers": {path: fetch_body(admin, path) for path in paths_to_record(admin)},
+        "cluster": fetch_body(admin, "/v1/cluster"),
         "audit": admin.items("/v1/audit"),
     }
     node.stop()
 
     command = Command(work / "home")
     command("backup", "create", work / "backup.ccbackup", "--data-dir", node.data)
-    folder.mkdir(parents=True, exist_ok=True)
-    (folder / "backup.ccbackup").write_bytes((work / "backup.ccbackup").read_bytes())
-    with tarfile.open(folder / "data.tar.gz", "w:gz") as archive:
-        archive.add(node.data, "data", filter=as_kept)
-    (folder / "recorded.json").write_text(json.dumps(recorded, ensure_ascii=False, indent=1) + "\n")
+    directory.mkdir(parents=True, exist_ok=True)
+    (directory / "backup.ccbackup").write_bytes((work / "backup.ccbackup").read_bytes())
+    with tarfile.open(directory / "data.tar.gz", "w:gz") as archive:
+        archive.add(node.data, "data", filter=filter_tar_member)
+    (directory / "recorded.json").write_text(json.dumps(recorded, ensure_ascii=False, indent=1) + "\n")
 
 
 def main():
@@ -208,7 +238,7 @@ def main():
         version = Command(work / "home")("--version").stdout.split()[1]
         if (RELEASES / version).exists():
             sys.exit(f"{version} is already recorded, and its data must not change")
-        make(RELEASES / version, work)
+        record_release(RELEASES / version, work)
     print(RELEASES / version)
 
 

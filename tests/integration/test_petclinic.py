@@ -22,19 +22,19 @@ def test_input_is_unchanged():
     assert sum(b"\n---" in content for content in FILES.values()) > 0, "some hold several documents"
 
 
-@pytest.mark.parametrize("how", ["one by one", "imported"])
-def test_petclinic(make_node, tmp_path, how):
+@pytest.mark.parametrize("mode", ["one by one", "imported"])
+def test_petclinic(make_node, tmp_path, mode):
     node = make_node()
     cli = Command(tmp_path / "home", node)
     cli("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     cli("app", "add", "petclinic")
     where = "dev/petclinic/default"
 
-    if how == "imported":
+    if mode == "imported":
         cli("apply", SOURCE, "--to", where, "--include", "*.yml", "--dry-run")
         assert cli.json("list", where) == []
         outcome = cli.json("apply", SOURCE, "--to", where, "--include", "*.yml", "-m", "as it stands upstream")
-        assert {p["key"] for p in outcome["published"]} == {f"{where}/{name}" for name in FILES}
+        assert {p["address"] for p in outcome["published"]} == {f"{where}/{name}" for name in FILES}
         assert len({p["revision"] for p in outcome["published"]}) == 1
     else:
         for name in FILES:
@@ -54,19 +54,19 @@ def test_petclinic(make_node, tmp_path, how):
     changed = original.replace(b"port: 8080", b"port: 8090")
     assert changed != original
     watching = cli.start("watch", key, "--initial", "-o", "json")
-    assert json.loads(watching.stdout.readline())["version"] == 1
+    assert json.loads(watching.stdout.readline())["release"] == 1
     cli("draft", "save", key, "--file", "-", input=changed)
     difference = cli("diff", key).stdout
     assert "-  port: 8080" in difference and "+  port: 8090" in difference
     assert cli("get", key, binary=True).stdout == original, "clients do not see drafts"
     cli("draft", "publish", key, "-m", "another port")
-    assert json.loads(watching.stdout.readline())["version"] == 2
+    assert json.loads(watching.stdout.readline())["release"] == 2
     assert cli("get", key, binary=True).stdout == changed
     cli("rollback", key, "1", "-m", "8090 is taken")
-    assert json.loads(watching.stdout.readline())["version"] == 3
+    assert json.loads(watching.stdout.readline())["release"] == 3
     assert cli("get", key, binary=True).stdout == original
     history = cli.json("history", key)
-    assert [r["version"] for r in history] == [3, 2, 1]
+    assert [r["release"] for r in history] == [3, 2, 1]
     assert history[0]["sha256"] == history[2]["sha256"] != history[1]["sha256"]
     watching.send_signal(signal.SIGINT)
     watching.communicate(timeout=30 * TIMEOUT_FACTOR)

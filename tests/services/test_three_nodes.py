@@ -8,23 +8,23 @@ import re
 import threading
 import time
 
-from harness import ROOT, pasted
+from harness import ROOT, doc_examples
 from harness.client import Client
 from harness.load_balancer import LoadBalancer
-from harness.machine import installed, needs_namespaces
+from harness.machine import needs_namespaces, require_program
 
 
-def run(script, folder):
-    status, output = pasted.run(folder, script, at=ROOT, path="/usr/sbin:")
-    logs = "\n".join(f"{log}:\n{log.read_text()[-3000:]}" for log in sorted(folder.rglob("*.log")))
+def run(script, directory):
+    status, output = doc_examples.run(directory, script, at=ROOT, path="/usr/sbin:")
+    logs = "\n".join(f"{log}:\n{log.read_text()[-3000:]}" for log in sorted(directory.rglob("*.log")))
     assert status == 0, f"it ends with status {status}:\n{output[-6000:]}\n{logs}"
     return output
 
 
 @needs_namespaces
 def test_load_balancer_example_is_valid_and_a_rolling_restart_fails_no_request(tmp_path):
-    installed("haproxy")
-    start, publish = pasted.blocks("docs/operators/three-nodes.md", "tour")[:2]
+    require_program("haproxy")
+    start, publish = doc_examples.blocks("docs/operators/three-nodes.md", "tour")[:2]
     output = run(
         start
         + publish
@@ -48,7 +48,7 @@ read_it() { curl -fsS -H "Authorization: Bearer $KEY" $front/v1/configs/dev/shop
 # The nodes see the address of the client, which also selects the instances of gray releases.
 curl -fsS --interface 127.0.0.7 -o read -H "Authorization: Bearer $KEY" $front/v1/configs/dev/shop/default/application.yaml
 curl -fsS -H "Authorization: Bearer $TOKEN" $front/v1/instances > instances
-grep -o '"address":"127.0.0.7"' instances
+grep -o '"ip":"127.0.0.7"' instances
 
 keep writes write > writes 2>&1 & writes=$!
 keep reads read_it > reads 2>&1 & reads=$!
@@ -75,7 +75,7 @@ cat writes reads
 
 def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_path):
     """The nodes stop before they answer, so the change may already have taken effect."""
-    asked = []
+    requested = []
 
     class Node(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
@@ -84,8 +84,8 @@ def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_p
             self.end_headers()
 
         def do_PUT(self):
-            asked.append((self.headers["Idempotency-Key"], self.rfile.read(int(self.headers["Content-Length"]))))
-            if len(asked) > 1:
+            requested.append((self.headers["Idempotency-Key"], self.rfile.read(int(self.headers["Content-Length"]))))
+            if len(requested) > 1:
                 self.do_GET()
             self.close_connection = True
 
@@ -99,7 +99,7 @@ def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_p
             closing.callback(node.shutdown)
         balancer = LoadBalancer(tmp_path / "balancer", [node.server_port for node in nodes])
         closing.callback(balancer.close)
-        client = Client(balancer.start(), checked=False)
+        client = Client(balancer.start(), validate=False)
         # Sends the header first, like many clients: the load balancer must not forward it before the body arrives.
         head = http.client.HTTPConnection("127.0.0.1", balancer.port)
         head.putrequest("PUT", "/v1/configs/dev/shop/default/a")
@@ -109,5 +109,5 @@ def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_p
         head.send(b"1")
         assert head.getresponse().status == 200
         client.put("/v1/configs/dev/shop/default/a", b"2", headers={"Idempotency-Key": "mine"}, expect=200)
-    (key, _), again, own = asked
+    (key, _), again, own = requested
     assert key and again == (key, b"1") and own == ("mine", b"2")

@@ -1,18 +1,18 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import { decode, type Decoded, type Frozen, type Schema } from "./decode.js";
-import { ConfigError, messageOf } from "./error.js";
-import { type Log, type Logger, logTo } from "./log.js";
+import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js";
+import { ConfigError, errorMessage } from "./error.js";
+import { type LogFunction, type Logger, createLog } from "./log.js";
 
-/** The type of the value if there is no schema. */
+/** Describes the value of a config that was opened without a schema. */
 export type Values = Record<string, unknown>;
 
-/** The configs of an application at one revision. It never changes. */
+/** Holds the merged configs of an application at one revision. It is immutable. */
 export interface Snapshot<T> {
   readonly value: Frozen<T>;
   readonly revision: number;
 }
 
-/** The options that a client and a fake have in common. */
+/** Holds the options that `open` and `Fake.open` both accept. */
 export interface ConfigOptions<T> {
   /** Decodes each snapshot, and gives the value its type and defaults. Without it, the value is the plain JSON. */
   schema?: Schema<T>;
@@ -21,34 +21,35 @@ export interface ConfigOptions<T> {
    * The message of the error goes to the server and the log, so leave values out of it.
    */
   check?: (value: Frozen<T>) => void | Promise<void>;
-  /** By default, messages go to standard error. */
+  /** Receives the client's log messages. By default they go to standard error. */
   logger?: Logger;
 }
 
+/** Configures `Config.onChange`. */
 export interface ListenerOptions {
-  /** Removes the listener. */
+  /** Removes the listener when it is aborted. */
   signal?: AbortSignal;
 }
 
-/** The config of a program. `open` and `Fake.open` make one. */
+/** Gives a program its current config. `open` and `Fake.open` create one, and the caller closes it. */
 export interface Config<T = Values> extends AsyncDisposable {
-  /** The last accepted value, deeply frozen. Reads only memory, and also works after `close`. */
+  /** Returns the last accepted value, deeply frozen. It does no I/O, and still works after `close`. */
   readonly value: Frozen<T>;
-  /** The last accepted value with its revision. */
+  /** Returns the last accepted value together with its revision. */
   readonly snapshot: Snapshot<T>;
   /**
    * Calls the listener with the current value before it returns, and then with each new value, in order.
-   * An asynchronous listener is not awaited. An exception or a rejection is logged, and ends nothing.
+   * An asynchronous listener is not awaited. An exception or a rejection is logged, and the listener stays registered.
    * Returns a function that removes the listener.
    */
   onChange(listener: (value: Frozen<T>) => unknown, options?: ListenerOptions): () => void;
-  /** Ends the updates, without waiting for a server or a check. Can be repeated. */
+  /** Stops watching for changes, without waiting for a server or a running check. It is idempotent. */
   close(): Promise<void>;
 }
 
 /** What a client and a fake share: decoding, the check, the current snapshot and the listeners. */
 export abstract class BaseConfig<T> implements Config<T> {
-  protected readonly log: Log;
+  protected readonly log: LogFunction;
   readonly #schema: ConfigOptions<T>["schema"];
   readonly #check: ConfigOptions<T>["check"];
   readonly #listeners = new Set<(value: Frozen<T>) => void>();
@@ -61,7 +62,7 @@ export abstract class BaseConfig<T> implements Config<T> {
     }
     this.#schema = schema;
     this.#check = check;
-    this.log = logTo(logger);
+    this.log = createLog(logger);
   }
 
   get value(): Frozen<T> {
@@ -73,21 +74,21 @@ export abstract class BaseConfig<T> implements Config<T> {
   }
 
   onChange(listener: (value: Frozen<T>) => unknown, { signal }: ListenerOptions = {}): () => void {
-    const call = async (value: Frozen<T>) => {
+    const callListener = async (value: Frozen<T>) => {
       try {
         await listener(value);
       } catch (error) {
-        this.log("error", `A listener has failed: ${(error instanceof Error && error.stack) || messageOf(error)}`);
+        this.log("error", `A listener has failed: ${(error instanceof Error && error.stack) || errorMessage(error)}`);
       }
     };
     const remove = () => {
-      this.#listeners.delete(call);
+      this.#listeners.delete(callListener);
       signal?.removeEventListener("abort", remove);
     };
     if (!signal?.aborted) {
-      this.#listeners.add(call);
+      this.#listeners.add(callListener);
       signal?.addEventListener("abort", remove);
-      void call(this.value);
+      void callListener(this.value);
     }
     return remove;
   }
@@ -102,17 +103,17 @@ export abstract class BaseConfig<T> implements Config<T> {
   }
 
   /** Gives the values in `body` to the program, or returns the reason for refusing them. Calls must not overlap. */
-  protected async offer({ body, revision }: { body: string; revision: number }): Promise<string | undefined> {
+  protected async apply({ body, revision }: { body: string; revision: number }): Promise<string | undefined> {
     const decoded = await this.#decodeAndCheck(body);
-    if (decoded.refusal !== undefined) return cut(decoded.refusal, 300);
+    if (decoded.refusal !== undefined) return truncateUtf8(decoded.refusal, 300);
     if (this.#closed) return undefined;
     this.#snapshot = Object.freeze({ value: decoded.value, revision });
     // A listener can add and remove others.
-    for (const call of [...this.#listeners]) if (this.#listeners.has(call)) call(decoded.value);
+    for (const callListener of [...this.#listeners]) if (this.#listeners.has(callListener)) callListener(decoded.value);
     return undefined;
   }
 
-  async #decodeAndCheck(body: string): Promise<Decoded<Frozen<T>>> {
+  async #decodeAndCheck(body: string): Promise<DecodeResult<Frozen<T>>> {
     const decoded = await decode(body, this.#schema);
     if (decoded.refusal !== undefined) return decoded;
     try {
@@ -120,12 +121,12 @@ export abstract class BaseConfig<T> implements Config<T> {
       const result: unknown = await this.#check?.(decoded.value);
       return result === false ? { refusal: "the check has returned false" } : decoded;
     } catch (error) {
-      return { refusal: messageOf(error) };
+      return { refusal: errorMessage(error) };
     }
   }
 }
 
-function cut(text: string, bytes: number): string {
-  const buffer = Buffer.alloc(bytes);
+function truncateUtf8(text: string, maxBytes: number): string {
+  const buffer = Buffer.alloc(maxBytes);
   return buffer.toString("utf8", 0, buffer.write(text)); // writes only whole characters
 }

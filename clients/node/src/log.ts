@@ -1,13 +1,13 @@
-/** Fits `console`, pino and winston. */
+/** Receives log messages. `console`, pino and winston all implement it. Exceptions that it throws are ignored. */
 export interface Logger {
   info(message: string): void;
   warn(message: string): void;
   error(message: string): void;
 }
 
-export type Log = (level: keyof Logger, message: string) => void;
+export type LogFunction = (level: keyof Logger, message: string) => void;
 
-export function logTo(logger: Logger | undefined): Log {
+export function createLog(logger: Logger | undefined): LogFunction {
   return (level, message) => {
     const line = `config-center: ${message}`;
     try {

@@ -2,17 +2,17 @@
 import { Badge, Tooltip } from "@mantine/core";
 
 import { useSharedApplication } from "../api/session";
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { messages } from "./messages";
 
 // For places that take only a string: "shop", "application (shared)".
 export function useApplicationLabel(): (name: string) => string {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const shared = useSharedApplication();
   return (name) => (name === shared ? t("shared_name", { name }) : name);
 }
 
-// An item of a Select.
+// Returns a function that converts an application name to a Select option.
 export function useApplicationOption(): (name: string) => { value: string; label: string } {
   const label = useApplicationLabel();
   return (name) => ({ value: name, label: label(name) });
@@ -24,10 +24,10 @@ export function ApplicationName({ name }: { name: string }) {
 
 // Stands beside the plain name where there is room to explain it. Empty for other applications.
 export function SharedBadge({ application }: { application: string }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   if (application !== useSharedApplication()) return null;
   return (
-    <Tooltip label={t("shared_why")}>
+    <Tooltip label={t("shared_explanation")}>
       <Badge ml="xs" style={{ verticalAlign: "middle" }}>
         {t("shared")}
       </Badge>

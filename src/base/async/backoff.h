@@ -1,4 +1,4 @@
-// Exponential backoff between attempts to reach a failed server: 100 ms to 2 s, with random jitter.
+// Exponential backoff with jitter, from 100 ms up to 2 s, for retrying a failed server. Not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -12,19 +12,19 @@ namespace cc {
 
 class Backoff {
  public:
-  void reset() { next_ = kFirst; }
-  // Returns early when a stop is requested.
-  void wait(const std::stop_token& stop) {
-    const auto half = next_ / 2;
-    const std::chrono::milliseconds pause = half + half * random_() / decltype(random_)::max();
-    next_ = std::min(2 * next_, kLast);
-    interruptible_sleep(pause, stop);
+  void reset() { next_delay_ = kInitialDelay; }
+  // Blocks for 50% to 100% of the current delay, and doubles the delay. Returns early if a stop is requested.
+  void sleep(const std::stop_token& stop) {
+    const auto half = next_delay_ / 2;
+    const std::chrono::milliseconds delay = half + half * rng_() / decltype(rng_)::max();
+    next_delay_ = std::min(2 * next_delay_, kMaxDelay);
+    interruptible_sleep(delay, stop);
   }
 
  private:
-  static constexpr std::chrono::milliseconds kFirst{100}, kLast{2000};
-  std::chrono::milliseconds next_ = kFirst;
-  std::minstd_rand random_{std::random_device()()};
+  static constexpr std::chrono::milliseconds kInitialDelay{100}, kMaxDelay{2000};
+  std::chrono::milliseconds next_delay_ = kInitialDelay;
+  std::minstd_rand rng_{std::random_device()()};
 };
 
 }  // namespace cc

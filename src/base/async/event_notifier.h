@@ -2,10 +2,10 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
-#include <mutex>
 #include <stop_token>
+
+#include "base/mutex.h"
 
 namespace cc {
 
@@ -13,30 +13,30 @@ class EventNotifier {
  public:
   void notify() {
     {
-      const std::lock_guard lock(mutex_);
-      ++count_;
+      const MutexLock lock(mutex_);
+      ++notification_count_;
     }
     notified_.notify_all();
   }
 
-  // The number of notifications so far.
-  std::uint64_t count() const {
-    const std::lock_guard lock(mutex_);
-    return count_;
+  std::uint64_t notification_count() const {
+    const MutexLock lock(mutex_);
+    return notification_count_;
   }
 
-  // Waits until there were more notifications than `heard`, for `limit`, or until a stop is requested. Returns the
-  // number of notifications; pass it to the next call, so that none is missed.
-  std::uint64_t wait(std::uint64_t heard, std::chrono::milliseconds limit, const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
-    notified_.wait_for(lock, stop, limit, [&] { return count_ > heard; });
-    return count_;
+  // Blocks until the notification count exceeds `last_seen_count`, `timeout` elapses, or a stop is requested. Returns
+  // the current count. Pass it to the next call so that no notification is missed.
+  std::uint64_t wait_for_notification(std::uint64_t last_seen_count, std::chrono::milliseconds timeout,
+                                      const std::stop_token& stop) {
+    MutexLock lock(mutex_);
+    notified_.wait_for(lock, stop, timeout, [&]() REQUIRES(mutex_) { return notification_count_ > last_seen_count; });
+    return notification_count_;
   }
 
  private:
-  mutable std::mutex mutex_;
-  std::condition_variable_any notified_;
-  std::uint64_t count_ = 0;  // guarded by mutex_
+  mutable Mutex mutex_;
+  StoppableCondVar notified_;
+  std::uint64_t notification_count_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace cc

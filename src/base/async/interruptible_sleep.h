@@ -1,18 +1,18 @@
-// Sleeps; returns early when a stop is requested.
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
-#include <mutex>
 #include <stop_token>
+
+#include "base/mutex.h"
 
 namespace cc {
 
-inline void interruptible_sleep(std::chrono::milliseconds how_long, const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any stopped;
-  std::unique_lock lock(mutex);
-  stopped.wait_for(lock, stop, how_long, [] { return false; });
+// Blocks for `duration`, or until a stop is requested.
+inline void interruptible_sleep(std::chrono::milliseconds duration, const std::stop_token& stop) {
+  Mutex mutex;  // Guards nothing, but the condition variable needs one.
+  StoppableCondVar stopped;
+  MutexLock lock(mutex);
+  stopped.wait_for(lock, stop, duration, [] { return false; });
 }
 
 }  // namespace cc

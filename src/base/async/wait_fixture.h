@@ -1,4 +1,3 @@
-// Waiting in tests.
 #pragma once
 
 #include <chrono>
@@ -6,13 +5,13 @@
 
 namespace cc {
 
-// Waits until `condition` returns true, and does not call it again after that. The limit only ends tests that have
-// failed. What the condition reads may change at any time, so it must read each value once.
+// Test helper that polls `condition` until it first returns true. Returns false after 150 seconds, which only a failing
+// test should reach. Other threads may change what `condition` reads, so it must read each value only once.
 template <class Condition>
 bool eventually(Condition condition) {
-  const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(150);
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(150);
   while (!condition()) {
-    if (std::chrono::steady_clock::now() > limit) return false;
+    if (std::chrono::steady_clock::now() > deadline) return false;
     std::this_thread::sleep_for(std::chrono::microseconds(500));
   }
   return true;

@@ -1,4 +1,4 @@
-// The validity and the names of a TLS certificate.
+// Inspects the validity period and names of X.509 certificates.
 #pragma once
 
 #include <optional>
@@ -15,25 +15,29 @@ struct x509_st;
 namespace cc {
 
 struct CertificateInfo {
-  std::optional<Wall> from, until;
-  std::vector<std::string> names;    // host names and addresses: "*.example.com", "10.0.0.5"
-  std::string common_name{};         // CN of the subject
-  std::vector<std::string> units{};  // OU of the subject
+  std::optional<Timestamp> not_before, not_after;
+  std::vector<std::string> alt_names;               // DNS names and IP addresses: "*.example.com", "10.0.0.5".
+  std::string common_name{};                        // The subject's CN.
+  std::vector<std::string> organizational_units{};  // The subject's OU entries.
 
-  bool is_for(std::string_view host) const;    // checks it as a client that connects to `host`
-  bool has_name(std::string_view name) const;  // exactly, as its common name or in `names`; wildcards do not count
+  // Matches `host` against `alt_names` as a TLS client would: case is ignored, and "*." matches one label.
+  bool matches_host(std::string_view host) const;
+  // Returns true if `name` equals the common name or one of `alt_names`. Wildcards are not expanded.
+  bool has_subject_name(std::string_view name) const;
 };
 CertificateInfo certificate_info(const x509_st* certificate);
 
-// Reads the certificate in `context`; nothing if there is none.
+// Both return nullopt if `context` is null or has no certificate.
 std::optional<CertificateInfo> certificate_info(const ssl_ctx_st* context);
-std::optional<Wall> expiry_of(const ssl_ctx_st* context);
+std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context);
 
-// For reloading certificates. Refuses the certificate of `next` if it is not valid now, unless the current one, which
-// expires at `in_use_expires`, is invalid, too.
-Result<> check_renewed(std::optional<Wall> in_use_expires, const ssl_ctx_st* next, Wall now);
-// For reloading certificates. Refuses `next` if the current certificate is for one of `hosts`, and `next` is neither
-// for one of them nor for any name of the current one.
-Result<> check_names(const CertificateInfo& in_use, const CertificateInfo& next, const std::vector<std::string>& hosts);
+// Guards a certificate reload. Fails if the certificate in `renewed_context` is expired or not yet valid, unless the
+// current certificate has expired too, or its expiry is unknown.
+Result<> check_renewed_certificate_dates(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed_context,
+                                         Timestamp now);
+// Guards a certificate reload. Fails if `current` matches one of `hosts`, whereas `renewed` matches none of them and
+// shares no alternative name with `current`.
+Result<> check_renewed_certificate_names(const CertificateInfo& current, const CertificateInfo& renewed,
+                                         const std::vector<std::string>& hosts);
 
 }  // namespace cc

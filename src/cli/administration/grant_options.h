@@ -12,9 +12,9 @@ class App;
 
 namespace cc::cli {
 
-// The argument ROLE, and the options of the scope. With `environments`, --environment may be repeated and is stored
-// there.
-void add_grant_options(CLI::App& command, std::string& role, Scope& scope,
+// Adds the argument ROLE, and the options of the scope. With `environments`, --environment may be repeated and is
+// stored there.
+void add_grant_options(CLI::App& command, std::string& role, AccessScope& scope,
                        std::vector<std::string>* environments = nullptr);
 
 }  // namespace cc::cli

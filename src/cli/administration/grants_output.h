@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "model/roles.h"
 
 namespace cc::cli {
 
 // "publisher in environment prod, application shop; viewer everywhere".
-std::string grants_text(const std::vector<Grant>& grants, const ApplicationNames& names);
+std::string format_grants(const std::vector<Grant>& grants, const ApplicationNameFormatter& name_formatter);
 
 }  // namespace cc::cli

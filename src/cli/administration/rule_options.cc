@@ -6,33 +6,33 @@
 
 #include "base/clock.h"
 #include "cli/configs/time_option.h"
-#include "cli/option_checks.h"
+#include "cli/i18n.h"
+#include "cli/option_validators.h"
 #include "cli/releases/gray_targeting.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
 #include "contract/gray/gray.h"
 #include "model/weakened_rules.h"
 
 namespace cc::cli {
 namespace {
 
-Result<StepsChange> steps_change(const ChangeRuleOptions& options) {
-  if (options.steps == std::vector<std::string>{"none"}) return StepsChange{};
-  TRY(const contract::StepPlan plan, step_plan_of(options.steps, options.every));
-  auto steps = contract::steps_of(plan);
-  if (!steps) return wrong_usage(std::move(steps).error());
-  return StepsChange{.to = RequiredSteps::of(*steps)};
+Result<RolloutStepsUpdate> build_steps_change(const ChangeRuleOptions& options) {
+  if (options.rollout_steps == std::vector<std::string>{"none"}) return RolloutStepsUpdate{};
+  TRY(const contract::StepPlan plan, parse_step_plan(options.rollout_steps, options.step_interval));
+  auto steps = contract::to_gray_steps(plan);
+  if (!steps) return usage_error(std::move(steps).error());
+  return RolloutStepsUpdate{.value = RequiredRolloutSteps::from_gray_steps(*steps)};
 }
 
 }  // namespace
 
-void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
+void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options) {
   command
-      .add_option("--approvals", options.approvals,
+      .add_option("--approvals", options.required_approvals,
                   "Number of approvals that a change needs before it is published; 0: no review")
       ->type_name("N")
-      ->check(between(0, 10));
+      ->check(in_range(0, 10));
   command
       .add_option("--freeze", options.freezes,
                   "Block changes during this period: 'FROM/UNTIL REASON', or weekly: 'Fri 16:00-Mon 08:00 ZONE "
@@ -41,41 +41,41 @@ void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
       ->allow_extra_args(false);
   command
       .add_option(
-          "--steps", options.steps,
+          "--steps", options.rollout_steps,
           "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%")
       ->type_name("STEP,...")
       ->delimiter(',');
-  command.add_option("--every", options.every, "Duration of each step; default: 1m")
+  command.add_option("--every", options.step_interval, "Duration of each step; default: 1m")
       ->type_name("DURATION")
       ->needs("--steps");
 }
 
-void add_no_freezes(CLI::App& command, ChangeRuleOptions& options) {
-  command.add_flag("--no-freezes", options.no_freezes,
+void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options) {
+  command.add_flag("--no-freezes", options.clear_freezes,
                    "Remove existing freeze times, keeping only those in this command");
 }
 
-Result<EnvironmentChange> with_rules(EnvironmentChange change, const ChangeRuleOptions& options) {
-  change.approvals = options.approvals;
-  if (!options.steps.empty()) {
-    TRY(change.steps, steps_change(options));
+Result<EnvironmentUpdate> apply_change_rule_options(EnvironmentUpdate update, const ChangeRuleOptions& options) {
+  update.approvals = options.required_approvals;
+  if (!options.rollout_steps.empty()) {
+    TRY(update.steps, build_steps_change(options));
   }
-  std::vector<Freeze>& freezes = options.no_freezes ? change.freezes.emplace() : change.more_freezes;
-  for (const std::string& each : options.freezes) {
-    TRY(freezes.emplace_back(), parse_freeze(each, SystemClock().wall()));
+  std::vector<FreezeWindow>& freezes = options.clear_freezes ? update.freezes.emplace() : update.added_freezes;
+  for (const std::string& spec : options.freezes) {
+    TRY(freezes.emplace_back(), parse_freeze_window(spec, SystemClock().wall_time()));
   }
-  return change;
+  return update;
 }
 
-Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change) {
-  const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
-                          .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
-                          .freezes = change.freezes.value_or(before.freezes),
-                          .steps = change.steps ? change.steps->to : before.steps,
-                          .exempt = change.exempt.value_or(before.exempt)};
-  const std::vector<std::string> rules = weakened_rules(before, after, SystemClock().wall());
-  if (rules.empty() || !input_is_terminal()) return {};
-  return session.confirm(translated("weaken the rules of {} ({})", before.name, list_text(rules)));
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& update) {
+  const Environment after{.refuse_warnings = update.refuse_warnings.value_or(before.refuse_warnings),
+                          .approvals = static_cast<std::uint32_t>(update.approvals.value_or(before.approvals)),
+                          .freezes = update.freezes.value_or(before.freezes),
+                          .steps = update.steps ? update.steps->value : before.steps,
+                          .exempt_applications = update.exempt_applications.value_or(before.exempt_applications)};
+  const std::vector<std::string> rules = find_weakened_rules(before, after, SystemClock().wall_time());
+  if (rules.empty() || !is_stdin_tty()) return {};
+  return session.confirm(tr("weaken the rules of {} ({})", before.name, format_list(rules)));
 }
 
 }  // namespace cc::cli

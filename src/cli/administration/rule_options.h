@@ -18,20 +18,20 @@ namespace cc::cli {
 class Session;
 
 struct ChangeRuleOptions {
-  std::optional<std::uint64_t> approvals;
-  std::vector<std::string> freezes, steps;
-  std::string every;
-  bool no_freezes = false;
+  std::optional<std::uint64_t> required_approvals;
+  std::vector<std::string> freezes, rollout_steps;
+  std::string step_interval;
+  bool clear_freezes = false;
 };
 
 // --approvals, --freeze, --steps and --every.
-void add_rule_options(CLI::App& command, ChangeRuleOptions& options);
-void add_no_freezes(CLI::App& command, ChangeRuleOptions& options);
+void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options);
+void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options);
 
-// `change` with the rules that were given.
-Result<EnvironmentChange> with_rules(EnvironmentChange change, const ChangeRuleOptions& options);
+// Returns `update` with the rules from the command line applied.
+Result<EnvironmentUpdate> apply_change_rule_options(EnvironmentUpdate update, const ChangeRuleOptions& options);
 
-// Asks only a person: scripts that set rules state them on purpose.
-Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change);
+// Only prompts in interactive use, because scripts set rules deliberately.
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& update);
 
 }  // namespace cc::cli

@@ -11,164 +11,165 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<NodeId>);
+const Codec& get_codec(TypeTag<NodeId>);
 
 // The description of a member `missing_nodes`.
-inline constexpr const char* kMissingNodes =
+inline constexpr const char* kMissingNodesDescription =
     "The nodes that did not answer, so that the result is incomplete; absent: it is complete";
 
-// Something that a node has begun and not finished.
-struct UnfinishedWork {
+// Work that a node has started but not finished.
+struct PendingWork {
   std::string kind;  // "write", "apply" or "commit"
   std::chrono::milliseconds age{};
 };
-Record describe(Of<UnfinishedWork>);
+RecordDescriptor describe(TypeTag<PendingWork>);
 
-struct Member {
+struct MemberInfo {
   NodeId node;
   std::string address, membership;
   std::string site{};  // empty: the default site
-  bool leads = false;
-  // From the leader; without its answer only for this node.
+  bool is_leader = false;
+  // These come from the leader. If it does not respond, they are only set for the responding node.
   std::optional<bool> reachable{};
-  std::optional<std::uint64_t> match{}, behind{};
-  std::optional<std::chrono::milliseconds> clock_ahead{};
-  bool slow = false, stalled = false, left_behind = false;
-  std::optional<UnfinishedWork> oldest_work{};  // only if it is slow or stalled
+  std::optional<std::uint64_t> match_index{}, lag_entries{};
+  std::optional<std::chrono::milliseconds> clock_skew{};
+  bool slow = false, stalled = false, persistently_stale = false;
+  std::optional<PendingWork> oldest_work{};  // only if it is slow or stalled
 };
-Record describe(Of<Member>);
+RecordDescriptor describe(TypeTag<MemberInfo>);
 
-// The Raft group, as one node knows it.
-struct Group {
+// One node's view of the Raft cluster.
+struct ClusterStatus {
   NodeId node_id;
   std::string role;
-  NodeId leader_id;  // empty: there is none
+  NodeId leader_id;  // empty if there is no leader
   std::uint64_t term = 0;
   bool stale = false;
-  std::vector<Member> members{};
+  std::vector<MemberInfo> members{};
   std::string error;
 };
-Record describe(Of<Group>);
+RecordDescriptor describe(TypeTag<ClusterStatus>);
 
-struct NodeCounts {
-  std::uint64_t environments = 0, applications = 0, configs = 0, releases = 0, drafts = 0, users = 0, keys = 0,
+struct ObjectCounts {
+  std::uint64_t environments = 0, applications = 0, configs = 0, releases = 0, drafts = 0, users = 0, access_keys = 0,
                 audit_records = 0;
 };
-Record describe(Of<NodeCounts>);
+RecordDescriptor describe(TypeTag<ObjectCounts>);
 
-struct NodeChecksum {
+struct StateChecksum {
   Revision revision = 0;
-  std::uint64_t applied = 0;
+  std::uint64_t applied_index = 0;
   std::string sha256;
 };
-Record describe(Of<NodeChecksum>);
+RecordDescriptor describe(TypeTag<StateChecksum>);
 
 struct NodeStatus {
-  Group group;
+  ClusterStatus cluster;
   std::string cluster_id;
-  std::uint64_t first = 0, last = 0, last_term = 0, commit = 0, applied = 0;
+  std::uint64_t first_index = 0, last_index = 0, last_term = 0, commit_index = 0, applied_index = 0;
   Revision revision = 0;
   std::string version;
-  std::optional<NodeCounts> counts{};
-  std::optional<NodeChecksum> checksum{};
+  std::optional<ObjectCounts> counts{};
+  std::optional<StateChecksum> checksum{};
   std::vector<NodeId> missing_nodes{};
 };
-Record describe(Of<NodeStatus>);
+RecordDescriptor describe(TypeTag<NodeStatus>);
 
 struct NodeStatusRequest {
-  bool checksum = false;
+  bool include_checksum = false;
 };
-Record describe(Of<NodeStatusRequest>);
+RecordDescriptor describe(TypeTag<NodeStatusRequest>);
 
-struct NewMember {
+struct AddMemberRequest {
   NodeId node;
   std::string address;
   bool observer = false;
 };
-Record describe(Of<NewMember>);
+RecordDescriptor describe(TypeTag<AddMemberRequest>);
 
-struct MemberName {
+struct RemoveMemberRequest {
   NodeId node;
 };
-Record describe(Of<MemberName>);
+RecordDescriptor describe(TypeTag<RemoveMemberRequest>);
 
-struct MembershipChange {
+struct ChangeMembershipRequest {
   NodeId node;
   std::string membership;  // "voter" or "observer"
 };
-Record describe(Of<MembershipChange>);
+RecordDescriptor describe(TypeTag<ChangeMembershipRequest>);
 
-struct LeadershipTransfer {
-  std::optional<NodeId> to{};  // nullopt: the most up-to-date node
+struct TransferLeadershipRequest {
+  std::optional<NodeId> target{};  // nullopt: the most up-to-date node
 };
-Record describe(Of<LeadershipTransfer>);
+RecordDescriptor describe(TypeTag<TransferLeadershipRequest>);
 
-inline constexpr Operation<NodeStatusRequest, NodeStatus> kReadCluster{
+inline constexpr Operation<NodeStatusRequest, NodeStatus> kReadNodeStatus{
     {.path = "/v1/cluster",
      .id = "readCluster",
      .tag = "Node",
      .summary = "Show the state of this node and its cluster",
-     .accepts = kConsistency,
-     .successes = {{{200, "The node"}}}}};
+     .features = kAcceptsConsistency,
+     .responses = {{{200, "The node"}}}}};
 
-inline constexpr Operation<NewMember, Group> kAddNode{
+inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddMember{
     {.method = Method::post,
      .path = "/v1/cluster/members",
      .id = "addNode",
      .tag = "Node",
      .summary = "Add a node to the cluster",
-     .successes = {{{200, "The node is in the cluster, or was already"}}},
-     .further_errors = {409}}};
+     .responses = {{{200, "The node is in the cluster, or was already"}}},
+     .extra_statuses = {409}}};
 
-// This and the transfer repair a cluster whose nodes cannot catch up. The leader checks both.
-inline constexpr Operation<MembershipChange, Group> kChangeNode{
+// This operation and the leadership transfer can repair a cluster whose nodes cannot catch up, so stale nodes accept
+// them. That is safe because the leader checks both.
+inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeMembership{
     {.method = Method::put,
      .path = "/v1/cluster/members/{node}",
      .id = "changeNode",
      .tag = "Node",
      .summary = "Make a node a voter or an observer",
-     .if_behind = IfBehind::answer,
-     .successes = {{{200,
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200,
                      "The membership was changed; a new voter is joining until it has caught up",
                      {},
                      R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
-          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "leads": false, "reachable": true, "match": 57,
+          "membership": "voter", "is_leader": false, "reachable": true, "match": 57,
           "behind": 0}, {"node": 3, "address": "10.0.0.3:7848", "membership": "observer",
-          "leads": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
-     .further_errors = {404}}};
+          "is_leader": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
+     .extra_statuses = {404}}};
 
-inline constexpr Operation<MemberName, Group> kRemoveNode{
+inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveMember{
     {.method = Method::delete_,
      .path = "/v1/cluster/members/{node}",
      .id = "removeNode",
      .tag = "Node",
      .summary = "Remove a node from the cluster permanently",
-     .successes = {{{200,
+     .responses = {{{200,
                      "The node was removed",
                      {},
                      R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
-          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "leads": false, "reachable": true, "match": 57, "behind": 0}]})"}}},
-     .further_errors = {404}}};
+          "membership": "voter", "is_leader": false, "reachable": true, "match": 57, "behind": 0}]})"}}},
+     .extra_statuses = {404}}};
 
-inline constexpr Operation<LeadershipTransfer, Group> kTransferLeadership{
+inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLeadership{
     {.method = Method::post,
      .path = "/v1/cluster/transfer",
      .id = "transferLeadership",
      .tag = "Node",
      .summary = "Transfer leadership to another node",
-     .if_behind = IfBehind::answer,
-     .successes = {{{200,
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200,
                      "The new leader is active",
                      {},
                      R"({"node_id": 1, "role": "follower", "leader_id": 2, "term": 3, "stale": false,
-          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": false,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": false,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "leads": true}, {"node": 3, "address": "10.0.0.3:7848",
-          "membership": "voter", "leads": false}]})"}}},
-     .further_errors = {404}}};
+          "membership": "voter", "is_leader": true}, {"node": 3, "address": "10.0.0.3:7848",
+          "membership": "voter", "is_leader": false}]})"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

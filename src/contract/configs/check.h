@@ -1,44 +1,44 @@
-// The validation of a content by the rules for publishing.
+// Validates content by the rules for publishing, without publishing it.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "contract/configs/published.h"
-#include "documents/keys/text_search.h"
+#include "contract/configs/publish_response.h"
+#include "documents/search/text_search.h"
 
 namespace cc::contract {
 
-struct ContentToCheck {
-  ConfigKey key;
+struct CheckConfigRequest {
+  ConfigAddress address;
   std::string content;
-  std::optional<Format> format;
+  std::optional<ConfigFormat> format;
 };
-Record describe(Of<ContentToCheck>);
+RecordDescriptor describe(TypeTag<CheckConfigRequest>);
 
-struct PlainSecret {
+struct PlaintextSecret {
   std::string key;
   std::uint64_t line = 0;
 };
-Record describe(Of<PlainSecret>);
-std::vector<PlainSecret> plain_secrets_of(const std::vector<TextMatch>& found);
+RecordDescriptor describe(TypeTag<PlaintextSecret>);
+std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& matches);
 
-struct Checked {
-  Format format = Format::text;  // in which it would be published
-  std::vector<Problem> problems;
-  std::vector<PlainSecret> plain_secrets{};
+struct CheckConfigResponse {
+  ConfigFormat format = ConfigFormat::text;  // the format that a publish would use
+  std::vector<ValidationProblem> problems;
+  std::vector<PlaintextSecret> plaintext_secrets{};
 };
-Record describe(Of<Checked>);
+RecordDescriptor describe(TypeTag<CheckConfigResponse>);
 
-inline constexpr Operation<ContentToCheck, Checked> kCheckConfig{
+inline constexpr Operation<CheckConfigRequest, CheckConfigResponse> kCheckConfig{
     {.method = Method::post,
      .path = "/v1/check",
      .id = "checkConfig",
      .tag = "Configs",
      .summary = "Validate content without saving it",
-     .if_behind = IfBehind::answer,
-     .successes = {
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {
          {{200,
            "The format, and the problems of the content. Errors prevent publishing, warnings do not: common parsers "
            "read the content differently or refuse it, or it is blank (which requires empty=true)."}}}}};

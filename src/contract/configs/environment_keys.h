@@ -9,40 +9,40 @@
 
 namespace cc::contract {
 
-Record describe(Of<EnvironmentKeys>);
+RecordDescriptor describe(TypeTag<EnvironmentSpecificKeyPatterns>);
 
-struct AllEnvironmentKeys {
-  std::vector<std::string> patterns;            // for all applications
-  bool are_usual = true;                        // `patterns` are the defaults
-  std::vector<EnvironmentKeys> applications{};  // applications with their own patterns, by name
+struct EnvironmentKeyPatternsResponse {
+  std::vector<std::string> patterns;                           // for all applications
+  bool is_default = true;                                      // `patterns` are the defaults
+  std::vector<EnvironmentSpecificKeyPatterns> applications{};  // applications with their own patterns, by name
 };
-Record describe(Of<AllEnvironmentKeys>);
+RecordDescriptor describe(TypeTag<EnvironmentKeyPatternsResponse>);
 
-struct EnvironmentKeysChange {
+struct PutEnvironmentKeyPatternsRequest {
   std::string application;
   std::optional<std::vector<std::string>> patterns;
 };
-Record describe(Of<EnvironmentKeysChange>);
+RecordDescriptor describe(TypeTag<PutEnvironmentKeyPatternsRequest>);
 
-inline constexpr Operation<Nothing, AllEnvironmentKeys> kReadEnvironmentKeys{
+inline constexpr Operation<Empty, EnvironmentKeyPatternsResponse> kReadEnvironmentKeyPatterns{
     {.path = "/v1/environment-keys",
      .id = "readEnvironmentKeys",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "List the environment-specific keys",
      .description = "Addresses, credentials and secrets are recognised without patterns. In patterns, `*` matches any "
                     "text, and `!` excludes keys. The last matching pattern decides; those of an "
                     "application come after those for all applications. Upper and lower case, `-` and `_` are ignored.",
-     .accepts = kConsistency,
-     .successes = {{{200, "The patterns, of the applications that the caller may read"}}}}};
+     .features = kAcceptsConsistency,
+     .responses = {{{200, "The patterns, of the applications that the caller may read"}}}}};
 
-inline constexpr Operation<EnvironmentKeysChange, AllEnvironmentKeys> kPutEnvironmentKeys{
+inline constexpr Operation<PutEnvironmentKeyPatternsRequest, EnvironmentKeyPatternsResponse> kPutEnvironmentKeyPatterns{
     {.method = Method::put,
      .path = "/v1/environment-keys",
      .id = "putEnvironmentKeys",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Set the environment-specific keys",
-     .accepts = kChange,
-     .successes = {{{200, "All current patterns"}}},
-     .further_errors = {404}}};
+     .features = kMutation,
+     .responses = {{{200, "All current patterns"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

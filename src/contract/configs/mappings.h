@@ -10,90 +10,91 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<MappingKind>);
-Record describe(Of<Mapping>);  // as a request
+const Codec& get_codec(TypeTag<NameMappingKind>);
+RecordDescriptor describe(TypeTag<NameMappingEntry>);  // as a request
 
-struct MappedName {
-  MappingKind kind = MappingKind::nacos_namespace;
+struct DeleteNameMappingRequest {
+  NameMappingKind kind = NameMappingKind::nacos_namespace;
   std::string name;
 };
-Record describe(Of<MappedName>);
+RecordDescriptor describe(TypeTag<DeleteNameMappingRequest>);
 
-// In responses the kind is a word, since a newer server may have more kinds.
-struct ShownMapping {
+// In responses the kind is a string, since a newer server may have more kinds.
+struct NameMappingInfo {
   std::string kind, name, target;
 };
-Record describe(Of<ShownMapping>);
-ShownMapping shown_mapping(const Mapping& mapping);
+RecordDescriptor describe(TypeTag<NameMappingInfo>);
+NameMappingInfo to_mapping_info(const NameMappingEntry& mapping);
 
-struct Mappings {
-  std::vector<ShownMapping> items;
+struct ListNameMappingsResponse {
+  std::vector<NameMappingInfo> items;
 };
-Record describe(Of<Mappings>);
+RecordDescriptor describe(TypeTag<ListNameMappingsResponse>);
 
 // The instances that would no longer get a config.
-struct MappingLoss {
-  std::string key{}, instead{};
-  std::uint64_t count = 0;
+struct NameMappingImpact {
+  std::string address{}, replacement_address{};
+  std::uint64_t instance_count = 0;
   std::vector<std::string> instances{};
 };
-Record describe(Of<MappingLoss>);
+RecordDescriptor describe(TypeTag<NameMappingImpact>);
 
-struct MappingPreview {
-  std::vector<MappingLoss> losses{};
-  bool may_have_more_instances = false;
-  bool empty() const { return losses.empty() && !may_have_more_instances; }
+struct NameMappingPreview {
+  std::vector<NameMappingImpact> impacts{};
+  bool instances_incomplete = false;
+  bool empty() const { return impacts.empty() && !instances_incomplete; }
 };
-Record describe(Of<MappingPreview>);
+RecordDescriptor describe(TypeTag<NameMappingPreview>);
 
-struct SavedMapping {
-  ShownMapping mapping;
+struct PutNameMappingResponse {
+  NameMappingInfo mapping;
   Revision revision = 0;
-  MappingPreview preview{};
+  NameMappingPreview preview{};
 };
-Record describe(Of<SavedMapping>);
+RecordDescriptor describe(TypeTag<PutNameMappingResponse>);
 
-struct RemovedMapping {
+struct DeleteNameMappingResponse {
   std::string kind, name;
   Revision revision = 0;
-  MappingPreview preview{};
+  NameMappingPreview preview{};
 };
-Record describe(Of<RemovedMapping>);
+RecordDescriptor describe(TypeTag<DeleteNameMappingResponse>);
 
-inline constexpr std::string_view kAboutChangingMappings =
+inline constexpr std::string_view kNameMappingChangeDescription =
     "Needs an administrator of all environments. If clients would get other configs of an environment that needs "
     "approvals or is frozen, it also needs an emergency reason. If instances would lose configs, a dry run names them, "
     "with status 200.";
 
-inline constexpr Operation<Nothing, Mappings> kListMappings{
+inline constexpr Operation<Empty, ListNameMappingsResponse> kListNameMappings{
     {.path = "/v1/mappings",
      .id = "listMappings",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "List the mappings of names",
-     .description = "Mappings to places and configs in which the caller may read nothing are omitted. A caller who may "
+     .description = "Mappings to scopes and configs in which the caller may read nothing are omitted. A caller who may "
                     "edit drafts gets all mappings of dataIds, because an import needs them.",
-     .accepts = kConsistency,
-     .successes = {{{200, "All mappings, by kind and name"}}}}};
+     .features = kAcceptsConsistency,
+     .responses = {{{200, "All mappings, by kind and name"}}}}};
 
-inline constexpr Operation<Mapping, SavedMapping> kPutMapping{
+inline constexpr Operation<NameMappingEntry, PutNameMappingResponse> kPutNameMapping{
     {.method = Method::put,
      .path = "/v1/mappings/{kind}/{name...}",
      .id = "putMapping",
-     .tag = "Places",
+     .tag = "Scopes",
      .summary = "Map a name that clients of Nacos, Spring or Consul send",
-     .description = kAboutChangingMappings,
-     .accepts = kChange | kEmergency,
-     .successes = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
-     .further_errors = {404}}};
+     .description = kNameMappingChangeDescription,
+     .features = kMutation | kAcceptsEmergencyHeader,
+     .responses = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
+     .extra_statuses = {404}}};
 
-inline constexpr Operation<MappedName, RemovedMapping> kDeleteMapping{{.method = Method::delete_,
-                                                                       .path = "/v1/mappings/{kind}/{name...}",
-                                                                       .id = "deleteMapping",
-                                                                       .tag = "Places",
-                                                                       .summary = "Delete a mapping",
-                                                                       .description = kAboutChangingMappings,
-                                                                       .accepts = kChange | kEmergency,
-                                                                       .successes = {{{200, "Deleted"}}},
-                                                                       .further_errors = {404}}};
+inline constexpr Operation<DeleteNameMappingRequest, DeleteNameMappingResponse> kDeleteNameMapping{
+    {.method = Method::delete_,
+     .path = "/v1/mappings/{kind}/{name...}",
+     .id = "deleteMapping",
+     .tag = "Scopes",
+     .summary = "Delete a mapping",
+     .description = kNameMappingChangeDescription,
+     .features = kMutation | kAcceptsEmergencyHeader,
+     .responses = {{{200, "Deleted"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -4,17 +4,17 @@
 #include <string>
 
 #include "contract/record.h"
-#include "model/release_source.h"
+#include "model/release_provenance.h"
 
 namespace cc::contract {
 
-Record describe(Of<ReleaseSource>);
-const Type& stored_source_type();
+RecordDescriptor describe(TypeTag<ReleaseProvenance>);
+const Codec& release_source_codec();
 
-// For a member with the stored form of a ReleaseSource.
+// For a member with the stored form of a ReleaseProvenance.
 template <auto pointer>
-auto source_member() {
-  return member<pointer>("source").if_set().as(stored_source_type());
+auto release_source_field() {
+  return member<pointer>("source").omit_empty().with_codec(release_source_codec());
 }
 
 }  // namespace cc::contract

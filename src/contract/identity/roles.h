@@ -9,30 +9,31 @@
 
 namespace cc::contract {
 
-const Type& type_of(Of<Role>);
-Record describe(Of<Grant>);
-// For flat(): a Grant in a request, where the parts of its scope need not be sent.
-const Record& grant_in_request();
+const Codec& get_codec(TypeTag<Role>);
+RecordDescriptor describe(TypeTag<Grant>);
+// For flattened_member(): a Grant in a request, where the parts of its scope need not be sent.
+const RecordDescriptor& grant_request_descriptor();
 
-// With words, since a newer server may have more roles and permissions.
+// Uses strings instead of enums, since a newer server may have more roles and permissions.
 struct RoleSummary {
   std::string name;
   std::vector<std::string> permissions;
   std::string description;
 };
-Record describe(Of<RoleSummary>);
+RecordDescriptor describe(TypeTag<RoleSummary>);
 
-struct Roles {
+struct ListRolesResponse {
   std::vector<RoleSummary> items;
 };
-Record describe(Of<Roles>);
+RecordDescriptor describe(TypeTag<ListRolesResponse>);
 
-inline constexpr Operation<Nothing, Roles> kListRoles{{.path = "/v1/roles",
-                                                       .id = "listRoles",
-                                                       .tag = "Identity",
-                                                       .summary = "List roles",
-                                                       .accepts = kConsistency,
-                                                       .successes = {{{200, "All roles with their permissions"}}},
-                                                       .never = {403}}};
+inline constexpr Operation<Empty, ListRolesResponse> kListRoles{
+    {.path = "/v1/roles",
+     .id = "listRoles",
+     .tag = "Identity",
+     .summary = "List roles",
+     .features = kAcceptsConsistency,
+     .responses = {{{200, "All roles with their permissions"}}},
+     .excluded_statuses = {403}}};
 
 }  // namespace cc::contract

@@ -13,7 +13,7 @@ using Kind = DiffLine::Kind;
 
 std::vector<DiffLine> all_lines(std::string_view before, std::string_view after) {
   std::vector<DiffLine> lines;
-  diff_lines(before, after, [&](const DiffLine& line) { lines.push_back(line); });
+  for_each_diff_line(before, after, [&](const DiffLine& line) { lines.push_back(line); });
   return lines;
 }
 
@@ -29,7 +29,7 @@ std::string brief(std::string_view before, std::string_view after) {
 }
 
 std::string unified(std::string_view before, std::string_view after, std::size_t context = 3) {
-  return unified_diff(before, after, "old", "new", context);
+  return format_unified_diff(before, after, "old", "new", context);
 }
 
 // One side of a diff, with its newlines; also checks the line numbers.

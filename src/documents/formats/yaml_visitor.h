@@ -9,7 +9,7 @@
 namespace cc {
 
 struct YamlNode {
-  enum class Kind { plain, quoted, null, alias, list, map };  // quoted: or a block scalar
+  enum class Kind { plain, quoted, null, alias, list, map };  // `quoted` includes block scalars
   Kind kind = Kind::null;
   std::size_t offset = 0;   // of its anchor or tag, if any; for an omitted node, of the next token
   bool is_key = false;      // a key of the surrounding map
@@ -22,14 +22,14 @@ struct YamlNode {
 class YamlVisitor {
  public:
   virtual ~YamlVisitor() = default;
-  virtual void document(std::size_t offset) = 0;
-  virtual void anchor(std::string_view name, std::size_t offset) = 0;  // called before its node
-  virtual void node(const YamlNode& node) = 0;                         // a collection is reported before its items
-  virtual void end() = 0;                                              // the current list or map ends
+  virtual void on_document(std::size_t offset) = 0;
+  virtual void on_anchor(std::string_view name, std::size_t offset) = 0;  // called before its node
+  virtual void on_node(const YamlNode& node) = 0;                         // a collection is reported before its items
+  virtual void on_collection_end() = 0;                                   // the current list or map ends
 };
 
-// Like check_format(Format::yaml, content), and reports the nodes to `nodes`. Offsets do not include the byte order
-// mark.
-Result<> visit_yaml(std::string_view content, YamlVisitor& nodes);
+// Like validate_syntax(ConfigFormat::yaml, content), and reports the nodes to `visitor`. Offsets do not include the
+// byte order mark.
+Result<> visit_yaml(std::string_view content, YamlVisitor& visitor);
 
 }  // namespace cc

@@ -8,40 +8,40 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/system/zip.h"
+#include "base/zip.h"
 #include "documents/import/export_manifest.h"
 #include "model/name_mappings.h"
 
 namespace cc {
 
-// The target of an import. The first folders of the tree provide the levels that are empty here: applications,
+// The target of an import. The first directories of the tree provide the levels that are empty here: applications,
 // clusters.
 struct ImportTarget {
   std::string environment, application, cluster;
   std::string shared_application = "application";  // readable by all applications; empty if there is none
   // Returns the mappings of the cluster. Only called for configs of Nacos, because it may send a request.
-  std::function<Result<NameMappings>()> mappings = [] { return NameMappings(); };
+  std::function<Result<NameMappings>()> load_mappings = [] { return NameMappings(); };
 };
 
-// Renames the files, removes those that only hold metadata, and lists the formats given by the metadata. Returns the
-// origin of the export: "Nacos", "Apollo", or "" for any other tree, which is not changed. A tree with a manifest is
-// never changed.
-//   Nacos:  each config goes where clients read it (nacos_placement.h); invalid_argument if the target does not allow
-//   that. Apollo: of several environments, the one with the target's name is used, and likewise of several
-//   applications;
-//           invalid_argument if there is none. Public namespaces go to the shared application if the target has none.
-Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, ExportManifest& listing,
+// Renames the files, removes those that only hold metadata, and records their formats in `manifest`. Returns "Nacos" or
+// "Apollo", or "" for any other tree, which is left unchanged. A tree with a manifest is never changed.
+// * Nacos: each config goes where clients read it (nacos_import_address.h). Fails with invalid_argument if the target
+// does
+//   not allow that.
+// * Apollo: if there are several environments or applications, uses the one named like the target, or fails with
+//   invalid_argument. Public namespaces go to the shared application if the target names no application.
+Result<std::string> convert_third_party_export(std::vector<ZipEntry>& files, ExportManifest& manifest,
                                                const ImportTarget& target);
 
-// Of an export of Apollo: the application that owns each public namespace, by its file name ("TEST.common.properties").
-std::map<std::string, std::string> owners_of_public_namespaces(const std::vector<ZipEntry>& tree);
+// Maps the file name of each public namespace in an Apollo export ("TEST.common.properties") to the owning application.
+std::map<std::string, std::string> find_apollo_public_namespace_owners(const std::vector<ZipEntry>& files);
 
 // Whether the tree has the metadata file of a Nacos export. If so, removes it, and lists its formats by GROUP/dataId.
-bool extract_nacos_metadata(std::vector<ZipEntry>& tree, ExportManifest& listing);
+bool try_extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manifest);
 
 // The format of a config whose type in Nacos is `type`. Nacos also reports `text` if the user chose no type or an
 // unsupported one, such as `yml`. In that case the file name decides, if the content is valid in that format.
-Format format_of_nacos(const std::string& type, std::string_view name, std::string_view content);
+ConfigFormat detect_nacos_format(const std::string& type, std::string_view name, std::string_view content);
 // Whether Nacos stores the content of this config encrypted.
 bool is_encrypted_in_nacos(std::string_view data_id);
 

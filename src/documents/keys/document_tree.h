@@ -7,19 +7,20 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 #include "model/types.h"
 
 namespace cc {
 
 struct DocumentTree {
-  std::vector<TreePtr> documents;  // without empty documents of YAML
-  bool only_texts = false;         // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
+  std::vector<TreeNodePtr> documents;   // without empty documents of YAML
+  bool has_only_string_values = false;  // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
 };
-// Returns no documents for text and xml. `read_plain` is for YAML. requires: `content` passes check_format()
-DocumentTree read_tree(Format format, std::string_view content, const PlainReader& read_plain = plain_node);
+// Returns no documents for text and xml. `resolve_scalar` is for YAML. requires: `content` passes validate_syntax()
+DocumentTree parse_document_tree(ConfigFormat format, std::string_view content,
+                                 const ScalarResolver& resolve_scalar = resolve_plain_scalar);
 
 // The offset in `content` at which a node of its tree begins.
-std::size_t offset_of(Format format, std::string_view content, std::uint64_t place);
+std::size_t source_position_to_offset(ConfigFormat format, std::string_view content, std::uint64_t node_position);
 
 }  // namespace cc

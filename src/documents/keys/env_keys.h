@@ -1,5 +1,4 @@
-// Keys of the format env among merged configs. Their names are those of variables, and their values have no
-// placeholders.
+// Handles keys from env files when configs are merged. They are variable names, and their values have no placeholders.
 #pragma once
 
 #include <functional>
@@ -11,16 +10,16 @@
 
 namespace cc {
 
-struct DocumentOfFormat {
-  Format format = Format::yaml;
+struct FlatDocumentRef {
+  ConfigFormat format = ConfigFormat::yaml;
   const FlatDocument* document = nullptr;
 };
 using KeyNames = std::set<std::string, std::less<>>;
 
-// The keys whose values come from that format. The first of `documents` wins.
-KeyNames keys_from_env(std::span<const DocumentOfFormat> documents);
+// Returns the keys whose merged values come from an env file. Earlier documents take precedence.
+KeyNames collect_env_file_keys(std::span<const FlatDocumentRef> documents);
 
-// For resolve_placeholders(): it then leaves the values of `literal` as they were, also where other values use them.
-FlatKeys with_escaped_placeholders(FlatKeys keys, const KeyNames& literal);
+// Escapes the values of `literal_keys`, so that resolve_placeholders() keeps them literal, even inside other values.
+FlatKeyValues escape_placeholders(FlatKeyValues keys, const KeyNames& literal_keys);
 
 }  // namespace cc

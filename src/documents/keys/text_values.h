@@ -11,22 +11,24 @@
 
 namespace cc {
 
-// The name of a line that is all value.
-inline constexpr std::string_view kUnnamedLine = "(line)";
+// The name given to a line that has only a value.
+inline constexpr std::string_view kValueOnlyLineKey = "(line)";
 
-struct TextValue {
-  std::string scope;         // the elements, blocks or section around it: "server.location /api."
-  std::string name;          // scope + name is its key, which can occur several times
-  std::string_view written;  // the part of the text to replace, in a line with its quotes and comment
-  std::string_view value;    // without these
-  std::string_view entry;    // the whole line, attribute or element, with the line end or blanks before it
-  std::string parent{};      // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
+struct TextAssignment {
+  std::string parent_path;      // the elements, blocks or section around it: "server.location /api."
+  std::string name;             // scope + name is its key, which can occur several times
+  std::string_view raw_value;   // the part of the text to replace, in a line with its quotes and comment
+  std::string_view value;       // without quotes and comment
+  std::string_view entry_text;  // the whole line, attribute or element, with the line end or whitespace before it
+  // Like `parent_path`, but as a flat key that tells equal elements apart: "server[1].db[0].".
+  std::string indexed_parent_path{};
 };
 
-// In the order of the text, to which the result refers. requires: `content` passes check_format()
-std::vector<TextValue> values_in_text(Format format, std::string_view content);
+// Returns the values in document order. The result points into `content`.
+// requires: `content` passes validate_syntax()
+std::vector<TextAssignment> extract_text_assignments(ConfigFormat format, std::string_view content);
 
-// What replaces `old.written` for another value.
-std::string written_value(Format format, const TextValue& old, std::string_view value);
+// Returns the text that must replace `original.raw_value` to change it to `value`.
+std::string format_replacement_value(ConfigFormat format, const TextAssignment& original, std::string_view value);
 
 }  // namespace cc

@@ -1,38 +1,40 @@
-// Finds differences between common parsers: values that they read differently, refuse, or read otherwise than intended.
+// Finds content that common parsers reject, disagree about, or read differently than its author intended.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "documents/lint/parser.h"
 #include "documents/lint/problem.h"
-#include "documents/lint/reader.h"
 #include "model/types.h"
 
 namespace cc::lint {
 
-// The most severe problem; ok when there are none, or only notes.
-enum class Verdict { ok, warn, refuse };
+// Summarizes a list of problems by the most severe one. Notes count as ok.
+enum class Verdict { ok, warn, reject };
 std::string_view to_string(Verdict verdict) noexcept;
-Verdict verdict_of(const std::vector<Problem>& problems) noexcept;
+Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 
-// Sorted by position. When check_format() refuses the document, or it has markers of a merge conflict or is a pointer
-// of Git LFS, only that error. Takes O(n log n).
-std::vector<Problem> check(Format format, std::string_view content, const Readers& readers = common_readers());
+// Returns the problems in `content`, sorted by position. Returns a single error if the content fails validate_syntax(),
+// has merge conflict markers or is a Git LFS pointer. Takes O(n log n) time.
+std::vector<Problem> lint_content(ConfigFormat format, std::string_view content,
+                                  const ParserSpecs& parsers = default_parsers());
 
-// A warning for each password in clear text (documents/keys/plain_secrets.h), without the text of its line.
-std::vector<Problem> check_passwords(Format format, std::string_view content);
+// Returns a warning for each plaintext password (../search/plaintext_secrets.h), or none if the syntax is invalid.
+// Leaves `line_text` empty, so that the warnings do not leak the passwords.
+std::vector<Problem> lint_plaintext_passwords(ConfigFormat format, std::string_view content);
 
-// Fills in line, column and text of problems, which are in the order of their offsets. `content`: without a byte order
-// mark.
-void find_lines(std::string_view content, std::vector<Problem>& problems);
+// Sets `line`, `column` and `line_text` of each problem from its offset.
+// requires: `problems` is sorted by offset, and `content` has no byte order mark
+void fill_line_info(std::string_view content, std::vector<Problem>& problems);
 
-// Applies all available fixes. `problems`: those that remain.
-struct Corrected {
+struct FixResult {
   std::string content;
-  std::size_t changes = 0;
-  std::vector<Problem> problems;
+  std::size_t fix_count = 0;
+  std::vector<Problem> remaining_problems;
 };
-Corrected correct(Format format, std::string_view content, const Readers& readers = common_readers());
+// Applies automatic fixes until none is left. Returns the original content if fixing would worsen the verdict.
+FixResult apply_fixes(ConfigFormat format, std::string_view content, const ParserSpecs& parsers = default_parsers());
 
 }  // namespace cc::lint

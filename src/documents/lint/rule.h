@@ -10,85 +10,92 @@
 #include <vector>
 
 #include "documents/lint/errors.h"
+#include "documents/lint/file_kind_detector.h"
+#include "documents/lint/parser.h"
 #include "documents/lint/problem.h"
-#include "documents/lint/reader.h"
-#include "documents/lint/tool_files.h"
 
 namespace cc::lint {
 
-inline constexpr std::nullopt_t kRejected = std::nullopt;
+inline constexpr std::nullopt_t kRejectedByParser = std::nullopt;
 
-struct Exception {
-  std::string_view reader;
-  std::optional<Phrase> reads = kRejected;  // what the parser treats it as
-  Version since{}, before{9999, 0};
+// How a range of versions of one parser treats the construct that a rule detects.
+struct ParserQuirk {
+  std::string_view parser_name;
+  std::optional<LocalizedMessage> parsed_as = kRejectedByParser;  // what the parser treats it as
+  ParserVersion since_version{}, before_version{9999, 0};
 };
 
 struct Rule {
   std::string_view code;
-  Phrase message;                       // the problem, in a few words
-  Phrase write;                         // what to do
-  std::vector<Exception> exceptions{};  // empty: all parsers refuse it or read it differently than intended
+  LocalizedMessage message;           // the problem, in a few words
+  LocalizedMessage suggestion;        // what to do
+  std::vector<ParserQuirk> quirks{};  // if empty, the rule applies to all parsers
   Severity severity = Severity::warning;
 };
 
 // Shortens text of the document for a message: at most 80 bytes, with "…" at the end.
-std::string shortened(std::string_view text);
+std::string truncate_for_message(std::string_view text);
 
-// "<what>: PyYAML reads it as 420; serde_yaml rejects it"
-Phrase with_readings(const Phrase& what, const std::vector<Reading>& readings);
+// Returns a message such as "<summary>: PyYAML reads it as 420; serde_yaml rejects it".
+LocalizedMessage append_interpretations(const LocalizedMessage& summary,
+                                        const std::vector<ParserInterpretation>& interpretations);
 
-// "Spring Boot reads NO as false". nullopt if the parsers reject the text, or read something that has no literal.
-std::optional<Phrase> read_as_literal(std::string_view text, const Reading& reading);
+// Returns a message such as "Spring Boot reads NO as false", or nullopt if the parsers reject the text or their result
+// has no literal form.
+std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text,
+                                                                const ParserInterpretation& interpretation);
 
-// Fills in message, phrase and write: "<what>. <write>".
-Problem explained(Problem problem, const Phrase& what, const Phrase& write);
+// Returns `problem` with its suggestion set, and "<summary>. <suggestion>" as its plain and localized message.
+Problem with_message(Problem problem, const LocalizedMessage& summary, const LocalizedMessage& suggestion);
 
-// Collects the problems found so far; a rule is reported once for each position.
-class Problems {
+// Collects the problems of one document, reporting each rule once per position. `content` must outlive the collector.
+// Not thread-safe.
+class ProblemCollector {
  public:
-  Problems(std::string_view content, Readers readers) : content_(content), readers_(std::move(readers)) {}
+  ProblemCollector(std::string_view content, ParserSpecs parsers) : content_(content), parsers_(std::move(parsers)) {}
 
   std::string_view content() const { return content_; }
-  const Readers& readers() const { return readers_; }
+  const ParserSpecs& parsers() const { return parsers_; }
 
-  // Ignored when none of the parsers is among the rule's exceptions.
+  // Reports a violation at byte `offset`, unless the rule applies to none of the parsers.
   void add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix = {});
   void add(Problem problem);
-  // Whether further problems of this kind are ignored. The first one of each kind is always kept: it can be an error,
-  // or a warning that an environment refuses.
-  bool is_full(Severity severity, std::string_view code) const;
+  // Returns true if further problems of this kind are ignored. The first one of each kind is always kept: it can be an
+  // error, or a warning that an environment refuses.
+  bool has_reached_problem_limit(Severity severity, std::string_view code) const;
 
-  // Whether one of the parsers is among the rule's exceptions.
-  bool concerns(const Rule& rule) const;
+  // Returns true if one of the rule's quirks applies to one of the parsers.
+  bool has_matching_quirk(const Rule& rule) const;
 
-  // Groups parsers by what they read.
-  template <class Read>
-  std::vector<Reading> readings(const Read& read) const {
-    std::vector<Reading> all;
-    for (const Reader& reader : readers_) {
-      std::string reads = read(reader);
-      if (reads.empty()) continue;
-      const auto same = std::ranges::find(all, reads, &Reading::reads);
-      if (same == all.end()) {
-        all.push_back({{std::string(reader.title)}, std::move(reads)});
+  // Groups the parsers by the result of `interpret(parser)`, skipping empty results.
+  template <class Interpret>
+  std::vector<ParserInterpretation> group_parsers_by_interpretation(const Interpret& interpret) const {
+    std::vector<ParserInterpretation> groups;
+    for (const ParserSpec& parser : parsers_) {
+      std::string value = interpret(parser);
+      if (value.empty()) continue;
+      const auto it = std::ranges::find(groups, value, &ParserInterpretation::value);
+      if (it == groups.end()) {
+        groups.push_back({{std::string(parser.display_name)}, std::move(value)});
       } else {
-        same->readers.emplace_back(reader.title);
+        it->parser_names.emplace_back(parser.display_name);
       }
     }
-    return all;
+    return groups;
   }
 
-  void keep_for(const KnownTool& tool) { tool.remove_what_it_reads(found_, readers_.size()); }
-  std::vector<Problem> take() { return std::move(found_); }
+  void filter_for_file_kind(const FileKindDetector& detector) {
+    detector.remove_irrelevant_problems(problems_, parsers_.size());
+  }
+  std::vector<Problem> take_problems() { return std::move(problems_); }
 
  private:
-  void keep(Problem problem);
+  void store(Problem problem);
 
   std::string_view content_;
-  Readers readers_;
-  std::vector<Problem> found_;
-  std::set<std::pair<Severity, std::string_view>> kinds_;  // of `found_`
+  ParserSpecs parsers_;
+  std::vector<Problem> problems_;
+  std::set<std::pair<Severity, std::string_view>> seen_codes_;  // the kinds that occur in `problems_`
 };
 
 }  // namespace cc::lint

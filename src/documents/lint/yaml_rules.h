@@ -6,109 +6,112 @@
 namespace cc::lint {
 
 inline const Rule kTrailingZero{"yaml-trailing-zero", errors::LintTrailingZero{}, errors::FixQuoteVersion{}};
-inline const Rule kNoMapping{"yaml-no-mapping", errors::LintNoMapping{}, errors::FixSpaceAfterColon{}};
-inline const Rule kLetter{"yaml-letter", errors::LintLetter{}, errors::FixQuote{}};
-inline const Rule kListKey{"spring-list-key", errors::LintListKey{}, errors::FixQuote{}, {{"spring-boot"}}};
-inline const Rule kListBegin{
+inline const Rule kColonWithoutSpace{"yaml-no-mapping", errors::LintNoMapping{}, errors::FixSpaceAfterColon{}};
+inline const Rule kSingleLetterBoolean{"yaml-letter", errors::LintLetter{}, errors::FixQuote{}};
+inline const Rule kNonStringListKey{"spring-list-key", errors::LintListKey{}, errors::FixQuote{}, {{"spring-boot"}}};
+inline const Rule kListNotZeroBased{
     "spring-list-begin", errors::LintListBegin{}, errors::FixStartAtZero{}, {{"spring-boot", errors::AsInvalidList{}}}};
-inline const Rule kTopList{
+inline const Rule kTopLevelList{
     "yaml-top-list", errors::LintTopList{}, errors::FixPutUnderKey{}, {{"go-yaml", errors::AsInvalidMapping{}}}};
-inline const Rule kYamlDocuments{"yaml-documents",
-                                 errors::LintDocuments{},
-                                 errors::FixSplitDocuments{},
-                                 {{"pyyaml"}, {"js-yaml"}, {"serde_yaml"}, {"go-yaml", errors::AsFirstDocument{}}}};
-inline const Rule kDirective{"yaml-directive",
-                             errors::LintDirective{},
-                             errors::FixRemoveDirective{},
-                             {{"go-yaml", errors::AsErrorOrOtherValues{}},
-                              {"pyyaml", errors::AsOldYaml{}},
-                              {"spring-boot", errors::AsOldYaml{}}}};
+inline const Rule kMultipleDocuments{"yaml-documents",
+                                     errors::LintDocuments{},
+                                     errors::FixSplitDocuments{},
+                                     {{"pyyaml"}, {"js-yaml"}, {"serde_yaml"}, {"go-yaml", errors::AsFirstDocument{}}}};
+inline const Rule kUnsupportedDirective{"yaml-directive",
+                                        errors::LintDirective{},
+                                        errors::FixRemoveDirective{},
+                                        {{"go-yaml", errors::AsErrorOrOtherValues{}},
+                                         {"pyyaml", errors::AsOldYaml{}},
+                                         {"spring-boot", errors::AsOldYaml{}}}};
 inline const Rule kUnknownDirective{
     "yaml-directive", errors::LintUnknownDirective{}, errors::FixRemove{}, {{"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kMergeKey{"yaml-merge-key",
-                            errors::LintMergeKey{},
-                            errors::FixWriteKeysOut{},
-                            {{"js-yaml", errors::AsOrdinaryKey{}, {5, 0}},
-                             {"serde_yaml", errors::AsOrdinaryKey{}},
-                             {"go-yaml", errors::AsOverride{}, {}, {3, 0}}}};
-inline const Rule kMergeNothing{"yaml-merge-nothing",
-                                errors::LintMergeNothing{},
-                                errors::FixRemove{},
-                                {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejected, {}, {5, 0}}},
-                                Severity::error};
-inline const Rule kMergeScalar{"yaml-merge-scalar",
-                               errors::LintMergeScalar{},
-                               errors::FixReferToMapping{},
-                               {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejected, {}, {5, 0}}},
-                               Severity::error};
-inline const Rule kMergeText{
+inline const Rule kUnsupportedMergeKey{"yaml-merge-key",
+                                       errors::LintMergeKey{},
+                                       errors::FixWriteKeysOut{},
+                                       {{"js-yaml", errors::AsOrdinaryKey{}, {5, 0}},
+                                        {"serde_yaml", errors::AsOrdinaryKey{}},
+                                        {"go-yaml", errors::AsOverride{}, {}, {3, 0}}}};
+inline const Rule kMergeKeyWithNull{
+    "yaml-merge-nothing",
+    errors::LintMergeNothing{},
+    errors::FixRemove{},
+    {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
+    Severity::error};
+inline const Rule kMergeKeyWithScalar{
+    "yaml-merge-scalar",
+    errors::LintMergeScalar{},
+    errors::FixReferToMapping{},
+    {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
+    Severity::error};
+inline const Rule kMergeKeyAsValue{
     "yaml-merge-text", errors::LintMergeText{}, errors::FixQuote{}, {{"spring-boot"}, {"pyyaml"}}};
-inline const Rule kCollectionKey{"yaml-collection-key",
-                                 errors::LintCollectionKey{},
-                                 errors::FixQuote{},
-                                 {{"pyyaml"},
-                                  {"go-yaml"},
-                                  {"js-yaml", errors::AsObjectString{}, {}, {5, 0}},
-                                  {"js-yaml", kRejected, {5, 0}},
-                                  {"spring-boot", errors::AsBracketedKey{}}}};
-inline const Rule kAnchorName{
+inline const Rule kCollectionAsKey{"yaml-collection-key",
+                                   errors::LintCollectionKey{},
+                                   errors::FixQuote{},
+                                   {{"pyyaml"},
+                                    {"go-yaml"},
+                                    {"js-yaml", errors::AsObjectString{}, {}, {5, 0}},
+                                    {"js-yaml", kRejectedByParser, {5, 0}},
+                                    {"spring-boot", errors::AsBracketedKey{}}}};
+inline const Rule kNonPortableAnchorName{
     "yaml-anchor-name", errors::LintAnchorName{}, errors::FixRename{}, {{"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kAnchorMark{"yaml-anchor-name",
-                              errors::LintAnchorName{},
-                              errors::FixRename{},
-                              {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kAnchorColon{"yaml-anchor-name",
-                               errors::LintAnchorColon{},
-                               errors::FixRename{},
-                               {{"spring-boot", errors::AsStartOfValue{}},
-                                {"pyyaml", errors::AsStartOfValue{}},
-                                {"go-yaml", errors::AsStartOfValue{}},
-                                {"serde_yaml", errors::AsStartOfValue{}}}};
-inline const Rule kAnchorTwice{"yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
-inline const Rule kAliasKey{
+inline const Rule kPunctuationInAnchorName{"yaml-anchor-name",
+                                           errors::LintAnchorName{},
+                                           errors::FixRename{},
+                                           {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+inline const Rule kColonInAnchorName{"yaml-anchor-name",
+                                     errors::LintAnchorColon{},
+                                     errors::FixRename{},
+                                     {{"spring-boot", errors::AsStartOfValue{}},
+                                      {"pyyaml", errors::AsStartOfValue{}},
+                                      {"go-yaml", errors::AsStartOfValue{}},
+                                      {"serde_yaml", errors::AsStartOfValue{}}}};
+inline const Rule kDuplicateAnchor{
+    "yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
+inline const Rule kAliasAsKey{
     "yaml-alias-key", errors::LintAliasKey{}, errors::FixSpaceBeforeColon{}, {{"js-yaml"}}, Severity::error};
 inline const Rule kLongKey{"yaml-long-key", errors::LintLongKey{}, errors::FixShorten{}, {}, Severity::error};
-inline const Rule kOnlyAnchor{"yaml-only-anchor", errors::LintOnlyAnchor{}, errors::FixQuote{}};
-inline const Rule kOnlyComment{"yaml-only-comment", errors::LintOnlyComment{}, errors::FixQuote{}};
-inline const Rule kOnlyComments{"yaml-only-comments",
-                                errors::LintOnlyComments{},
-                                errors::FixEmptyMapping{},
-                                {{"spring-boot", errors::AsInvalidMap{}}}};
-inline const Rule kEmptyBlock{"yaml-empty-block", errors::LintEmptyBlock{}, errors::FixQuote{}};
-inline const Rule kBlockHeader{
+inline const Rule kAnchorWithoutValue{"yaml-only-anchor", errors::LintOnlyAnchor{}, errors::FixQuote{}};
+inline const Rule kCommentAsValue{"yaml-only-comment", errors::LintOnlyComment{}, errors::FixQuote{}};
+inline const Rule kCommentedOutMapping{"yaml-only-comments",
+                                       errors::LintOnlyComments{},
+                                       errors::FixEmptyMapping{},
+                                       {{"spring-boot", errors::AsInvalidMap{}}}};
+inline const Rule kEmptyBlockScalar{"yaml-empty-block", errors::LintEmptyBlock{}, errors::FixQuote{}};
+inline const Rule kTextAfterBlockScalarHeader{
     "yaml-block-header", errors::LintBlockHeader{}, errors::FixNextLine{}, {}, Severity::error};
-inline const Rule kBlockBlanks{
+inline const Rule kBlockScalarLeadingSpaces{
     "yaml-block-blanks", errors::LintBlockBlanks{}, errors::FixClearLine{}, {}, Severity::error};
-inline const Rule kBlockTab{
+inline const Rule kBlockScalarLeadingTab{
     "yaml-block-tab", errors::LintBlockTab{}, errors::FixStateIndentation{}, {{"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kBlockEnd{
+inline const Rule kBlockScalarWithoutFinalNewline{
     "yaml-block-end", errors::LintBlockEnd{}, errors::FixFinalNewline{}, {{"js-yaml", errors::AsFinalNewline{}}}};
-inline const Rule kFlowKey{"yaml-flow-key", errors::LintFlowKey{}, errors::FixSpaceAfterColon{}};
-inline const Rule kFlowColon{"yaml-flow-colon",
-                             errors::LintFlowColon{},
-                             errors::FixAddNull{},
-                             {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
-inline const Rule kFlowText{"yaml-flow-text",
-                            errors::LintFlowText{},
-                            errors::FixQuote{},
-                            {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kIndentation{
-    "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejected, {5, 0}}}};
+inline const Rule kFlowColonWithoutSpace{"yaml-flow-key", errors::LintFlowKey{}, errors::FixSpaceAfterColon{}};
+inline const Rule kFlowColonWithoutValue{"yaml-flow-colon",
+                                         errors::LintFlowColon{},
+                                         errors::FixAddNull{},
+                                         {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
+inline const Rule kFlowScalarLeadingColon{"yaml-flow-text",
+                                          errors::LintFlowText{},
+                                          errors::FixQuote{},
+                                          {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+inline const Rule kInsufficientIndentation{
+    "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kEscapedSlash{
     "yaml-escaped-slash", errors::LintEscapedSlash{}, errors::FixRemoveBackslash{}, {{"spring-boot"}, {"go-yaml"}}};
 inline const Rule kEscapedApostrophe{
     "yaml-escape", errors::LintEscapedApostrophe{}, errors::FixRemoveBackslash{}, {}, Severity::error};
-inline const Rule kSurrogates{
+inline const Rule kEscapedSurrogatePair{
     "yaml-surrogates", errors::LintSurrogates{}, errors::FixWriteCharacter{}, {{"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kTightComment{"yaml-tight-comment",
-                                errors::LintTightComment{},
-                                errors::FixSpaceBeforeComment{},
-                                {{"js-yaml", kRejected, {5, 0}}}};
-inline const Rule kWideBlank{"yaml-wide-blank", errors::LintWideBlank{}, errors::FixOrdinarySpaces{}};
-inline const Rule kDash{"yaml-dash", errors::LintDash{}, errors::FixSpaceAfterDash{}};
-inline const Rule kSameProperty{"yaml-same-property",
-                                errors::LintSameProperty{},
-                                errors::FixKeepOne{},
-                                {{"spring-boot", errors::AsSameProperty{}}}};
+inline const Rule kCommentWithoutSpace{"yaml-tight-comment",
+                                       errors::LintTightComment{},
+                                       errors::FixSpaceBeforeComment{},
+                                       {{"js-yaml", kRejectedByParser, {5, 0}}}};
+inline const Rule kUnicodeSpace{"yaml-wide-blank", errors::LintWideBlank{}, errors::FixOrdinarySpaces{}};
+inline const Rule kDashWithoutSpace{"yaml-dash", errors::LintDash{}, errors::FixSpaceAfterDash{}};
+inline const Rule kDuplicateProperty{"yaml-same-property",
+                                     errors::LintSameProperty{},
+                                     errors::FixKeepOne{},
+                                     {{"spring-boot", errors::AsSameProperty{}}}};
 
 }  // namespace cc::lint

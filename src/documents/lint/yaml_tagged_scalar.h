@@ -4,18 +4,17 @@
 #include <string>
 #include <string_view>
 
-#include "documents/lint/reader.h"
+#include "documents/lint/parser.h"
 
 namespace cc::lint {
 
-// Returns a value of Reading::reads. `tag`: "int".
-std::string read_tagged(const Reader& reader, std::string_view tag, std::string_view text);
+// Returns an ParserInterpretation::value. `tag` is a short name such as "int".
+std::string interpret_tagged_scalar(const ParserSpec& parser, std::string_view tag, std::string_view text);
 
-// Like read_plain(), with one spelling of `true`, `infinity` and similar values.
-std::string read_key(const Reader& reader, std::string_view text);
-// Fast.
-bool is_true_or_false(std::string_view text) noexcept;
+// Like interpret_plain_scalar(), with one spelling of `true`, `infinity` and similar values.
+std::string interpret_key(const ParserSpec& parser, std::string_view text);
+bool is_boolean_literal(std::string_view text) noexcept;
 // Whether a parser considers two plain keys with different texts equal.
-bool is_one_key(const Reader& reader, std::string_view one, std::string_view other);
+bool are_equivalent_keys(const ParserSpec& parser, std::string_view a, std::string_view b);
 
 }  // namespace cc::lint

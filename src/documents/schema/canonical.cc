@@ -11,13 +11,13 @@
 namespace cc::schema {
 namespace {
 
-// The same notation as in the trees of documents: documents/keys/flat_tree.h.
+// The same notation as in the trees of documents: documents/keys/tree_node.h.
 double special_number(std::string_view text) {
   if (text == "NaN") return std::numeric_limits<double>::quiet_NaN();
   return text.starts_with('-') ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
 }
 
-bool is_whole_text(std::string_view text) {
+bool is_integer_literal(std::string_view text) {
   return text.find_first_not_of("-0123456789") == std::string_view::npos;
 }
 
@@ -30,8 +30,8 @@ void append_text(std::string& out, std::string_view text) {
 
 void append_members(std::string& out, const TreeNode& node) {
   std::vector<std::string> members;
-  members.reserve(node.items.size());
-  for (const auto& [key, value] : node.items) {
+  members.reserve(node.children.size());
+  for (const auto& [key, value] : node.children) {
     std::string& member = members.emplace_back();
     append_text(member, key_name(*key).value_or("?"));
     append(member, *value);
@@ -43,9 +43,9 @@ void append_members(std::string& out, const TreeNode& node) {
 
 void append_number(std::string& out, const TreeNode& node, double number) {
   constexpr double kFits = 9.2e18;  // limit of 64 bits
-  if (!is_whole_text(node.text) && is_integer(node, number) && std::abs(number) < kFits) {
+  if (!is_integer_literal(node.text) && is_integer(node, number) && std::abs(number) < kFits) {
     out += fmt::format("n{};", static_cast<std::int64_t>(number));
-  } else if (is_whole_text(node.text)) {
+  } else if (is_integer_literal(node.text)) {
     out.append("n").append(node.text == "-0" ? "0" : node.text).append(";");
   } else {
     out += fmt::format("n{};", number);
@@ -54,27 +54,27 @@ void append_number(std::string& out, const TreeNode& node, double number) {
 
 void append(std::string& out, const TreeNode& node) {
   switch (node.kind) {
-    case TreeKind::text:
+    case TreeNodeKind::string:
       out += 's';
       append_text(out, node.text);
       break;
-    case TreeKind::value:
-      if (const auto number = number_of(node)) {
+    case TreeNodeKind::number_or_bool:
+      if (const auto number = to_number(node)) {
         append_number(out, node, *number);
       } else {
         out += node.text == "true" ? 't' : 'f';
       }
       break;
-    case TreeKind::null:
+    case TreeNodeKind::null:
       out += '0';
       break;
-    case TreeKind::list:
+    case TreeNodeKind::list:
       out += '[';
-      for (const auto& [unused, value] : node.items)
+      for (const auto& [unused, value] : node.children)
         append(out, *value);
       out += ']';
       break;
-    case TreeKind::map:
+    case TreeNodeKind::map:
       out += '{';
       append_members(out, node);
       out += '}';
@@ -84,8 +84,8 @@ void append(std::string& out, const TreeNode& node) {
 
 }  // namespace
 
-std::optional<double> number_of(const TreeNode& node) {
-  if (node.kind != TreeKind::value || node.text == "true" || node.text == "false") return std::nullopt;
+std::optional<double> to_number(const TreeNode& node) {
+  if (node.kind != TreeNodeKind::number_or_bool || node.text == "true" || node.text == "false") return std::nullopt;
   double number = 0;
   const char* const end = node.text.data() + node.text.size();
   const auto [stopped, error] = std::from_chars(node.text.data(), end, number);
@@ -93,19 +93,19 @@ std::optional<double> number_of(const TreeNode& node) {
   return special_number(node.text);
 }
 
-bool is_integer(const TreeNode& node, double number) {
-  return is_whole_text(node.text) || (std::isfinite(number) && std::trunc(number) == number);
+bool is_integer(const TreeNode& node, double parsed_value) {
+  return is_integer_literal(node.text) || (std::isfinite(parsed_value) && std::trunc(parsed_value) == parsed_value);
 }
 
-std::string canonical(const TreeNode& node) {
+std::string to_canonical_string(const TreeNode& node) {
   std::string out;
   append(out, node);
   return out;
 }
 
 std::optional<std::string_view> key_name(const TreeNode& key) {
-  if (key.kind == TreeKind::list || key.kind == TreeKind::map) return std::nullopt;
-  return key.kind == TreeKind::null ? std::string_view("null") : std::string_view(key.text);
+  if (key.kind == TreeNodeKind::list || key.kind == TreeNodeKind::map) return std::nullopt;
+  return key.kind == TreeNodeKind::null ? std::string_view("null") : std::string_view(key.text);
 }
 
 }  // namespace cc::schema

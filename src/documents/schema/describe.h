@@ -1,4 +1,4 @@
-// Descriptions of values and of the requirements of schemas, for messages. Internal to this folder.
+// Descriptions of values and of the requirements of schemas, for messages. Internal to this directory.
 #pragma once
 
 #include <cstdint>
@@ -8,30 +8,31 @@
 #include <vector>
 
 #include "base/error.h"
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc::schema {
 
-std::uint8_t types_of(const TreeNode& node);  // as Subschema::types
+std::uint8_t compute_type_mask(const TreeNode& node);  // as Subschema::type_mask
 
 // The part of a value that a message shows.
-struct Excerpt {
-  TreeKind kind = TreeKind::value;
+struct ValueExcerpt {
+  TreeNodeKind kind = TreeNodeKind::number_or_bool;
   std::string text;
 };
-Excerpt excerpt_of(const TreeNode& node);
+ValueExcerpt make_excerpt(const TreeNode& node);
 
 // `server.port`; `the document` if `path` is empty
-Phrase describe_path(std::string_view path);
+LocalizedMessage describe_path(std::string_view path);
 // `"eighty"`, `8080`, `an object`
-Phrase describe(const Excerpt& value);
-// `an integer or a string`. requires: types != 0
-Phrase describe_types(std::uint8_t types);
+LocalizedMessage describe_excerpt(const ValueExcerpt& value);
+// `an integer or a string`.
+// requires: type_mask != 0
+LocalizedMessage describe_types(std::uint8_t type_mask);
 // `"a"`, `one of "a", "b"`. `values`: see Subschema.
-Phrase describe_values(const std::vector<std::pair<std::string, std::string>>& values);
+LocalizedMessage describe_enum_values(const std::vector<std::pair<std::string, std::string>>& values);
 
 // Whether the text is a placeholder or encrypted, so that its value is unknown: `${PORT:8080}`, `{cipher}…`,
 // `SEALED(…)`.
-bool is_unknown(std::string_view text);
+bool is_placeholder_or_encrypted(std::string_view text);
 
 }  // namespace cc::schema

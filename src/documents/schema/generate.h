@@ -8,19 +8,20 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
-#include "documents/lint/reader.h"
+#include "documents/lint/parser.h"
 #include "model/types.h"
 
 namespace cc::schema {
 
-struct Sample {
-  Format format = Format::yaml;
-  std::string_view content;  // passes check_format()
-  lint::Readers readers{};   // as for Schema::check()
+struct ConfigSample {
+  ConfigFormat format = ConfigFormat::yaml;
+  std::string_view content;     // passes validate_syntax()
+  lint::ParserSpecs parsers{};  // as for Schema::validate()
 };
 
 // Returns the schema as JSON. It contains keys and types, but no values of the samples. Returns exhausted if
-// Schema::parse() would refuse it, and invalid_argument if no sample is an object. timeout when `until` has passed.
-Result<std::string> propose(std::span<const Sample> samples, const Deadline& until = {});
+// Schema::parse() would reject it, and invalid_argument if no sample is an object. Fails with timeout once `deadline`
+// has passed.
+Result<std::string> infer_schema(std::span<const ConfigSample> samples, const Deadline& deadline = {});
 
 }  // namespace cc::schema

@@ -23,7 +23,7 @@ class Pattern {
   Pattern& operator=(Pattern&&) noexcept;
   ~Pattern();
 
-  bool is_in(std::string_view text) const;
+  bool matches(std::string_view text) const;
   std::size_t program_size() const;                  // instructions; the time for parse() is proportional to it
   const std::string& text() const { return text_; }  // as written in the schema
 
@@ -31,7 +31,7 @@ class Pattern {
   Pattern(std::string text, std::unique_ptr<re2::RE2> expression);
 
   std::string text_;
-  std::unique_ptr<re2::RE2> expression_;
+  std::unique_ptr<re2::RE2> regex_;
 };
 
 }  // namespace cc::schema

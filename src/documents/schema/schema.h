@@ -16,8 +16,8 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
+#include "documents/lint/parser.h"
 #include "documents/lint/problem.h"
-#include "documents/lint/reader.h"
 #include "model/types.h"
 
 namespace cc::schema {
@@ -25,46 +25,49 @@ namespace cc::schema {
 struct Subschema;
 
 // The code of problems that are violations of a schema.
-inline constexpr std::string_view kSchema = "schema";
+inline constexpr std::string_view kViolationProblemCode = "schema";
 
-inline constexpr std::size_t kLargestSchema = 256 * 1024;  // bytes
+inline constexpr std::size_t kMaxSchemaBytes = 256 * 1024;
 
-// Whether a format supports schemas. Configs in other formats satisfy every schema.
-bool has_schema(Format format) noexcept;
+// Returns true if the format supports schemas. Configs in other formats satisfy every schema.
+bool supports_schema(ConfigFormat format) noexcept;
 
-// The work that has been done for one config. All checks with the same budget together take about half a second at
-// most, and end at the deadline. Then they report that the config takes too long to be checked.
-struct Budget {
-  Deadline until{};
-  std::uint64_t steps = 0;
-  std::uint64_t compared = 0;  // pairs of characters, for suggestions
+// Tracks the work spent on one config. Validations that share a budget stop after about half a second in total, or at
+// the deadline, and then report that the config takes too long to check.
+struct EvaluationBudget {
+  Deadline deadline{};
+  std::uint64_t steps_used = 0;
+  std::uint64_t char_comparisons = 0;  // spent on finding spelling suggestions
 };
 
+// A compiled schema. Immutable, thread-safe and cheap to copy.
 class Schema {
  public:
-  // Returns invalid_argument if the schema is invalid or uses unsupported keywords, and exhausted if it is too large.
+  // Fails with invalid_argument if the schema is invalid or uses unsupported keywords, and exhausted if it is too
+  // large.
   static Result<Schema> parse(std::string_view text);
 
-  // Returns at most 100 errors in the order of the text. `quotes_values`: messages can contain values of the content.
-  // YAML must be valid as each of `readers` reads it; without a reader of YAML, as Spring Boot does.
-  // Takes at most half a second. requires: `content` passes check_format()
-  std::vector<lint::Problem> check(Format format, std::string_view content, bool quotes_values = true,
-                                   const lint::Readers& readers = {}) const;
+  // Returns up to 100 violations in document order. They quote the content only if `show_values_in_errors` is true.
+  // YAML must satisfy the schema as read by each of `parsers`, or by Spring Boot if none of them reads YAML. Blocks for
+  // up to half a second. requires: `content` passes validate_syntax()
+  std::vector<lint::Problem> validate(ConfigFormat format, std::string_view content, bool show_values_in_errors = true,
+                                      const lint::ParserSpecs& parsers = {}) const;
 
-  // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
-  static std::vector<lint::Problem> check_all(std::span<const std::string_view> texts, Format format,
-                                              std::string_view content, bool quotes_values, Budget& budget,
-                                              const lint::Readers& readers = {});
+  // Like validate(), but compiles and checks several schemas within one budget. Skips schemas that parse() rejects,
+  // since a newer version of the program must have saved them.
+  static std::vector<lint::Problem> validate_all(std::span<const std::string_view> schema_texts, ConfigFormat format,
+                                                 std::string_view content, bool show_values_in_errors,
+                                                 EvaluationBudget& budget, const lint::ParserSpecs& parsers = {});
 
  private:
-  explicit Schema(std::deque<Subschema> all);
-  std::shared_ptr<const std::deque<Subschema>> all_;
+  explicit Schema(std::deque<Subschema> subschemas);
+  std::shared_ptr<const std::deque<Subschema>> subschemas_;
 };
 
-// Merges two lists of problems that are in the order of the text.
-void add_problems(std::vector<lint::Problem>& to, std::vector<lint::Problem> more);
+// Merges `extra` into `problems`. Both must be sorted by offset.
+void merge_problems(std::vector<lint::Problem>& problems, std::vector<lint::Problem> extra);
 
-// Combines schemas into one that requires all of them. requires: `texts` pass Schema::parse()
-std::string combine(std::span<const std::string_view> texts);
+// Combines schemas into one that requires all of them. requires: `schema_texts` pass Schema::parse()
+std::string combine_schemas(std::span<const std::string_view> schema_texts);
 
 }  // namespace cc::schema

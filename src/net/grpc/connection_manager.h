@@ -1,4 +1,5 @@
-// Manages the connections of one I/O thread: shared buffers, time limits, shutdown.
+// Owns the gRPC connections of one I/O thread, and handles their shared buffers, timeouts and shutdown. Use it only on
+// that thread.
 #pragma once
 
 #include <array>
@@ -10,59 +11,64 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "net/grpc/connection.h"
-#include "net/grpc/http2.h"
+#include "net/grpc/http2_session.h"
 #include "net/grpc/server.h"
-#include "net/http/proxy/warning_limit.h"
+#include "net/http/log_rate_limiter.h"
 
 namespace cc::grpc {
 
 class ConnectionManager {
  public:
-  static constexpr std::size_t kReadSize = 64u << 10;
+  static constexpr std::size_t kReadBufferBytes = 64u << 10;
 
   ConnectionManager(asio::io_context& context, Server::Options options, http::ResourceUsage& usage, const Clock& clock);
   ~ConnectionManager();
   ConnectionManager(const ConnectionManager&) = delete;
   ConnectionManager& operator=(const ConnectionManager&) = delete;
 
-  // Serves an accepted connection. At the limit, connections without a stream, or from an address with very many of
-  // them, are closed instead. When there are none, the new connection is closed.
-  void add(http::Socket socket, std::string address);
-  Task<> run_sweeps();  // runs until it is cancelled
-  Task<> stop(Mono deadline);
-  std::size_t size() const { return connections_.size(); }
+  // Starts serving an accepted socket. At the connection limit, it evicts connections from the address that has the
+  // most, sparing those with a stream unless that address has disproportionately many. If none can be evicted, it
+  // closes the new socket.
+  void add(http::Socket socket, std::string remote_address);
+  Task<> run_timeout_sweeps();  // Runs until cancelled.
+  Task<> stop(SteadyTime deadline);
+  std::size_t connection_count() const { return connections_.size(); }
 
-  // For connections.
+  // The methods below are for Connection. The log_* methods are rate-limited.
   const Server::Options& options() const { return options_; }
-  const Limits& limits() const { return options_.limits; }
-  http::ResourceUsage& usage() { return usage_; }
-  asio::io_context& context() { return context_; }
-  Mono now() const { return clock_.now(); }
-  bool trusts_proxy(std::string_view address) const { return options_.trusts_proxy && options_.trusts_proxy(address); }
-  void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
-  void log_proxy_of_calls(std::string_view address, std::string_view evidence);  // likewise; see Peer::warn_of_proxy()
+  const ServerLimits& limits() const { return options_.limits; }
+  http::ResourceUsage& resource_usage() { return usage_; }
+  asio::io_context& io_context() { return context_; }
+  SteadyTime now() const { return clock_.now(); }
+  bool is_trusted_proxy(std::string_view address) const {
+    return options_.is_trusted_proxy && options_.is_trusted_proxy(address);
+  }
+  void log_untrusted_proxy(std::string_view address);
+  // See Peer::log_l7_proxy_detected().
+  void log_l7_proxy_detected(std::string_view address, std::string_view evidence);
   void remove(Connection& connection);
-  const Http2::Options& http2() const { return http2_; }
-  // Scratch buffers: do not use them across a wait.
-  std::array<char, kReadSize>& read_buffer() { return *read_buffer_; }
+  const Http2Session::Options& http2_options() const { return http2_options_; }
+  // All connections share these scratch buffers, so their contents do not survive a wait.
+  std::array<char, kReadBufferBytes>& read_buffer() { return *read_buffer_; }
   std::string& write_buffer() { return write_buffer_; }
 
  private:
-  bool evict(const std::string& for_address);
-  Task<> until_empty(Mono deadline);
+  bool try_evict_connection(const std::string& new_client_address);
+  Task<> wait_until_empty(SteadyTime deadline);
 
   asio::io_context& context_;
   Server::Options options_;
   http::ResourceUsage& usage_;
   const Clock& clock_;
-  const std::chrono::milliseconds period_;
+  const std::chrono::milliseconds sweep_interval_;
   std::list<Connection> connections_;
-  asio::steady_timer ended_;  // cancelled when a connection ends while stop() waits
-  const Http2::Options http2_;
-  std::unique_ptr<std::array<char, kReadSize>> read_buffer_ = std::make_unique<std::array<char, kReadSize>>();
+  asio::steady_timer drain_timer_;  // Cancelled to wake stop() when the last connection ends.
+  const Http2Session::Options http2_options_;
+  std::unique_ptr<std::array<char, kReadBufferBytes>> read_buffer_ =
+      std::make_unique<std::array<char, kReadBufferBytes>>();
   std::string write_buffer_;
-  Mono full_until_{};  // evict() fails until then
-  http::WarningLimit untrusted_proxy_, proxy_of_calls_;
+  SteadyTime next_eviction_at_{};  // After a failed eviction, no other is attempted until this time.
+  http::LogRateLimiter untrusted_proxy_log_limiter_, l7_proxy_log_limiter_;
   bool stopping_ = false;
 };
 

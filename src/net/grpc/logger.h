@@ -1,4 +1,3 @@
-// The logger of this folder.
 #pragma once
 
 #include "base/log.h"

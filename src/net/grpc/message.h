@@ -11,7 +11,7 @@
 namespace cc::grpc {
 
 // The status codes of gRPC that this server uses.
-enum class Status : std::uint8_t {
+enum class StatusCode : std::uint8_t {
   ok = 0,
   invalid_argument = 3,
   deadline_exceeded = 4,
@@ -27,31 +27,31 @@ enum class Status : std::uint8_t {
   data_loss = 15,
   unauthenticated = 16,
 };
-Status status_of(Code code);
+StatusCode to_grpc_status(Code code);
 
-// For the field grpc-message; uses the first 1000 bytes of `text`.
-std::string percent_encoded(std::string_view text);
+// Percent-encodes up to 1000 bytes of `text` for the grpc-message trailer.
+std::string encode_status_message(std::string_view text);
 
-// "\0", the length, the message.
-std::string framed(std::string_view message);
+// Prefixes `message` with a zero "compressed" flag and its big-endian length.
+std::string frame_message(std::string_view message);
 
-// Assembles a message from pieces.
+// Reassembles one length-prefixed message at a time from chunks of input.
 class MessageReader {
  public:
-  enum class Progress { partial, whole, compressed, too_large, malformed };
+  enum class ReadStatus { partial, complete, compressed, too_large, malformed };
 
-  // Consumes bytes of `data` up to the end of the message. too_large: its announced length exceeds `max`.
-  Progress take(std::string_view& data, std::size_t max);
-  std::string release();  // returns the complete message and resets the reader
-  bool begun() const { return prefix_size_ > 0; }
-  bool whole() const { return prefix_size_ == prefix_.size() && message_.size() == announced_; }
-  std::string_view received() const { return message_; }
-  std::size_t announced() const { return announced_; }
-  std::size_t memory() const { return message_.capacity(); }
+  // Advances `data`, at most to the end of the message. Returns too_large if the declared size exceeds `max_bytes`.
+  ReadStatus consume(std::string_view& data, std::size_t max_bytes);
+  std::string take_message();  // Returns the complete message and resets the reader.
+  bool has_received_bytes() const { return prefix_size_ > 0; }
+  bool is_complete() const { return prefix_size_ == prefix_.size() && message_.size() == declared_size_; }
+  std::string_view buffered_data() const { return message_; }
+  std::size_t declared_size() const { return declared_size_; }
+  std::size_t memory_usage() const { return message_.capacity(); }
 
  private:
   std::string message_;
-  std::uint32_t announced_ = 0;
+  std::uint32_t declared_size_ = 0;
   std::array<unsigned char, 5> prefix_{};
   std::uint8_t prefix_size_ = 0;
 };

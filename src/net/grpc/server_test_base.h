@@ -1,4 +1,4 @@
-// Shared by the tests of the server: a server on its own thread, with a service that echoes.
+// A test fixture that runs a gRPC server with an echo service on its own thread.
 #pragma once
 
 #include <atomic>
@@ -22,32 +22,32 @@
 
 namespace cc::grpc {
 
-inline const std::string kCall = "/test.Test/call", kStream = "/test.Test/stream";
+inline const std::string kUnaryPath = "/test.Test/call", kStreamPath = "/test.Test/stream";
 
-inline std::string header_of_call() {
-  return header_block({{":method", "POST"},
-                       {":scheme", "http"},
-                       {":path", kCall},
-                       {":authority", "a"},
-                       {"content-type", "application/grpc"}});
+inline std::string make_unary_header_block() {
+  return encode_header_block({{":method", "POST"},
+                              {":scheme", "http"},
+                              {":path", kUnaryPath},
+                              {":authority", "a"},
+                              {"content-type", "application/grpc"}});
 }
 
 struct ServerTest : ::testing::Test {
-  // Responds to "x" with "answer to x"; to "wait" after wake(); to "error" with an Error; to a number with that many
-  // bytes.
-  struct Echo final : Service {
-    Echo(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.services; }
-    ~Echo() override { --test.services; }
-    Result<> admit(std::string_view, std::string_view begun) override {
-      if (begun.starts_with("stranger")) return fail(Code::unauthenticated, "Login required");
+  // Responds to "x" with "answer to x"; to "wait" after wake_waiting_calls(); to "error" with an Error; to a number
+  // with that many bytes.
+  struct EchoService final : Service {
+    EchoService(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.service_count; }
+    ~EchoService() override { --test.service_count; }
+    Result<> admit_large_message(std::string_view, std::string_view prefix) override {
+      if (prefix.starts_with("stranger")) return fail(Code::unauthenticated, "Login required");
       return {};
     }
-    Task<Result<std::string>> answer(std::string, std::string message) override {
+    Task<Result<std::string>> handle_call(std::string, std::string message) override {
       if (message == "error") co_return fail(Code::not_found, "no config \"ä\", 100% sure");
       if (message == "throw") throw std::runtime_error("as the test wants");
-      if (message == "address") co_return peer.address();
+      if (message == "address") co_return peer.remote_address();
       if (message == "close") peer.close();
-      if (message == "wait") co_await test.wait();
+      if (message == "wait") co_await test.wait_for_wakeup();
       if (!message.empty() && message[0] > '0' && message[0] <= '9') co_return std::string(std::stoul(message), 'x');
       if (message.size() > 1000) co_return std::to_string(message.size()) + " bytes";
       co_return "answer to " + message;
@@ -55,13 +55,13 @@ struct ServerTest : ::testing::Test {
     void on_message(std::string_view, std::string message) override {
       if (message == "close") return peer.close();
       if (message.starts_with("times ")) {
-        while (test.sent < 1000 && peer.send(std::string(std::stoul(message.substr(6)), 'y')))
-          ++test.sent;
+        while (test.sent_message_count < 1000 && peer.send(std::string(std::stoul(message.substr(6)), 'y')))
+          ++test.sent_message_count;
         return;
       }
       peer.send("echo of " + message);
     }
-    void on_stream_closed() override { ++test.closed_streams; }
+    void on_stream_closed() override { ++test.closed_stream_count; }
 
     ServerTest& test;
     Peer& peer;
@@ -69,32 +69,32 @@ struct ServerTest : ::testing::Test {
 
   ServerTest() {
     options.port = 0;
-    options.calls = {kCall};
-    options.streams = {kStream};
-    options.make_service = [this](Peer& peer) { return std::make_unique<Echo>(*this, peer); };
+    options.unary_methods = {kUnaryPath};
+    options.streaming_methods = {kStreamPath};
+    options.make_service = [this](Peer& peer) { return std::make_unique<EchoService>(*this, peer); };
   }
   ~ServerTest() override {
     clock.advance(std::chrono::hours(24));
     stop(std::chrono::seconds(0));
-    work.reset();
+    work_guard.reset();
     if (thread.joinable()) thread.join();
-    EXPECT_EQ(usage.connections, 0u);
-    EXPECT_EQ(usage.bodies.used, 0u);
-    EXPECT_EQ(usage.answers.used, 0u);
-    EXPECT_EQ(services, 0);
+    EXPECT_EQ(usage.connection_count, 0u);
+    EXPECT_EQ(usage.request_memory.used_bytes, 0u);
+    EXPECT_EQ(usage.response_memory.used_bytes, 0u);
+    EXPECT_EQ(service_count, 0);
   }
 
-  Task<> wait() {
-    struct Count {
-      explicit Count(std::atomic<int>& all_) : all(all_) { ++all; }
-      ~Count() { --all; }
-      std::atomic<int>& all;
-    } count(waiting);
+  Task<> wait_for_wakeup() {
+    struct ScopedCount {
+      explicit ScopedCount(std::atomic<int>& target) : counter(target) { ++counter; }
+      ~ScopedCount() { --counter; }
+      std::atomic<int>& counter;
+    } count(waiting_call_count);
     boost::system::error_code woken;
-    co_await wakeup.async_wait(asio::redirect_error(asio::use_awaitable, woken));
+    co_await wakeup_timer.async_wait(asio::redirect_error(asio::use_awaitable, woken));
   }
-  void wake() {
-    on_thread([&] { wakeup.expires_after(std::chrono::seconds(0)); });
+  void wake_waiting_calls() {
+    run_on_io_thread([&] { wakeup_timer.expires_after(std::chrono::seconds(0)); });
   }
 
   void start() {
@@ -104,16 +104,16 @@ struct ServerTest : ::testing::Test {
     server->start();
     thread = std::thread([this] { io.run(); });
   }
-  std::future<void> begin_to_stop(std::chrono::milliseconds timeout) {
+  std::future<void> stop_async(std::chrono::milliseconds timeout) {
     stopped = true;
     return asio::co_spawn(io, server->stop(clock.now() + timeout), asio::use_future);
   }
   void stop(std::chrono::milliseconds timeout) {
-    if (server && !stopped) begin_to_stop(timeout).get();
+    if (server && !stopped) stop_async(timeout).get();
   }
   std::uint16_t port() const { return server->port(); }
   template <class Work>
-  void on_thread(Work work_) {
+  void run_on_io_thread(Work work_) {
     std::promise<void> done;
     asio::post(io, [&] {
       work_();
@@ -121,9 +121,9 @@ struct ServerTest : ::testing::Test {
     });
     done.get_future().get();
   }
-  std::size_t connections() {
+  std::size_t connection_count() {
     std::size_t count = 0;
-    on_thread([&] { count = server->connections(); });
+    run_on_io_thread([&] { count = server->connection_count(); });
     return count;
   }
   template <class Condition>
@@ -132,12 +132,12 @@ struct ServerTest : ::testing::Test {
   }
 
   asio::io_context io{1};
-  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work{io.get_executor()};
-  asio::steady_timer wakeup{io, Mono::max()};
+  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work_guard{io.get_executor()};
+  asio::steady_timer wakeup_timer{io, SteadyTime::max()};
   ManualClock clock;  // only advanced by tests
   http::ResourceUsage usage;
   Server::Options options;
-  std::atomic<int> services = 0, waiting = 0, closed_streams = 0, sent = 0;
+  std::atomic<int> service_count = 0, waiting_call_count = 0, closed_stream_count = 0, sent_message_count = 0;
   std::unique_ptr<Server> server;
   std::thread thread;
   bool stopped = false;

@@ -9,30 +9,30 @@
 
 namespace cc::playground {
 
-struct Program {
+struct ExternalProgram {
   std::string name;     // "haproxy"
   std::string package;  // "haproxy"; as apt-get knows it
-  bool optional = false;
+  bool is_optional = false;
 };
 
-struct Programs {
-  std::map<std::string, std::string> paths;  // paths of the installed programs, by name
-  std::vector<Program> missing;
+struct ProgramInventory {
+  std::map<std::string, std::string> paths_by_name;  // paths of the installed programs, by name
+  std::vector<ExternalProgram> missing;
 
-  bool has(const std::string& name) const { return paths.contains(name); }
-  const std::string& path(const std::string& name) const { return paths.at(name); }
-  std::vector<Program> missing_programs(bool optional) const;
+  bool contains(const std::string& name) const { return paths_by_name.contains(name); }
+  const std::string& path(const std::string& name) const { return paths_by_name.at(name); }
+  std::vector<ExternalProgram> missing_programs(bool is_optional) const;
 };
 
-// Finds all programs for a full playground, in $PATH and in Debian's folders for administration programs and PostgreSQL
-// versions.
-Programs find_programs();
+// Finds all programs for a full playground, in $PATH and in Debian's directories for administration programs and
+// PostgreSQL versions.
+ProgramInventory find_programs();
 
 // Returns an error with the missing programs, their packages and what to do.
-Result<> check_installed(const Programs& programs);
+Result<> check_programs_installed(const ProgramInventory& programs);
 
 // Installs the packages of missing programs, as root or with sudo; optional ones only if APT knows their package.
 // Blocks for minutes.
-Result<> install(const Programs& programs);
+Result<> install_missing_programs(const ProgramInventory& programs);
 
 }  // namespace cc::playground

@@ -1,5 +1,7 @@
-// Authenticates callers, for all protocols. `authorization` is the value of the Authorization header in the native
-// protocol: "Bearer" and a token or an access key, or empty. Each protocol has its own place for a client's credential.
+// Authentication for all protocols. Each protocol extracts the credential from its requests and passes it as
+// `authorization`, in the form of an Authorization header: "Bearer " plus a token or access key, or empty.
+//
+// Call these functions on the I/O thread that owns `services`.
 #pragma once
 
 #include <string>
@@ -8,96 +10,101 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "net/http/message/request_response.h"
-#include "server/service/cluster/instance_tracking.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/context.h"
+#include "server/service/instances/instance_tracking.h"
 
 namespace cc::api {
 
-// GET or HEAD.
-bool is_read(const http::Request& request);
+// Returns true for GET and HEAD.
+bool is_read_request(const http::Request& request);
 
 // Writes an audit record for a request that was rejected because of its credential. The record contains the route, not
 // the path: there are few routes, but a client can invent any number of paths.
-void record_refusal(service::Context& context, const http::Request& request, const Error& error);
+void audit_auth_failure(service::ServiceContext& services, const http::Request& request, const Error& error);
 
-// The session for `authorization`. Rejects reads without a login if the Host header is not a known name of this node
-// (server/identity/allowed_hosts.h).
-Result<service::SessionPtr> open_session(service::Context& context, const http::Request& request,
-                                         std::string_view authorization, Wall now);
+// Returns the session for `authorization`, creating it if necessary. Rejects anonymous reads whose Host header is not a
+// known name of this node (see server/identity/allowed_hosts.h).
+Result<service::SessionPtr> authenticate_session(service::ServiceContext& services, const http::Request& request,
+                                                 std::string_view authorization, Timestamp now);
 
-// Who sets Call::fingerprint of a change: a handler does it itself if the bytes of the body do not identify the
-// request.
-enum class Fingerprint : unsigned char { of_request, by_handler };
+// Selects who sets RequestContext::fingerprint for a write. The handler must do so if the raw body does not identify
+// the request.
+enum class RequestFingerprintSource : unsigned char { request, handler };
 
-// The caller and the deadline of a request. Writes an audit record if the authentication fails; returns exhausted when
-// the caller sends too many requests. Call it once for each request.
-Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization,
-                              Fingerprint fingerprint = Fingerprint::of_request);
-// A call without a caller.
-service::Call call_without_caller(const service::Context& context, const http::Request& request);
+// Authenticates a request and returns its context. Authentication failures are audited. Fails with exhausted if the
+// caller is over its rate limit, so call it only once per request.
+Result<service::RequestContext> authenticate(
+    service::ServiceContext& services, const http::Request& request, std::string_view authorization,
+    RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
+// Returns a context whose caller and session are null.
+service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
+                                                     const http::Request& request);
 
-// Whether the client may send a large body: returns unauthenticated, with an audit record, unless it is logged in, or
-// may read without a login.
-Result<> admit_large_body(service::Context& context, const http::Request& request, std::string_view authorization);
+// Decides whether the client may send a large body. Fails with unauthenticated (audited) unless the client has a valid
+// credential or may read anonymously.
+Result<> admit_large_body(service::ServiceContext& services, const http::Request& request,
+                          std::string_view authorization);
 
-// Waits until the node is as up to date as the client requires. The caller's permissions may have changed in the
-// meantime: they must be as new as the data, so the returned call replaces the previous one. `authorization` must stay
-// valid until then.
-Task<Result<service::Call>> await_read_consistency(service::Context& context, service::Call call,
-                                                   const http::Request& request, std::string_view authorization,
-                                                   service::ReadConsistency wanted);
+// Waits until the node is as up to date as the client requires. It then authenticates again, because permissions must
+// be as fresh as the data: use the returned context instead of `ctx`. `authorization` must outlive the task.
+Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services,
+                                                             service::RequestContext ctx, const http::Request& request,
+                                                             std::string_view authorization,
+                                                             service::ReadConsistency consistency);
 
-// The instance that sends the request: by the headers X-Config-Instance and X-Config-Labels, else by its address.
-// `application`: the one that the request names, for service::set_application().
-InstanceIdentity instance_of_program(const http::Request& request, const identity::Caller& caller,
-                                     std::string_view application = {});
-// The same for the native protocol: users get the main release, unless they send one of the headers.
-InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller);
+// Identifies the sending instance by X-Config-Instance and X-Config-Labels, or else by its IP. `application` is the one
+// named in the request; see service::assign_instance_application().
+InstanceIdentity identify_client_instance(const http::Request& request, const identity::Caller& caller,
+                                          std::string_view application = {});
+// Like identify_client_instance(), except that a user who sends neither header gets the main release.
+InstanceIdentity identify_native_instance(const http::Request& request, const identity::Caller& caller);
 
-inline constexpr std::string_view kNativeProtocol = "config-center";  // as Instance::protocol
+inline constexpr std::string_view kNativeProtocolName = "config-center";  // a value of Instance::protocol
 
-// The data center that a request of Consul names; empty if it names none.
-std::string datacenter_of(const http::Request& request);
+// Returns the datacenter named in a Consul request, or "".
+std::string requested_datacenter(const http::Request& request);
 
-// The sender of the request, for server/service/cluster/instance_tracking.h. It refers to `request` and `caller`.
-service::Requester requester_of(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
-                                InstanceIdentity who);
+// Describes the sender for server/service/instances/instance_tracking.h. `request` and `caller` must outlive the
+// result.
+service::Requester make_requester(const http::Request& request, const identity::Caller& caller,
+                                  std::string_view protocol, InstanceIdentity instance);
 
-// What a read says about the content that its instance had before.
-enum class ReadKind : unsigned char {
-  by_header,  // it is conditional if it has If-None-Match
+// Whether a read is conditional, which implies that the instance already had some content.
+enum class ConditionalReadMode : unsigned char {
+  infer_from_header,  // it is conditional if it has If-None-Match
   conditional,
 };
-// Notes that the instance of `call` gets `release`. Very cheap if the same was noted recently.
-void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const Release& release, std::string_view protocol, ReadKind kind = ReadKind::by_header,
-                   const service::SentNames& names = {});
-// The same for all configs of a merged answer.
-void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const service::SelectedSources& selected, std::string_view protocol,
-                   const service::SentNames& names = {});
+// Records that the instance in `ctx` has read `release`. Very cheap if the same read was recorded recently.
+void record_instance_read(service::ServiceContext& services, const http::Request& request,
+                          const service::RequestContext& ctx, const Release& release, std::string_view protocol,
+                          ConditionalReadMode kind = ConditionalReadMode::infer_from_header,
+                          const service::RequestedScopeNames& names = {});
+// Records a read of every config in a merged response.
+void record_instance_read(service::ServiceContext& services, const http::Request& request,
+                          const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
+                          std::string_view protocol, const service::RequestedScopeNames& names = {});
 
-// The header `X-Config-Values: sealed`: a caller who may see the encrypted values of a config requests them encrypted,
-// as published.
-inline constexpr std::string_view kValuesHeader = "X-Config-Values";
-bool wants_sealed_values(const http::Request& request);
+// With `X-Config-Values: encrypted` ("sealed" in 1.x), a caller who may see a config's encrypted values requests them
+// as published, without decryption.
+inline constexpr std::string_view kEncryptedValuesHeader = "X-Config-Values";
+bool requests_encrypted_values(const http::Request& request);
 
-// The fast path of a read: returns the release without any copy if `key` is that of a config, and the caller is known
-// and may read it. Null: use the slow path, which reports what is wrong.
-ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
-                         std::string_view authorization, std::string_view protocol);
+// The fast path for reads. Returns the release without copying it if the config exists and the caller may read it.
+// Otherwise returns null, and the handler must take the slow path, which reports the error.
+ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request,
+                         std::string_view config_address, std::string_view authorization, std::string_view protocol);
 
 // Sets X-Config-Stale if the data of this node may be older than what other nodes have acknowledged.
-void mark_stale(const service::Context& context, http::Response& response);
-// For http::Server::Options::on_refusal: in every protocol, a stale node may only lack the credential, the permission
-// or the object.
-void mark_stale_refusal(const service::Context& context, http::Response& response);
+void mark_response_if_stale(const service::ServiceContext& services, http::Response& response);
+// Implements http::Server::Options::on_error_response. Calls mark_response_if_stale() for statuses up to 404, because a
+// stale node may simply not know the credential, permission or object yet.
+void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response);
 
-// A response that is available immediately, as the result of a handler.
-Task<http::Response> ready(http::Response response);
-// For a response that tells a client of changes, and was built from the view as it is now:
-// server/service/cluster/settled.h.
-Task<http::Response> once_settled(service::Context& context, http::Response response);
+// Wraps a response in a task that completes immediately.
+Task<http::Response> make_ready_task(http::Response response);
+// Holds back a response that notifies a client of changes until the view's current revision has propagated. See
+// server/service/cluster/propagation.h.
+Task<http::Response> respond_after_propagation(service::ServiceContext& services, http::Response response);
 
 }  // namespace cc::api

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/test_source.h"
+#include "base/test_source_path.h"
 #include "net/http/router.h"
 #include "server/api/protocol.h"
 #include "server/service/test_node.h"
@@ -18,7 +18,7 @@ TEST(ProtocolRoutes, AreAllListedForTheTestOfPermissions) {
   service::TestNode node;
   http::Router router;
   for (const Protocol* protocol : protocols())
-    protocol->add_routes(router, node.context(), {});
+    protocol->add_routes(router, node.services(), {});
   std::set<std::string> served, listed;
   for (const http::Router::Route& route : router.routes()) {
     // RoutePrefix adds each handler a second time, with two slashes.

@@ -8,7 +8,7 @@
 namespace cc::api {
 namespace {
 
-std::string_view reason_of(unsigned status) {
+std::string_view reason_phrase(unsigned status) {
   switch (status) {
     case 400:
       return "Bad Request";
@@ -35,25 +35,27 @@ std::string_view reason_of(unsigned status) {
 
 }  // namespace
 
-http::Response answer_of_format(Format format) {
+http::Response make_empty_content_response(ConfigFormat format) {
   http::Response response(200);
-  mark_user_content(response, media_type(format == Format::properties ? Format::text : format));
+  add_untrusted_content_headers(response, media_type(format == ConfigFormat::properties ? ConfigFormat::text : format));
   return response;
 }
 
-http::Response spring_error(const service::Context& context, const Error& error, const http::Request& request) {
+http::Response spring_error_response(const service::ServiceContext& services, const Error& error,
+                                     const http::Request& request) {
   http::Response response = http::Response::error(error, request.request_id);  // sets status and headers
-  response.body(boost::json::serialize(boost::json::object{{"timestamp", format_time(context.clock.wall())},
-                                                           {"status", response.status},
-                                                           {"error", reason_of(response.status)},
-                                                           {"message", error.message},
-                                                           {"path", request.path()}}));
+  response.set_body(
+      boost::json::serialize(boost::json::object{{"timestamp", format_timestamp(services.clock.wall_time())},
+                                                 {"status", response.status},
+                                                 {"error", reason_phrase(response.status)},
+                                                 {"message", error.message},
+                                                 {"path", request.path()}}));
   return response;
 }
 
-http::Response raw_answer(const ReleasePtr& release) {
-  http::Response response = answer_of_format(release->format);
-  response.content(release);
+http::Response raw_content_response(const ReleasePtr& release) {
+  http::Response response = make_empty_content_response(release->format);
+  response.set_release_body(release);
   return response;
 }
 

@@ -8,12 +8,13 @@
 
 namespace cc::api {
 
-// {"timestamp","status","error","message","path"}
-http::Response spring_error(const service::Context& context, const Error& error, const http::Request& request);
+// Renders Spring Boot's error object: {"timestamp","status","error","message","path"}.
+http::Response spring_error_response(const service::ServiceContext& services, const Error& error,
+                                     const http::Request& request);
 
-// 200 with the headers for a text in this format, and without a body. Browsers run no scripts in it.
-http::Response answer_of_format(Format format);
-// The same with the published content, unchanged.
-http::Response raw_answer(const ReleasePtr& release);
+// Returns a 200 response with the headers for `format` and no body. The headers stop browsers from running scripts.
+http::Response make_empty_content_response(ConfigFormat format);
+// Like make_empty_content_response(), with the unmodified content of `release` as the body.
+http::Response raw_content_response(const ReleasePtr& release);
 
 }  // namespace cc::api

@@ -1,5 +1,5 @@
-// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/record_table.h). The type
-// of a member decides the type of its column.
+// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/tables/record_table.h). The
+// type of a member decides the type of its column.
 #pragma once
 
 #include <concepts>
@@ -15,7 +15,7 @@
 #include "base/text/text.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
-#include "store/state/record_table.h"
+#include "store/state/tables/record_table.h"
 
 namespace cc::archive {
 
@@ -24,65 +24,69 @@ struct Bytea {
   std::string_view bytes;
 };
 
-// For each type of a member: the type in which PostgreSQL gets and returns it, and its text in that type.
+// Maps a member's C++ type to its PostgreSQL type, and converts values to and from text.
 template <class T>
-struct Sql;
+struct SqlTraits;
 template <>
-struct Sql<std::string> {
-  static constexpr std::string_view kType = "text";
-  static std::string text(const std::string& value) { return storable(value); }
-  static std::string parse(const pqxx::field& field) { return field.as<std::string>(); }
+struct SqlTraits<std::string> {
+  static constexpr std::string_view kSqlType = "text";
+  static std::string to_sql(const std::string& value) { return escape_invalid_text(value); }
+  static std::string from_sql(const pqxx::field& field) { return field.as<std::string>(); }
 };
 template <std::integral Number>
-struct Sql<Number> {
-  static constexpr std::string_view kType = std::same_as<Number, bool> ? "boolean" : "bigint";
-  static std::string text(Number value) { return fmt::to_string(value); }
-  static Number parse(const pqxx::field& field) { return field.as<Number>(); }
+struct SqlTraits<Number> {
+  static constexpr std::string_view kSqlType = std::same_as<Number, bool> ? "boolean" : "bigint";
+  static std::string to_sql(Number value) { return fmt::to_string(value); }
+  static Number from_sql(const pqxx::field& field) { return field.as<Number>(); }
 };
 template <>
-struct Sql<Format> {
-  static constexpr std::string_view kType = "text";
-  static std::string text(Format value) { return std::string(to_string(value)); }
-  static Format parse(const pqxx::field& field) { return parse_format(field.c_str()).value_or(Format::text); }
+struct SqlTraits<ConfigFormat> {
+  static constexpr std::string_view kSqlType = "text";
+  static std::string to_sql(ConfigFormat value) { return std::string(to_string(value)); }
+  static ConfigFormat from_sql(const pqxx::field& field) {
+    return parse_format(field.c_str()).value_or(ConfigFormat::text);
+  }
 };
 // Milliseconds, which the statements convert from and to timestamptz.
 template <>
-struct Sql<Wall> {
-  static constexpr std::string_view kType = "bigint";
-  static std::string text(Wall value) { return fmt::to_string(value.time_since_epoch().count()); }
-  static Wall parse(const pqxx::field& field) { return Wall(std::chrono::milliseconds(field.as<std::int64_t>())); }
+struct SqlTraits<Timestamp> {
+  static constexpr std::string_view kSqlType = "bigint";
+  static std::string to_sql(Timestamp value) { return fmt::to_string(value.time_since_epoch().count()); }
+  static Timestamp from_sql(const pqxx::field& field) {
+    return Timestamp(std::chrono::milliseconds(field.as<std::int64_t>()));
+  }
 };
 template <class T>
-struct Sql<std::optional<T>> {
-  static constexpr std::string_view kType = Sql<T>::kType;
-  static std::optional<std::string> text(const std::optional<T>& value) {
-    return value ? std::optional(Sql<T>::text(*value)) : std::nullopt;
+struct SqlTraits<std::optional<T>> {
+  static constexpr std::string_view kSqlType = SqlTraits<T>::kSqlType;
+  static std::optional<std::string> to_sql(const std::optional<T>& value) {
+    return value ? std::optional(SqlTraits<T>::to_sql(*value)) : std::nullopt;
   }
-  static std::optional<T> parse(const pqxx::field& field) {
-    return field.is_null() ? std::nullopt : std::optional(Sql<T>::parse(field));
+  static std::optional<T> from_sql(const pqxx::field& field) {
+    return field.is_null() ? std::nullopt : std::optional(SqlTraits<T>::from_sql(field));
   }
 };
 template <>
-struct Sql<Bytea> {
-  static constexpr std::string_view kType = "bytea";
+struct SqlTraits<Bytea> {
+  static constexpr std::string_view kSqlType = "bytea";
 };
 
-// The content of a gray release, without its key, name and status.
-inline constexpr auto kArchivedGrayContents = state::partial_table_of<ReleaseInfo>(
+// The columns of a gray release's content, except for its address, name and status.
+inline constexpr auto kGrayContentTable = state::make_partial_table<ReleaseInfo>(
     "gray_content", state::column("revision", &ReleaseInfo::revision),
-    state::column("base_version", &ReleaseInfo::version), state::column("format", &ReleaseInfo::format),
-    state::column("secret", &ReleaseInfo::secret), state::column("md5", &ReleaseInfo::md5),
+    state::column("base_version", &ReleaseInfo::number), state::column("format", &ReleaseInfo::format),
+    state::column("secret", &ReleaseInfo::is_secret), state::column("md5", &ReleaseInfo::md5),
     state::column("sha256", &ReleaseInfo::sha256), state::column("author", &ReleaseInfo::author),
-    state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::time),
-    state::column("size", &ReleaseInfo::size), state::column("change_request", &ReleaseInfo::change_request),
-    state::column("source", &ReleaseInfo::source));
+    state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::published_at),
+    state::column("size", &ReleaseInfo::size_bytes), state::column("change_request", &ReleaseInfo::change_request_id),
+    state::column("source", &ReleaseInfo::provenance_json));
 
-// The list after SELECT from which read_row() reads.
+// Returns the SELECT list that read_row() expects.
 template <class Table>
-std::string select_list(const Table& table) {
+std::string build_select_list(const Table& table) {
   std::string list;
-  table.for_each([&](const auto& column) {
-    constexpr bool kIsTime = std::same_as<decltype(column.member), Wall Table::Record::*>;
+  table.for_each_column([&](const auto& column) {
+    constexpr bool kIsTime = std::same_as<decltype(column.member), Timestamp Table::Record::*>;
     if (!list.empty()) list += ", ";
     list += kIsTime ? fmt::format("(extract(epoch FROM {0}) * 1000)::bigint AS {0}_ms", column.name)
                     : std::string(column.name);
@@ -94,63 +98,66 @@ std::string select_list(const Table& table) {
 template <class Table>
 Table::Record read_row(const Table& table, const pqxx::row& row) {
   typename Table::Record record;
-  pqxx::row::size_type at = 0;
-  table.for_each([&](const auto& column) {
+  pqxx::row::size_type index = 0;
+  table.for_each_column([&](const auto& column) {
     auto& member = record.*column.member;
-    member = Sql<std::remove_cvref_t<decltype(member)>>::parse(row[at++]);
+    member = SqlTraits<std::remove_cvref_t<decltype(member)>>::from_sql(row[index++]);
   });
   return record;
 }
 
 // One INSERT for many rows, with an array for each column. Not COPY: a leader that hangs during it would lock the
 // position forever, because PostgreSQL has no time limit for that.
-class BulkInsert {
+class BulkStatementBuilder {
  public:
-  explicit BulkInsert(std::string_view table) : table_(table) {}
+  explicit BulkStatementBuilder(std::string_view table) : table_(table) {}
 
-  // Adds a column. `value_of` returns its value for an item.
-  BulkInsert& add(std::string_view name, const auto& items, const auto& value_of) {
-    using Value = std::remove_cvref_t<decltype(std::invoke(value_of, *items.begin()))>;
-    Array array;
+  // Adds a column. `get_value` returns its value for an item.
+  BulkStatementBuilder& add_column(std::string_view name, const auto& items, const auto& get_value) {
+    using Value = std::remove_cvref_t<decltype(std::invoke(get_value, *items.begin()))>;
+    ArrayLiteralBuilder array;
     for (const auto& item : items) {
       if constexpr (std::same_as<Value, Bytea>) {
-        array.add_bytes(std::invoke(value_of, item).bytes);
+        array.add_bytes(std::invoke(get_value, item).bytes);
       } else {
-        const std::optional<std::string> text = Sql<Value>::text(std::invoke(value_of, item));
+        const std::optional<std::string> text = SqlTraits<Value>::to_sql(std::invoke(get_value, item));
         text ? array.add(*text) : array.add_null();
       }
     }
-    columns_.push_back({.name = name, .type = Sql<Value>::kType, .is_time = std::same_as<Value, Wall>});
-    values_.push_back(array.take());
+    columns_.push_back(
+        {.name = name, .type = SqlTraits<Value>::kSqlType, .is_timestamp = std::same_as<Value, Timestamp>});
+    params_.push_back(array.finish());
     return *this;
   }
-  // Adds all columns of the table. `record_of` returns a reference to the record of an item.
-  template <class RecordOf = std::identity>
-  BulkInsert& add_all(const auto& table, const auto& items, const RecordOf& record_of = {}) {
-    table.for_each([&](const auto& column) {
-      add(column.name, items, [&](const auto& item) -> const auto& { return record_of(item).*column.member; });
+  // Adds all columns of the table. `get_record` returns a reference to the record of an item.
+  template <class GetRecord = std::identity>
+  BulkStatementBuilder& add_columns(const auto& table, const auto& items, const GetRecord& get_record = {}) {
+    table.for_each_column([&](const auto& column) {
+      add_column(column.name, items, [&](const auto& item) -> const auto& { return get_record(item).*column.member; });
     });
     return *this;
   }
 
-  std::string statement() const;
-  // The same, but it updates a row that has the values of the first `key_columns` columns and another `revision`.
-  std::string upsert_statement(std::size_t key_columns) const;
-  // Deletes the rows whose first `key_columns` columns are not among the values. Takes only these values.
-  std::string delete_others_statement(std::size_t key_columns) const;
-  const Values& values() const { return values_; }
+  std::string insert_statement() const;
+  // Like insert_statement(), but updates a row that matches in the first `key_column_count` columns and has a different
+  // `revision`.
+  std::string upsert_statement(std::size_t key_column_count) const;
+  // Returns a statement that deletes the rows whose first `key_column_count` columns match no item. It takes only those
+  // columns as parameters.
+  std::string delete_other_rows_statement(std::size_t key_column_count) const;
+  const QueryParams& params() const { return params_; }
 
  private:
   struct Column {
     std::string_view name, type;
-    bool is_time = false;
+    bool is_timestamp = false;
   };
-  std::string names(std::size_t count) const;   // of the first columns
-  std::string arrays(std::size_t count) const;  // their values as a table
+  std::string column_names(std::size_t column_count) const;       // of the first columns
+  std::string unnest_expression(std::size_t column_count) const;  // their values as a table
 
   std::string_view table_;
   std::vector<Column> columns_;
-  Values values_;
+  QueryParams params_;
 };
 
 }  // namespace cc::archive

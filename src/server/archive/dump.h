@@ -1,5 +1,6 @@
-// Writes the archive to a file, and restores it: for backups. It needs no program of PostgreSQL, and the file is the
-// same for all versions of the server (dump_file.h). Blocks; needs no running node, and can be used while nodes write.
+// Dumps the archive to a file for backups, and restores it. No PostgreSQL tools are needed, and the format
+// (dump_file.h) is independent of the server version. All functions block. They need no running node, and are safe
+// while nodes write.
 #pragma once
 
 #include <memory>
@@ -11,33 +12,34 @@
 #include "base/system/file.h"
 #include "model/types.h"
 #include "server/archive/archive.h"
-#include "store/state/feed/projection_feed.h"
+#include "store/state/feed/change_feed.h"
 
 namespace cc::archive {
 
 // The position of an archive, as reported by its primary.
-struct Extent {
-  std::string server;      // "10.0.0.11:5432"
-  std::string cluster_id;  // empty: no node has created an archive there
-  Revision revision = 0;   // complete up to this revision
-  state::FeedPosition at;
+struct ArchiveInfo {
+  std::string primary_endpoint;  // "10.0.0.11:5432"
+  std::string cluster_id;        // empty: no node has created an archive there
+  Revision revision = 0;         // complete up to this revision
+  state::FeedPosition position;
   bool has_rows = false;  // whether it has releases or audit records
 };
-Result<Extent> extent_of(const Options& options, const Clock& clock);
+Result<ArchiveInfo> read_archive_info(const ArchiveOptions& options, const Clock& clock);
 
-// A snapshot of the archive, held until it is dumped or discarded: later changes are not in the dump.
+// A consistent view of the archive. It holds a read-only transaction open on the primary until it is destroyed, so
+// later changes are not in the dump. Not thread-safe.
 class ArchiveSnapshot {
  public:
-  // unavailable if there is no archive, or a newer version has written it. `clock` must outlive the snapshot.
-  static Result<ArchiveSnapshot> hold(const Options& options, const Clock& clock);
+  // Fails with unavailable if there is no archive, or a newer version wrote it. `clock` must outlive the snapshot.
+  static Result<ArchiveSnapshot> acquire(const ArchiveOptions& options, const Clock& clock);
   ~ArchiveSnapshot();
   ArchiveSnapshot(ArchiveSnapshot&&) noexcept;
   ArchiveSnapshot& operator=(ArchiveSnapshot&&) noexcept;
 
-  const Extent& extent() const;
+  const ArchiveInfo& info() const;
 
-  // Creates the file `to` with all rows of the archive's tables. unavailable once `stop` is requested.
-  Result<> dump(const Path& to, const std::stop_token& stop) const;
+  // Writes all rows of the archive to the new file `path`. Fails with unavailable once `stop` is requested.
+  Result<> write_dump(const Path& path, const std::stop_token& stop) const;
 
  private:
   struct Impl;
@@ -45,29 +47,32 @@ class ArchiveSnapshot {
   std::unique_ptr<Impl> impl_;
 };
 
-struct Dump {
+struct DumpSource {
   Path file;
   std::string cluster_id;  // the archive in it must belong to this cluster
 };
 
-// Restores the dump into temporary tables on the primary, and discards them. It neither changes nor locks the archive.
-// corruption if the dump is damaged; permission_denied without the privilege TEMPORARY on the database.
-Result<> trial_restore_dump(const Options& options, const Dump& dump, const Clock& clock, const std::stop_token& stop);
+// Restores the dump into temporary tables on the primary and discards them, without changing or locking the archive.
+// Fails with corruption if the dump is corrupt, and with permission_denied without the TEMPORARY privilege.
+Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock,
+                     const std::stop_token& stop);
 
 // A previous archive that a restore has renamed. Both texts are empty if there was none.
-struct SetAside {
+struct RenamedArchive {
   std::string name;  // a schema, "config_center_before_1a2b3c4d", or tables, "config_center.before_1a2b3c4d_*"
-  std::string drop;  // the SQL statement that deletes it
+  std::string drop_statement;  // the SQL statement that deletes it
 };
-struct RestoredDump {
-  Extent extent;
-  SetAside set_aside;
+struct RestoreResult {
+  ArchiveInfo info;
+  RenamedArchive previous_archive;
 };
-// Checks the conditions of restore_dump(): the database, and no existing archive unless `replace` is set
-// (already_exists).
-Result<Extent> check_restore_dump(const Options& options, bool replace, const Clock& clock);
-// Restores the archive in one transaction: completely, or the database is unchanged. With `replace`, an existing
-// archive is renamed, not deleted. Nodes may be running: they wait, and continue from the restored position.
-Result<RestoredDump> restore_dump(const Options& options, const Dump& dump, bool replace, const Clock& clock);
+// Checks that the primary is reachable for restore_dump(). Fails with already_exists if it has a non-empty archive and
+// `replace_existing` is false.
+Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing,
+                                                const Clock& clock);
+// Restores the archive atomically. With `replace_existing`, an existing archive is renamed rather than deleted. Running
+// nodes wait, and then continue from the restored position.
+Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing,
+                                   const Clock& clock);
 
 }  // namespace cc::archive

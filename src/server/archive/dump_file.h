@@ -36,22 +36,22 @@ class DumpWriter {
   GzipFile file_;
 };
 
-// Errors of the content are `corruption`.
+// Reads a dump line by line. Malformed content fails with corruption.
 class DumpReader {
  public:
   static Result<DumpReader> open(const Path& path);
 
   Result<std::string> read_line();
   // Reads a line that begins with this word, and returns what follows it.
-  Result<std::string> read_after(std::string_view word);
-  // Checks that there is no further line, and the checksum.
-  Result<> finish();
+  Result<std::string> read_tagged_line(std::string_view tag);
+  // Checks that no lines remain and that the checksum matches.
+  Result<> verify_end();
 
  private:
   explicit DumpReader(GzipFile file) : file_(std::move(file)) {}
   GzipFile file_;
 };
 
-std::unexpected<Error> damaged_dump(const ErrorValue& why);
+std::unexpected<Error> corrupt_dump_error(const MessageArg& reason);
 
 }  // namespace cc::archive

@@ -17,24 +17,24 @@ class DumpFile : public testing::Test {
   }
   Result<> read_all() const {
     TRY(DumpReader reader, DumpReader::open(file));
-    TRYV(reader.read_after("table"));
+    TRYV(reader.read_tagged_line("table"));
     TRYV(reader.read_line());
-    return reader.finish();
+    return reader.verify_end();
   }
 
-  const TempDirectory folder;
-  const Path file = folder.path() / "dump.gz";
+  const TempDirectory directory;
+  const Path file = directory.path() / "dump.gz";
   const std::string row = std::string(10'000, 'x');
 };
 
 TEST_F(DumpFile, ReturnsItsLines) {
   DumpReader reader = DumpReader::open(file).value();
-  EXPECT_EQ(reader.read_after("table").value(), "release");
+  EXPECT_EQ(reader.read_tagged_line("table").value(), "release");
   EXPECT_EQ(reader.read_line().value(), row);
-  EXPECT_TRUE(reader.finish());
+  EXPECT_TRUE(reader.verify_end());
 }
 
-TEST_F(DumpFile, IsDamagedIfAnyEndIsMissing) {
+TEST_F(DumpFile, IsCorruptIfAnyEndIsMissing) {
   ASSERT_TRUE(read_all());
   for (auto size = std::filesystem::file_size(file); size-- > 0;) {
     std::filesystem::resize_file(file, size);
@@ -44,10 +44,10 @@ TEST_F(DumpFile, IsDamagedIfAnyEndIsMissing) {
   }
 }
 
-TEST_F(DumpFile, IsDamagedWithAnUnexpectedLine) {
+TEST_F(DumpFile, IsCorruptWithAnUnexpectedLine) {
   DumpReader reader = DumpReader::open(file).value();
-  EXPECT_FALSE(reader.read_after("schema"));
-  EXPECT_FALSE(reader.finish());
+  EXPECT_FALSE(reader.read_tagged_line("schema"));
+  EXPECT_FALSE(reader.verify_end());
 }
 
 TEST_F(DumpFile, DoesNotReplaceAFile) {

@@ -6,48 +6,52 @@
 #include <string>
 #include <vector>
 
+#include "model/encrypted_content.h"
 #include "model/gray_content_info.h"
-#include "model/sealed.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
-#include "store/state/feed/projection_feed.h"
+#include "store/state/feed/change_feed.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::archive {
 
-// The archive also has the releases of an earlier config with the same key that the nodes have forgotten. They are not
-// read: their versions repeat, and nothing says any more whether they are secret.
-struct ArchivedConfig {
-  ConfigKey key;
-  std::uint64_t first_release = 0;  // Queries::first_own_release()
+// Identifies a config in the archive. `first_release_id` excludes the releases of an earlier, purged config with the
+// same address: their numbers repeat, and it is no longer known whether they are secret.
+struct ArchivedConfigRef {
+  ConfigAddress address;
+  std::uint64_t first_release_id = 0;  // Queries::get_first_release_id()
 };
 
 template <class T>
-struct Numbered {
+struct RowWithId {
   std::uint64_t id;
   T item;
 };
 
-// Newest first, with numbers less than `before`, at most `limit`.
-std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const ArchivedConfig& config,
-                                                 std::uint64_t before, std::size_t limit);
-std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
-                                     std::size_t limit);
-// The next releases or gray contents after `last` that are encrypted, or may have encrypted values. Sets `last` to the
-// last row that it has looked at, and returns nothing if there was none. `last` begins with only its kind.
-std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& last);
+// These return up to `limit` rows with IDs below `before_id`, latest first.
+std::vector<RowWithId<ReleaseInfo>> query_releases(Connection& connection, const ArchivedConfigRef& config,
+                                                   std::uint64_t before_id, std::size_t limit);
+std::vector<AuditRecord> query_audit_records(Connection& connection, const AuditFilter& filter, std::uint64_t before_id,
+                                             std::size_t limit);
+// Returns the next releases or gray contents after `cursor` that are encrypted or may have encrypted values, and
+// advances `cursor` to the last row examined. Returns nullopt if no rows are left. Start with a cursor that has only
+// its kind set.
+std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection& connection, EncryptedItem& cursor);
 // Stores the bytes of such an item, and their checksums.
 void update_encrypted_item(Connection& connection, const EncryptedItem& item);
-// Null if there is none.
-ReleasePtr query_release(Connection& connection, const ArchivedConfig& config, Version version);
+// Returns null if there is no such release.
+ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber release_number);
 // The content that a gray release got in this revision; null if there is none.
-ReleasePtr query_gray_content(Connection& connection, const ArchivedConfig& config, Revision revision);
-// The newest `limit` contents of gray releases that are based on the releases `first` to `last`, newest first.
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfig& config, Version first,
-                                                 Version last, std::size_t limit);
+ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& config, Revision revision);
+// The latest `limit` contents of gray releases that are based on the releases `first_release_number` to
+// `last_release_number`, latest first.
+std::vector<GrayContentInfo> query_gray_content_infos(Connection& connection, const ArchivedConfigRef& config,
+                                                      ReleaseNumber first_release_number,
+                                                      ReleaseNumber last_release_number, std::size_t limit);
 
-// All releases with numbers in (after, until], by number.
-std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint64_t after, std::uint64_t until);
-std::vector<AuditRecord> query_audits(Connection& connection, std::uint64_t after, std::uint64_t until);
+// These return the rows with IDs in (after_id, last_id], ordered by ID.
+std::vector<state::FeedRelease> query_release_range(Connection& connection, std::uint64_t after_id,
+                                                    std::uint64_t last_id);
+std::vector<AuditRecord> query_audit_range(Connection& connection, std::uint64_t after_id, std::uint64_t last_id);
 
 }  // namespace cc::archive

@@ -1,8 +1,8 @@
-// A backup: one file with a manifest and the whole state at one revision, as tar, compressed with Zstandard, and by
-// default encrypted with the installation's key. Written and read in pieces of limited size.
+// A backup is a single file with a manifest and the whole state at one revision. It is a Zstandard-compressed tar, by
+// default encrypted with the installation's key, and is streamed in bounded chunks. All functions block.
 //
-// It contains only the state, and nothing specific to a node, a group or a log: it can be restored to a group of any
-// size. It may include a dump of the history in the archive, as an opaque file that the caller creates and restores.
+// It contains nothing specific to a node, the membership or the log, so it can be restored to a cluster of any size. It
+// may include a dump of the archive, as an opaque file that the caller creates and restores.
 #pragma once
 
 #include <cstdint>
@@ -23,60 +23,68 @@
 
 namespace cc::backup {
 
-// "…/20261128T031500Z-r1042.ccbackup"
-inline constexpr std::string_view kEnding = ".ccbackup";
+// A complete file name looks like "20261128T031500Z-r1042.ccbackup".
+inline constexpr std::string_view kFileExtension = ".ccbackup";
 
-struct Source {
-  Path state;    // the state.db of a running or stopped node
-  Path scratch;  // a folder on a disk with room for a copy of the state, and for the backup if it is uploaded
+struct CreateBackupOptions {
+  Path state_file;   // the state.db of a running or stopped node
+  Path scratch_dir;  // needs space for a copy of the state, and for the backup if it is uploaded
   NodeId node_id;
-  // With an archive: returns its description for the manifest. If it creates a file under the name `dump`, that
-  // becomes part of the backup. `copy` is the state in the backup. Its errors are returned by create().
-  std::function<Result<History>(const Path& copy, const Path& dump)> history = {};
-  std::stop_token stop = {};  // once it is requested, create() ends early, with `unavailable`, and leaves no file
+  // Set if there is an archive. Returns its summary for the manifest, and may create the file `dump` to have it
+  // included. `state_copy` is the state being backed up. An error aborts create_backup().
+  std::function<Result<ArchiveSummary>(const Path& state_copy, const Path& dump)> write_archive_dump = {};
+  // A stop request makes create_backup() fail with unavailable and leave no file behind.
+  std::stop_token stop = {};
 };
-struct Created {
+struct CreateBackupResult {
   Manifest manifest;
-  File file;
-  std::uint64_t bytes = 0;
+  StorageFileRef file;
+  std::uint64_t size_bytes = 0;
 };
-// Writes a new file, which gets its name when it is complete and synced: `to`, or the manifest's name if `to` is a
-// folder. already_exists if that file exists. `key`: empty for an unencrypted backup.
-Result<Created> create(const Source& source, const Path& to, std::string_view key, Wall now,
-                       const Progress& progress = {});
-// Creates it in a temporary folder, and uploads it to the storage under the manifest's name. `uploading` reports the
-// progress of the upload.
-Result<Created> create(const Source& source, const std::shared_ptr<Storage>& to, std::string_view key, Wall now,
-                       const Progress& progress = {}, const Progress& uploading = {});
+// Writes a backup to `destination` or, if that is a directory, to a file in it named after the manifest. The file
+// appears only once it is complete and synced. Fails with already_exists if it exists. An empty `encryption_key`
+// disables encryption.
+Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, const Path& destination,
+                                         std::string_view encryption_key, Timestamp now,
+                                         const ProgressCallback& on_progress = {});
+// Writes a backup to the scratch directory, and uploads it under the manifest's name.
+Result<CreateBackupResult> create_backup(const CreateBackupOptions& options,
+                                         const std::shared_ptr<Storage>& destination, std::string_view encryption_key,
+                                         Timestamp now, const ProgressCallback& on_progress = {},
+                                         const ProgressCallback& on_upload_progress = {});
 
-// Reads only the manifest: damage in the rest of the file is not detected.
-Result<Manifest> manifest_of(const File& file, std::string_view key);
+// Reads only the manifest, so corruption in the rest of the file goes undetected.
+Result<Manifest> read_manifest(const StorageFileRef& file, std::string_view encryption_key);
 
-// Restores the state into the new file `to`. Reads the backup to its end, and deletes `to` again if any checksum is
-// wrong. With a `dump`, writes the dump of the archive there: not_found if the backup has none.
-Result<Manifest> extract(const File& file, std::string_view key, const Path& to, const Progress& progress = {},
-                         const Path& dump = {});
-// Returns the error of extract() for a backup without a dump. `name`: the name of the backup, for the message.
-Result<> must_have_dump(const Manifest& manifest, const std::string& name);
+// Extracts the state into the new file `state_file`. Reads the whole backup, and deletes the file if a checksum does
+// not match. If `archive_dump_file` is set, also extracts the archive dump there, or fails with not_found if there is
+// none.
+Result<Manifest> extract_backup(const StorageFileRef& file, std::string_view encryption_key, const Path& state_file,
+                                const ProgressCallback& on_progress = {}, const Path& archive_dump_file = {});
+// Fails with not_found unless the backup includes an archive dump. `backup_name` is used in the message.
+Result<> require_archive_dump(const Manifest& manifest, const std::string& backup_name);
 // Extracts only the dump of the archive.
-Result<Manifest> extract_dump(const File& file, std::string_view key, const Path& dump, const Progress& progress = {});
+Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key,
+                                      const Path& dump_file, const ProgressCallback& on_progress = {});
 
-// The configs in the backup whose keys begin with a prefix ("dev/shop/"), or with exactly that key, ordered by key.
-// not_found if there are none.
-Result<std::vector<ReleasePtr>> configs_in(const File& file, std::string_view key, const std::string& prefix,
-                                           const Path& scratch, const Progress& progress = {});
+// Returns the decrypted configs under a prefix such as "dev/shop/", or with exactly that address, ordered by address.
+// Fails with not_found if there are none.
+Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::string_view encryption_key,
+                                             const std::string& address_prefix, const Path& scratch_dir,
+                                             const ProgressCallback& on_progress = {});
 
 // How thoroughly a backup is verified. Each level includes the previous one.
-enum class Level {
+enum class VerifyLevel {
   checksums,  // reads the file to its end, and verifies the checksum of each part
   rows,       // also opens the state, reads every row, and verifies the checksum of each content and the counts in the
               // manifest
 };
-using CheckDump = std::function<Result<>(const Manifest& manifest, const Path& dump)>;
-// With Level::rows, `check_dump` is called with the dump of the archive, if the backup has one. An error from it is
-// returned as an error of the backup. Ends early, with `unavailable`, once `stop` or that of the storage is requested.
-Result<Manifest> verify(const File& file, std::string_view key, Level level, const Path& scratch,
-                        const Progress& progress = {}, const CheckDump& check_dump = {},
-                        const std::stop_token& stop = {});
+using ArchiveDumpVerifier = std::function<Result<>(const Manifest& manifest, const Path& dump)>;
+// Verifies the backup and returns its manifest. At VerifyLevel::rows, also passes the archive dump, if any, to
+// `dump_verifier` and propagates its error. Fails with unavailable once `stop` or the storage's stop token is
+// triggered.
+Result<Manifest> verify_backup(const StorageFileRef& file, std::string_view encryption_key, VerifyLevel level,
+                               const Path& scratch_dir, const ProgressCallback& on_progress = {},
+                               const ArchiveDumpVerifier& dump_verifier = {}, const std::stop_token& stop = {});
 
 }  // namespace cc::backup

@@ -1,4 +1,4 @@
-// The error for a damaged backup. Inside src/server/backup.
+// The error for a corrupt backup. Inside src/server/backup.
 #pragma once
 
 #include <string>
@@ -8,9 +8,9 @@
 
 namespace cc::backup {
 
-// `how`: a phrase, or the text of a library.
-inline std::unexpected<Error> damaged(const std::string& where, const ErrorValue& how) {
-  return fail(errors::BackupDamaged{.backup = where, .how = how});
+// `detail` is a localized phrase or a library's error text.
+inline std::unexpected<Error> corruption_error(const std::string& location, const MessageArg& detail) {
+  return fail(errors::BackupCorrupt{.backup = location, .how = detail});
 }
 
 }  // namespace cc::backup

@@ -1,4 +1,4 @@
-// A folder as a storage of backups, and any local file as a file of a storage.
+// Implements Storage on a local directory.
 #pragma once
 
 #include <memory>
@@ -10,12 +10,12 @@
 
 namespace cc::backup {
 
-inline constexpr std::string_view kUnfinished = ".unfinished";  // suffix of a file while it is written
+inline constexpr std::string_view kTempSuffix = ".unfinished";  // suffix of a file while it is written
 
-// The folder is created when the first file is stored. A stored file is renamed if possible, and otherwise copied.
+// The directory is created when the first file is stored. A stored file is renamed if possible, and otherwise copied.
 // `stop`: see open_storage().
-std::shared_ptr<Storage> folder(const Path& path, const std::stop_token& stop = {});
+std::shared_ptr<Storage> make_local_storage(const Path& directory, const std::stop_token& stop = {});
 
-File file_at(const Path& path);
+StorageFileRef make_local_file_ref(const Path& path);
 
 }  // namespace cc::backup

@@ -7,52 +7,54 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
-#include "server/identity/lockout.h"
+#include "server/identity/login_lockout.h"
 #include "server/identity/password.h"
 
 namespace cc::identity {
 
 class PasswordChecker {
  public:
-  static constexpr std::chrono::minutes kRemembered{5};  // from the hash; use does not extend it
-  static constexpr std::size_t kMaxRemembered = 10'000;
+  static constexpr std::chrono::minutes kCacheTtl{5};  // counted from hashing; hits do not extend it
+  static constexpr std::size_t kMaxCacheEntries = 10'000;
 
-  enum class Outcome : unsigned char { wrong, correct, remembered };
-  using Verify = std::function<bool(std::string_view hash, std::string_view password)>;
+  enum class Outcome : unsigned char { incorrect, correct, correct_cached };
+  using VerifyFunction = std::function<bool(std::string_view hash, std::string_view password)>;
 
   // `lockout` and `clock` must outlive it. `verify` must not throw.
-  PasswordChecker(Lockout& lockout, const Clock& clock, Verify verify = verify_password);
+  PasswordChecker(LoginLockout& lockout, const Clock& clock, VerifyFunction verify = verify_password);
 
-  // Blocks for the time of a hash: use a worker thread. The errors of Lockout::check(), also for a remembered password.
-  // `from`: the address or device for which wrong passwords are counted. `hash`: "" if the user cannot log in.
-  Result<Outcome> check(std::string_view user, std::string_view from, std::string_view hash, std::string_view password);
+  // Blocks while hashing, so call it on a worker. Fails if LoginLockout::check_not_locked() does, even for a cached
+  // password. `client_id` is the IP or device that failures count against. Pass an empty `hash` if the user cannot log
+  // in.
+  Result<Outcome> check(std::string_view user, std::string_view client_id, std::string_view hash,
+                        std::string_view password);
 
  private:
-  struct Remembered {
+  struct CacheEntry {
     std::set<std::string>::iterator digest;
-    Mono until;
+    SteadyTime expires_at;
   };
-  void forget_old();
+  void evict_expired() REQUIRES(mutex_);
 
-  Lockout& lockout_;
+  LoginLockout& lockout_;
   const Clock& clock_;
-  const Verify verify_;
-  const std::string key_;
-  std::mutex mutex_;
-  std::condition_variable hashed_;
-  std::set<std::string> correct_, being_hashed_;  // digests; guarded by mutex_
-  std::deque<Remembered> by_age_;                 // of correct_, the oldest first; guarded by mutex_
+  const VerifyFunction verify_;
+  const std::string hmac_key_;
+  Mutex mutex_;
+  CondVar hash_done_;
+  std::set<std::string> verified_digests_ GUARDED_BY(mutex_);
+  std::set<std::string> in_flight_digests_ GUARDED_BY(mutex_);
+  std::deque<CacheEntry> expiry_queue_ GUARDED_BY(mutex_);  // of verified_digests_, the oldest first
 };
 
 }  // namespace cc::identity

@@ -8,16 +8,16 @@
 
 namespace cc::identity {
 
-inline constexpr std::string_view kProbeSignatureHeader = "X-Config-Probe-Signature";
+inline constexpr std::string_view kProxyProbeSignatureHeader = "X-Config-Probe-Signature";
 
-// It is never the signed text of a token, which has no blank.
-inline std::string signed_text_of_probe(std::string_view id) {
-  return "probe " + std::string(id);
+// The space ensures that this never equals the signed part of a token.
+inline std::string proxy_probe_signing_input(std::string_view probe_id) {
+  return "probe " + std::string(probe_id);
 }
 
-// Allows writing and reading the probe `id`, and nothing else.
-inline std::string probe_signature(std::string_view jwt_secret, std::string_view id) {
-  return sign_with_secret(jwt_secret, signed_text_of_probe(id));
+// Allows writing and reading the probe `probe_id`, and nothing else.
+inline std::string sign_proxy_probe(std::string_view jwt_secret, std::string_view probe_id) {
+  return sign_with_derived_key(jwt_secret, proxy_probe_signing_input(probe_id));
 }
 
 }  // namespace cc::identity

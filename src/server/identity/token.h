@@ -15,45 +15,46 @@
 
 namespace cc::identity {
 
-// The subject of a token that a holder of the secret signs for itself. It is no valid name of a user, and has the role
-// `operator`.
-inline constexpr std::string_view kHolderOfSecret = "cluster:secret";
+// The subject of a token that a holder of the secret signs for itself. It is not a valid user name, and has the
+// `operator` role.
+inline constexpr std::string_view kClusterSecretTokenSubject = "cluster:secret";
 
-// A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
-inline constexpr int kTokenLifetimesOfALogin = 7;
+// A password login can be renewed for this many token lifetimes, so that a stolen token eventually expires.
+inline constexpr int kMaxSessionToTokenTtlRatio = 7;
 
-struct Claims {
+struct TokenClaims {
   std::string user;
   std::string token_id;
-  Revision epoch = 0;  // User::token_epoch when the token was issued
-  Wall issued{};
-  Wall expires{};
-  Wall renewable_until{};    // the end of the login: no renewed token expires later
-  std::string public_key{};  // that has verified the token; not part of it
+  Revision token_epoch = 0;  // User::token_epoch when the token was issued
+  Timestamp issued_at{};
+  Timestamp expires_at{};
+  Timestamp renewable_until{};         // the end of the login: no renewed token expires later
+  std::string verifying_public_key{};  // the key that verified the token; not a claim
 };
 
-std::string issue_token(const Claims& claims, std::string_view secret);
-// unauthenticated unless the signature is valid for one of `public_keys` (base/crypto/signature.h), and the token is
-// valid now. Whatever it claims, it expires at most `lifetime` after it was issued, and is renewable for at most
-// kTokenLifetimesOfALogin times as long.
-Result<Claims> verify_token(std::string_view token, std::span<const std::string> public_keys,
-                            std::chrono::milliseconds lifetime, Wall now);
+std::string issue_token(const TokenClaims& claims, std::string_view secret);
+// Fails with unauthenticated unless the token is signed by one of `public_keys` (base/crypto/signature.h) and valid at
+// `now`. Whatever it claims, it expires at most `max_lifetime` after it was issued, and is renewable for at most
+// kMaxSessionToTokenTtlRatio times as long.
+Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
+                                 std::chrono::milliseconds max_lifetime, Timestamp now);
 
 // Lets a server prove to a client that it has the secret with which the client's token was signed. Neither reveals
-// its part. `claims`: the token without its signature. The client compares the result with expected_proof(). Each
-// proof is valid for one `challenge` only.
-Result<std::string> prove_secret(std::string_view claims, std::string_view secret, std::string_view challenge);
-std::string expected_proof(std::string_view token, std::string_view challenge);
-std::string_view claims_of(std::string_view token);
-// Whether the claims say that their token was signed with this secret. They may lie.
-bool names_secret(std::string_view claims, std::string_view secret);
+// its part. `unsigned_token`: the token without its signature. The client compares the result with
+// expected_challenge_response(). Each proof is valid for one `challenge` only.
+Result<std::string> compute_challenge_response(std::string_view unsigned_token, std::string_view secret,
+                                               std::string_view challenge);
+std::string expected_challenge_response(std::string_view token, std::string_view challenge);
+std::string_view strip_signature(std::string_view token);
+// Returns true if the token claims to be signed with `secret`. The claim is not verified.
+bool key_id_matches_secret(std::string_view unsigned_token, std::string_view secret);
 
-struct NewAccessKey {
-  std::string id, text, secret_hash;
+struct GeneratedAccessKey {
+  std::string id, plaintext, secret_hash;
 };
-std::string make_access_key_id();
-// Random: "ck_<id>_<secret>".
-NewAccessKey make_access_key();
-std::string hash_access_key(std::string_view text);
+std::string generate_access_key_id();
+// Generates a random key of the form "ck_<id>_<secret>".
+GeneratedAccessKey generate_access_key();
+std::string hash_access_key(std::string_view plaintext);
 
 }  // namespace cc::identity

@@ -1,5 +1,5 @@
-// Verification of the tokens of workloads: of service accounts of Kubernetes, and of jobs in GitHub Actions and GitLab
-// CI. Which access keys a token stands for is decided in workload_rules.h.
+// Verifies workload tokens, which are issued to Kubernetes service accounts and to GitHub Actions and GitLab CI jobs.
+// workload_rules.h then matches them to access keys.
 #pragma once
 
 #include <array>
@@ -10,7 +10,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,91 +17,98 @@
 
 #include "base/clock.h"
 #include "base/lru_cache.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "server/identity/public_key.h"
 
 namespace cc::identity {
 
 struct IssuerKey {
-  explicit IssuerKey(PublicKey published) : key(std::move(published)) {}
+  explicit IssuerKey(PublicKey public_key) : key(std::move(public_key)) {}
   const PublicKey key;
-  std::atomic<bool> withdrawn{false};  // the issuer no longer publishes it
+  std::atomic<bool> is_revoked{false};  // the issuer no longer publishes it
 };
 
-// A nested claim has its path as name: "kubernetes.io/pod/name". A list has one entry for each item. Numbers, true and
-// false are text.
+// Flattened claims. A nested claim is named by its path, such as "kubernetes.io/pod/name". An array has one entry per
+// element. Numbers and booleans are stored as strings.
 using WorkloadClaims = std::multimap<std::string, std::string, std::less<>>;
 
-// What a token with a valid signature and audience says.
-struct Workload {
-  std::string issuer;  // its name
+// The contents of a token whose signature and audience are valid.
+struct WorkloadIdentity {
+  std::string issuer;  // the issuer's name, not its URL
   WorkloadClaims claims;
-  std::string description;    // for audit records: the issuer and the claims that name the pod or job; printable
-  std::string source{};       // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
-  std::string owner_claim{};  // WorkloadVerifier::Issuer::owner_claim
-  Wall not_before{}, expires{};
-  std::optional<Wall> issued{};
-  std::chrono::milliseconds max_lifetime{};
-  std::shared_ptr<const IssuerKey> signed_with;
+  std::string description;       // for audit records: the issuer and the claims that name the pod or job; printable
+  std::string release_source{};  // CI jobs only; in the format of ReleaseInfo::provenance_json
+  std::string owner_claim{};     // WorkloadVerifier::Issuer::owner_claim
+  Timestamp not_before{}, expires_at{};
+  std::optional<Timestamp> issued_at{};
+  std::chrono::milliseconds max_token_lifetime{};
+  std::shared_ptr<const IssuerKey> signing_key;
 
-  // unauthenticated if the token has expired, is not valid yet or for too long, or if its key was withdrawn.
-  Result<> check_valid(Wall now) const;
+  // Fails with unauthenticated if the token has expired, is not valid yet, exceeds `max_token_lifetime`, or its key was
+  // withdrawn.
+  Result<> validate(Timestamp now) const;
 };
-using WorkloadPtr = std::shared_ptr<const Workload>;
+using WorkloadIdentityPtr = std::shared_ptr<const WorkloadIdentity>;
 
-// Knows the issuers and their keys, but does no I/O: server/node/issuer_keys.h fetches the keys. Thread-safe.
+// Knows the issuers and their keys, but does no I/O: server/node/issuer_key_refresher.h fetches the keys. Thread-safe.
 class WorkloadVerifier {
  public:
   struct Issuer {
     std::string name;
-    std::string url;  // the claim `iss`. Clusters of Kubernetes often have the same one: their keys tell them apart
-    std::string owner_claim;  // names the owner of a workload, beside the well-known claims; may be empty
-    std::chrono::milliseconds max_lifetime;
+    std::string url;          // the `iss` claim; Kubernetes clusters often share it and differ only in their keys
+    std::string owner_claim;  // optional; identifies a workload's owner, like the well-known claims
+    std::chrono::milliseconds max_token_lifetime;
   };
-  // `ask_for_keys` is called with the index of an issuer that may have a new key. It must not block or call this
+  // `request_key_refresh` is called with the index of an issuer that may have a new key. It must not block or call this
   // object.
   WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std::string> audiences,
-                   std::function<void(std::size_t issuer)> ask_for_keys);
+                   std::function<void(std::size_t issuer)> request_key_refresh);
 
   const std::vector<Issuer>& issuers() const { return issuers_; }
 
-  // Null if the text is no JWT with an issuer. A token's signature is verified once, in about 0.1 ms; the caller checks
-  // Workload::check_valid(). Errors: unauthenticated; unavailable until it is known whether the issuer has the token's
-  // key; exhausted while the client's network sends many wrong signatures.
-  Result<WorkloadPtr> verify(std::string_view token, std::string_view address, Wall now);
+  // Verifies the signature and audience, which takes about 0.1 ms and is cached. The caller must still call
+  // WorkloadIdentity::validate(). Returns null if `token` is not a JWT with an issuer.
+  //
+  // Fails with unauthenticated if the token is invalid, with unavailable while its key may yet be fetched, and with
+  // exhausted while the client's network sends many invalid signatures.
+  Result<WorkloadIdentityPtr> verify(std::string_view token, std::string_view client_ip, Timestamp now);
 
-  // Call it before each request for an issuer's keys. Keys that were unknown until then count as wrong after the next
-  // set_keys().
-  void begin_fetch(std::size_t issuer);
-  // Returns whether keys were withdrawn.
-  bool set_keys(std::size_t issuer, const std::vector<PublicKey>& keys);
+  // Call it before each fetch of an issuer's keys. Unknown key IDs seen before this call are rejected if the next
+  // replace_issuer_keys() does not supply them.
+  void on_jwks_fetch_started(std::size_t issuer_index);
+  // Replaces the issuer's keys. Returns true if any were withdrawn.
+  bool replace_issuer_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys);
 
  private:
-  struct KeysOfIssuer {
+  struct IssuerKeySet {
     std::vector<std::shared_ptr<IssuerKey>> keys;
-    std::uint64_t fetches_begun = 0, fetches_done = 0;
-    std::map<std::string, std::uint64_t> unknown;  // hash of a key's id → fetches_begun when a token first named it
+    std::uint64_t fetches_started = 0, fetches_done = 0;
+    // Hash of a key's id → fetches_started when a token first named it.
+    std::map<std::string, std::uint64_t> unknown_key_ids;
   };
   struct Signer {
-    std::size_t issuer;
+    std::size_t issuer_index;
     std::shared_ptr<const IssuerKey> key;
   };
-  struct WrongSignatures {
-    std::int64_t second = 0;
+  static constexpr std::size_t kFailureCounters = 64;
+  struct FailureCounter {
+    std::int64_t epoch_second = 0;
     unsigned count = 0;
   };
 
-  Result<std::vector<Signer>> find_signers(std::string_view url, const boost::json::object& header);
-  bool may_be_new(std::size_t issuer, std::string_view key_id);
-  Result<Signer> check_signature(std::string_view token, std::string_view url, std::string_view address, Wall now);
+  Result<std::vector<Signer>> find_signers(std::string_view issuer_url, const boost::json::object& header);
+  bool is_key_pending(std::size_t issuer_index, std::string_view key_id) REQUIRES(mutex_);
+  Result<Signer> check_signature(std::string_view token, std::string_view issuer_url, std::string_view client_ip,
+                                 Timestamp now);
 
   const std::vector<Issuer> issuers_;
   const std::vector<std::string> audiences_;
-  const std::function<void(std::size_t)> ask_for_keys_;
-  std::mutex mutex_;                         // guards the following members; not held while a signature is verified
-  std::vector<KeysOfIssuer> keys_;           // as issuers_
-  LruCache<Result<WorkloadPtr>> verified_;   // by the hash of the token
-  std::array<WrongSignatures, 64> wrong_{};  // by the hash of the network
+  const std::function<void(std::size_t)> request_key_refresh_;
+  Mutex mutex_;                                                           // not held while a signature is verified
+  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);                 // parallel to issuers_
+  LruCache<Result<WorkloadIdentityPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
+  std::array<FailureCounter, kFailureCounters> signature_failures_ GUARDED_BY(mutex_){};  // by the hash of the network
 };
 
 }  // namespace cc::identity

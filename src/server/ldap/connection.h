@@ -14,7 +14,7 @@
 #include "base/clock.h"
 #include "base/crypto/certificate.h"
 #include "base/result.h"
-#include "base/system/descriptor.h"
+#include "base/system/unique_fd.h"
 #include "server/ldap/options.h"
 #include "server/ldap/search.h"
 
@@ -22,45 +22,46 @@ struct ldap;  // LDAP of libldap
 
 namespace cc::ldap {
 
-struct TimeLimits {
-  Deadline deadline;               // of the connection
-  std::chrono::milliseconds step;  // for the connect, the handshake, each bind and each search
+struct Timeouts {
+  Deadline deadline;                            // for the connection's whole lifetime
+  std::chrono::milliseconds operation_timeout;  // for the connect, the handshake, each bind and each search
 };
 
 class Connection {
  public:
-  // Connects, and starts TLS unless the options allow plain text for this server. Only the resolver limits the time for
-  // the lookup of the host. The error says what is wrong with a certificate; `now` is for that.
+  // Connects, and starts TLS unless the options allow plaintext for this server. The timeouts do not cover the DNS
+  // lookup. `now` is used only to explain certificate errors.
   static Result<std::unique_ptr<Connection>> open(const Server& server, const Options& options,
-                                                  const TimeLimits& limits, Wall now);
+                                                  const Timeouts& timeouts, Timestamp now);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // unauthenticated if the server refuses it, and for a password that a server could take for an anonymous bind.
+  // Performs a simple bind. Fails with unauthenticated if the server rejects it, or could mistake the password for an
+  // anonymous bind.
   Result<> bind(const std::string& dn, std::string_view password);
-  Result<std::vector<Entry>> search(const Query& query);  // a Search
-  std::optional<CertificateInfo> certificate() const;     // nothing without TLS
+  Result<std::vector<Entry>> search(const SearchRequest& query);  // implements SearchFunction
+  std::optional<CertificateInfo> server_certificate() const;      // nullopt without TLS
 
  private:
-  Connection(const Server& server, Descriptor socket, const TimeLimits& limits);
-  static Result<std::unique_ptr<Connection>> connect(const Server& server, const TimeLimits& limits);
-  Result<> start_tls(const Options& options, bool verify);
-  template <class Call>
-  int in_time(Call call);
-  std::string describe(int result) const;
-  std::optional<Error> lost(int result) const;
+  Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts);
+  static Result<std::unique_ptr<Connection>> connect(const Server& server, const Timeouts& timeouts);
+  Result<> start_tls(const Options& options, bool verify_certificate);
+  template <class Operation>
+  int run_with_timeout(Operation operation);
+  std::string describe_result(int result_code) const;
+  std::optional<Error> connection_error(int result_code) const;
 
   const Server server_;
-  const TimeLimits limits_;
-  const Descriptor socket_;  // libldap closes a duplicate, so this number stays ours
+  const Timeouts timeouts_;
+  const UniqueFd socket_;  // libldap closes a duplicate, so this number stays ours
   ::ldap* handle_ = nullptr;
-  std::atomic<Mono> step_ends_{Mono::max()};
+  std::atomic<SteadyTime> operation_deadline_{SteadyTime::max()};
   std::atomic<bool> timed_out_{false};
   std::jthread watchdog_;  // shuts the socket down: no option of libldap limits the TLS handshake
 };
 
 // Whether the connection cannot be used after this error.
-bool is_lost(const Error& error);
+bool is_connection_error(const Error& error);
 
 }  // namespace cc::ldap

@@ -1,5 +1,5 @@
-// Keeps the index of this node's state current (src/store/state/index). While many changes are made, it works slowly
-// and falls behind: searches then take longer, and changes do not.
+// Keeps the index of this node's state up to date (src/store/state/index). Under heavy write load it throttles itself
+// and falls behind, so that searches slow down rather than writes.
 #pragma once
 
 #include <atomic>
@@ -11,9 +11,9 @@
 
 namespace cc::node {
 
-// Runs until `stop` is requested. `committed`: notified after each commit to the state. `lag` gets
-// IndexWriter::Progress::lag.
-void update_index(const Settings& settings, EventNotifier& committed, std::atomic<std::uint64_t>& lag,
-                  const std::stop_token& stop);
+// Runs until `stop` is requested. `commit_notifier` must be notified after each commit to the state. `search_index_lag`
+// receives SearchIndexWriter::Progress::pending_entry_count.
+void run_search_index_updater(const Settings& settings, EventNotifier& commit_notifier,
+                              std::atomic<std::uint64_t>& search_index_lag, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -4,12 +4,12 @@
 #include <string>
 #include <string_view>
 
-#include "server/notifications/description.h"
+#include "server/notifications/change_describer.h"
 
 namespace cc::notifications {
 
-// `source` identifies the installation. `id` is the same for all attempts.
-std::string cloud_event(const Change& change, std::string_view source, std::string_view id,
-                        std::string_view console_url);
+// `source` identifies the installation. `event_id` is the same for all attempts.
+std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view event_id,
+                               std::string_view console_url);
 
 }  // namespace cc::notifications

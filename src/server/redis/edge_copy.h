@@ -6,29 +6,31 @@
 #include <stop_token>
 #include <string>
 
-#include "server/redis/copy_monitor.h"
-#include "server/redis/copy_writer.h"
-#include "server/redis/status.h"
+#include "server/redis/edge_copy_monitor.h"
+#include "server/redis/edge_copy_writer.h"
+#include "server/redis/status_tracker.h"
 
 namespace cc::redis {
 
 class EdgeCopy {
  public:
-  // Starts to monitor the copy; nodes that do not lead do nothing else.
-  EdgeCopy(const Servers& servers, const std::string& key_prefix, const CopyWriter::Source& source, const Clock& clock)
-      : copy_(servers, {key_prefix}, source, status_, clock),
-        watcher_(servers, {key_prefix}, source.state_file, status_, clock) {}
+  // Starts monitoring the copy on a background thread, which is all that non-leaders do. `clock` and the commit
+  // notifier in `dependencies` must outlive this object.
+  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix,
+           const EdgeCopyWriter::Dependencies& dependencies, const Clock& clock)
+      : writer_(options, {key_prefix}, dependencies, status_tracker_, clock),
+        monitor_(options, {key_prefix}, dependencies.state_file, status_tracker_, clock) {}
 
-  // Called on the leader: writes the copy until `stop` is requested.
-  void write(const std::stop_token& stop, std::uint64_t term) { copy_.run(stop, term); }
+  // Writes the copy, blocking until `stop` is requested. Call it on the leader, with a higher `raft_term` each time.
+  void run_writer(const std::stop_token& stop, std::uint64_t raft_term) { writer_.run(stop, raft_term); }
 
   // Thread-safe; does not block.
-  ProjectionStatus status() const { return status_.read(); }
+  ProjectionStatus status() const { return status_tracker_.snapshot(); }
 
  private:
-  Status status_;
-  CopyWriter copy_;
-  CopyMonitor watcher_;
+  StatusTracker status_tracker_;
+  EdgeCopyWriter writer_;
+  EdgeCopyMonitor monitor_;
 };
 
 }  // namespace cc::redis

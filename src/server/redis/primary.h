@@ -8,28 +8,28 @@
 
 #include "base/result.h"
 #include "base/system/host_port.h"
-#include "server/redis/redis.h"
+#include "server/redis/connection.h"
 
 namespace cc::redis {
 
-struct Servers {
+struct ConnectOptions {
   HostAndPort address;  // used without Sentinels
   std::vector<HostAndPort> sentinels;
-  std::string sentinel_primary;  // its name in the Sentinels
+  std::string sentinel_primary_name;  // its name in the Sentinels
   std::string password, sentinel_password;
-  Tls tls = {};               // for all connections
+  TlsOptions tls = {};        // for all connections
   std::string username = {};  // for Redis, not for the Sentinels; empty: the default user
 };
 
 struct PrimaryConnection {
-  Redis redis;
-  std::vector<std::string> replicas;  // host:port, as reported by the primary
+  Connection connection;
+  std::vector<std::string> replica_endpoints;  // host:port, as reported by the primary
 };
 
-// unavailable, with the errors of all servers that were tried.
-Result<PrimaryConnection> find_primary(const Servers& servers, const ExchangeTimeout& timeout);
+// Fails with unavailable, listing the error of each server that was tried.
+Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const CancellableTimeout& timeout);
 
-// Whether `redis` is still the primary; the error describes the change. Unreachable Sentinels are not an error.
-Result<> still_primary(Redis& redis, const Servers& servers, const ExchangeTimeout& timeout);
+// Fails if `redis` is no longer the primary. Unreachable Sentinels are not an error.
+Result<> verify_primary(Connection& redis, const ConnectOptions& options, const CancellableTimeout& timeout);
 
 }  // namespace cc::redis

@@ -9,39 +9,40 @@
 namespace cc::redis {
 namespace {
 
-void add_message(Redis& redis, const Keys& keys, const boost::json::object& message) {
-  redis.add({"PUBLISH", keys.changes(), boost::json::serialize(message)});
+void queue_change_message(Connection& redis, const KeyBuilder& key_builder, const boost::json::object& message) {
+  redis.queue_command({"PUBLISH", key_builder.changes_channel(), boost::json::serialize(message)});
 }
 
 }  // namespace
 
-void add_release(Redis& redis, const Keys& keys, const Release& release) {
-  const std::string content = keys.content(release.key_text), meta = keys.meta(release.key_text);
-  redis.add({"DEL", content, meta});  // including changes by other clients
+void queue_release_write(Connection& redis, const KeyBuilder& key_builder, const Release& release) {
+  const std::string content = key_builder.content_key(release.address_text),
+                    meta = key_builder.meta_key(release.address_text);
+  redis.queue_command({"DEL", content, meta});  // including changes by other clients
   if (release.deleted) return;
-  redis.add({"HSET", meta, "version", std::to_string(release.version), "revision", std::to_string(release.revision),
-             "format", to_string(release.format), "time", format_time(release.time), "author", release.author,
-             "comment", release.comment});
-  if (release.secret) {
-    redis.add({"HSET", meta, "secret", "true"});  // no checksums: they help to guess short secrets
+  redis.queue_command({"HSET", meta, "version", std::to_string(release.number), "revision",
+                       std::to_string(release.revision), "format", to_string(release.format), "time",
+                       format_timestamp(release.published_at), "author", release.author, "comment", release.comment});
+  if (release.is_secret) {
+    redis.queue_command({"HSET", meta, "secret", "true"});  // no checksums: they help to guess short secrets
     return;
   }
-  redis.add({"SET", content, release.content.unguarded()});
-  redis.add(
+  redis.queue_command({"SET", content, release.content.unchecked_bytes()});
+  redis.queue_command(
       {"HSET", meta, "md5", release.md5, "sha256", release.sha256, "size", std::to_string(release.content.size())});
 }
 
-void add_message(Redis& redis, const Keys& keys, const Release& release) {
-  boost::json::object message{{"key", release.key_text},
+void queue_change_message(Connection& redis, const KeyBuilder& key_builder, const Release& release) {
+  boost::json::object message{{"key", release.address_text},
                               {"revision", release.revision},
-                              {"version", release.version},
+                              {"version", release.number},
                               {"deleted", release.deleted}};
-  if (release.secret) message["secret"] = true;
-  add_message(redis, keys, message);
+  if (release.is_secret) message["secret"] = true;
+  queue_change_message(redis, key_builder, message);
 }
 
-void add_message_of_everything(Redis& redis, const Keys& keys, Revision revision) {
-  add_message(redis, keys, {{"key", ""}, {"revision", revision}, {"version", 0}, {"deleted", false}});
+void queue_resync_message(Connection& redis, const KeyBuilder& key_builder, Revision revision) {
+  queue_change_message(redis, key_builder, {{"key", ""}, {"revision", revision}, {"version", 0}, {"deleted", false}});
 }
 
 }  // namespace cc::redis

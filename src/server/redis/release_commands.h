@@ -2,16 +2,16 @@
 #pragma once
 
 #include "model/types.h"
-#include "server/redis/keys.h"
-#include "server/redis/redis.h"
+#include "server/redis/connection.h"
+#include "server/redis/key_builder.h"
 
 namespace cc::redis {
 
 // Replaces content and metadata; removes both for a tombstone.
-void add_release(Redis& redis, const Keys& keys, const Release& release);
+void queue_release_write(Connection& redis, const KeyBuilder& key_builder, const Release& release);
 // Publishes {"key", "revision", "version", "deleted"} on the channel.
-void add_message(Redis& redis, const Keys& keys, const Release& release);
+void queue_change_message(Connection& redis, const KeyBuilder& key_builder, const Release& release);
 // Publishes a message with an empty key: clients must read everything again.
-void add_message_of_everything(Redis& redis, const Keys& keys, Revision revision);
+void queue_resync_message(Connection& redis, const KeyBuilder& key_builder, Revision revision);
 
 }  // namespace cc::redis

@@ -3,12 +3,12 @@
 #include <pthread.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/async/backoff.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "server/redis/logger.h"
 
@@ -18,156 +18,160 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kCountersPause = 200ms;
-constexpr milliseconds kEach = 1s;
-// Each read of a list starts this long before its newest entry, because the clocks of the nodes differ.
+constexpr milliseconds kCounterSyncInterval = 200ms;
+constexpr milliseconds kCounterSyncTimeout = 1s;
+// Each read of a list starts this long before its latest entry, because the clocks of the nodes differ.
 constexpr std::int64_t kOverlapMs = 60'000;
 // The limit for counts and notices while Redis is slow or not available.
-constexpr std::size_t kMaxHeld = 10'000;
+constexpr std::size_t kMaxPending = 10'000;
 
-std::int64_t ms_of(Wall time) {
+std::int64_t to_epoch_ms(Timestamp time) {
   return time.time_since_epoch().count();
 }
 
 void pause(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any().wait_for(lock, stop, kCountersPause, [] { return false; });
+  Mutex mutex;  // only for the wait
+  MutexLock lock(mutex);
+  StoppableCondVar().wait_for(lock, stop, kCounterSyncInterval, [] { return false; });
 }
 
 }  // namespace
 
-SharedCounters::SharedCounters(Servers servers, Keys keys, std::vector<List> lists, Listener listener,
-                               const Clock& clock)
-    : servers_(std::move(servers)),
-      keys_(std::move(keys)),
-      lists_(std::move(lists)),
-      listener_(std::move(listener)),
+SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder key_builder,
+                               std::vector<BroadcastTopicOptions> topics, Callbacks callbacks, const Clock& clock)
+    : options_(std::move(options)),
+      key_builder_(std::move(key_builder)),
+      topics_(std::move(topics)),
+      callbacks_(std::move(callbacks)),
       clock_(clock),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 SharedCounters::~SharedCounters() = default;
 
-void SharedCounters::count(const std::string& what, std::uint64_t times, milliseconds keep, bool from_first,
-                           std::function<void(std::uint64_t)> on_total) {
-  const std::lock_guard lock(mutex_);
-  if (counted_.size() >= kMaxHeld) return;
-  counted_.push_back(
-      {.what = what, .times = times, .keep = keep, .from_first = from_first, .on_total = std::move(on_total)});
+void SharedCounters::increment_counter(const std::string& name, std::uint64_t amount, milliseconds ttl,
+                                       bool fixed_window, std::function<void(std::uint64_t)> on_total) {
+  const MutexLock lock(mutex_);
+  if (pending_updates_.size() >= kMaxPending) return;
+  pending_updates_.push_back(
+      {.name = name, .amount = amount, .ttl = ttl, .fixed_window = fixed_window, .on_total = std::move(on_total)});
 }
 
-void SharedCounters::forget(const std::string& what) {
-  count(what, 0, {}, false, {});
+void SharedCounters::reset_counter(const std::string& name) {
+  increment_counter(name, 0, {}, false, {});
 }
 
-void SharedCounters::announce(Notice notice) {
-  const std::lock_guard lock(mutex_);
-  if (announced_.size() < kMaxHeld) announced_.push_back(std::move(notice));
+void SharedCounters::broadcast(Broadcast message) {
+  const MutexLock lock(mutex_);
+  if (pending_broadcasts_.size() < kMaxPending) pending_broadcasts_.push_back(std::move(message));
 }
 
 void SharedCounters::run(const std::stop_token& stop) {
   ::pthread_setname_np(::pthread_self(), "cc-edge-count");
   Backoff backoff;
   for (; !stop.stop_requested(); pause(stop)) {
-    if (listener_.before) listener_.before();
-    const auto exchanged = exchange(stop);
+    if (callbacks_.on_before_sync) callbacks_.on_before_sync();
+    const auto synced = sync(stop);
     if (stop.stop_requested()) return;
-    const std::string error = exchanged ? "" : exchanged.error().message;
+    const std::string error = synced ? "" : synced.error().message;
     if (error.empty() && !error_.empty()) kLog.info("shared counters work again");
     if (!error.empty() && error_.empty())
       kLog.warn("Redis is not available: each node uses its own counters", {{"reason", error}});
     error_ = error;
-    if (exchanged) {
+    if (synced) {
       backoff.reset();
     } else {
       redis_.reset();
-      backoff.wait(stop);
+      backoff.sleep(stop);
     }
   }
 }
 
-Result<> SharedCounters::exchange(const std::stop_token& stop) {
-  std::vector<Counting> counted;
-  std::vector<Notice> announced;
+Result<> SharedCounters::sync(const std::stop_token& stop) {
+  std::vector<CounterUpdate> updates;
+  std::vector<Broadcast> notices;
   {
-    const std::lock_guard lock(mutex_);
-    counted.swap(counted_);
-    announced = announced_;
+    const MutexLock lock(mutex_);
+    updates.swap(pending_updates_);
+    notices = pending_broadcasts_;
   }
   if (!redis_) {
-    TRY(PrimaryConnection found, find_primary(servers_, {.clock = clock_, .stop = stop, .each = kEach}));
-    redis_ = std::move(found.redis);
+    TRY(PrimaryConnection found,
+        connect_to_primary(options_, {.clock = clock_, .stop = stop, .duration = kCounterSyncTimeout}));
+    redis_ = std::move(found.connection);
   }
-  for (const Counting& each : counted)
-    add(*redis_, each);
-  for (const Notice& each : announced)
-    add(*redis_, each);
-  for (const List& list : lists_)
-    redis_->add({"ZRANGEBYSCORE", keys_.notices(list.name), heard_[list.name].from, "+inf", "WITHSCORES"});
-  TRY(const auto replies, redis_->exchange());
+  for (const CounterUpdate& update : updates)
+    queue_commands(*redis_, update);
+  for (const Broadcast& message : notices)
+    queue_commands(*redis_, message);
+  for (const BroadcastTopicOptions& list : topics_)
+    redis_->queue_command({"ZRANGEBYSCORE", key_builder_.broadcast_topic_key(list.name),
+                           cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
+  TRY(const auto replies, redis_->execute_pipeline());
   for (const Reply& reply : replies) {
-    if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, printable(reply.text, 300));
+    if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, escape_unprintable(reply.text, 300));
   }
   {
-    const std::lock_guard lock(mutex_);
-    announced_.erase(announced_.begin(), announced_.begin() + static_cast<std::ptrdiff_t>(announced.size()));
+    const MutexLock lock(mutex_);
+    pending_broadcasts_.erase(pending_broadcasts_.begin(),
+                              pending_broadcasts_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
   }
-  for (std::size_t i = 0; i < counted.size(); ++i) {
-    if (counted[i].on_total)
-      counted[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].number, 0)));
+  for (std::size_t i = 0; i < updates.size(); ++i) {
+    if (updates[i].on_total)
+      updates[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].integer, 0)));
   }
-  for (std::size_t i = 0; i < lists_.size(); ++i)
-    hear(lists_[i], replies[replies.size() - lists_.size() + i]);
+  for (std::size_t i = 0; i < topics_.size(); ++i)
+    dispatch_broadcasts(topics_[i], replies[replies.size() - topics_.size() + i]);
   return {};
 }
 
 // Always adds two commands.
-void SharedCounters::add(Redis& redis, const Counting& counting) const {
-  const std::string key = keys_.count(counting.what);
-  if (counting.times == 0) {
-    redis.add({"DEL", key});
-    redis.add({"PING"});
+void SharedCounters::queue_commands(Connection& redis, const CounterUpdate& update) const {
+  const std::string key = key_builder_.counter_key(update.name);
+  if (update.amount == 0) {
+    redis.queue_command({"DEL", key});
+    redis.queue_command({"PING"});
     return;
   }
-  redis.add({"INCRBY", key, std::to_string(counting.times)});
-  const std::string keep = std::to_string(counting.keep.count());
-  if (counting.from_first) {
-    redis.add({"PEXPIRE", key, keep, "NX"});
+  redis.queue_command({"INCRBY", key, std::to_string(update.amount)});
+  const std::string ttl = std::to_string(update.ttl.count());
+  if (update.fixed_window) {
+    redis.queue_command({"PEXPIRE", key, ttl, "NX"});
   } else {
-    redis.add({"PEXPIRE", key, keep});
+    redis.queue_command({"PEXPIRE", key, ttl});
   }
 }
 
 // Also removes expired entries of the list.
-void SharedCounters::add(Redis& redis, const Notice& notice) const {
-  const auto list = std::ranges::find(lists_, notice.list, &List::name);
-  if (list == lists_.end()) return;
-  const std::string key = keys_.notices(notice.list);
-  const std::int64_t now = ms_of(clock_.wall());
-  redis.add({"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.about, ms_of(notice.until))});
-  redis.add({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->keep.count() - kOverlapMs)});
-  redis.add({"PEXPIRE", key, std::to_string(list->keep.count() + kOverlapMs)});
+void SharedCounters::queue_commands(Connection& redis, const Broadcast& message) const {
+  const auto list = std::ranges::find(topics_, message.topic, &BroadcastTopicOptions::name);
+  if (list == topics_.end()) return;
+  const std::string key = key_builder_.broadcast_topic_key(message.topic);
+  const std::int64_t now = to_epoch_ms(clock_.wall_time());
+  redis.queue_command(
+      {"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", message.subject, to_epoch_ms(message.expires_at))});
+  redis.queue_command({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->max_ttl.count() - kOverlapMs)});
+  redis.queue_command({"PEXPIRE", key, std::to_string(list->max_ttl.count() + kOverlapMs)});
 }
 
-// `members`: pairs of "<about> <until>" and the time of the announcement; the newest is the last.
-void SharedCounters::hear(const List& list, const Reply& members) {
-  Heard& heard = heard_[list.name];
+// `members` holds pairs of "<subject> <expires_at>" and the time of the broadcast, oldest first.
+void SharedCounters::dispatch_broadcasts(const BroadcastTopicOptions& list, const Reply& members) {
+  ListCursor& cursor = cursors_by_list_[list.name];
   std::set<std::string> now;
-  for (std::size_t i = 0; i + 1 < members.items.size(); i += 2) {
-    const std::string& member = members.items[i].text;
+  for (std::size_t i = 0; i + 1 < members.elements.size(); i += 2) {
+    const std::string& member = members.elements[i].text;
     now.insert(member);
-    if (heard.members.contains(member)) continue;
-    const std::size_t blank = member.rfind(' ');
-    const auto until = parse_uint(std::string_view(member).substr(blank + 1), "until");
-    if (blank == std::string::npos || !until) continue;
-    listener_.heard({.list = list.name,
-                     .about = member.substr(0, blank),
-                     .until = Wall(milliseconds(static_cast<std::int64_t>(*until)))});
+    if (cursor.members.contains(member)) continue;
+    const std::size_t space = member.rfind(' ');
+    const auto expires_at = parse_uint(std::string_view(member).substr(space + 1), "until");
+    if (space == std::string::npos || !expires_at) continue;
+    callbacks_.on_broadcast({.topic = list.name,
+                             .subject = member.substr(0, space),
+                             .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
   }
-  heard.members = std::move(now);
-  if (members.items.empty()) return;
-  const auto newest = parse_uint(members.items.back().text, "when");
-  if (newest) heard.from = std::to_string(static_cast<std::int64_t>(*newest) - kOverlapMs);
+  cursor.members = std::move(now);
+  if (members.elements.empty()) return;
+  const auto latest = parse_uint(members.elements.back().text, "when");
+  if (latest) cursor.min_score = std::to_string(static_cast<std::int64_t>(*latest) - kOverlapMs);
 }
 
 }  // namespace cc::redis

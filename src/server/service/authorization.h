@@ -1,4 +1,4 @@
-// Checks whether the caller may do what a request asks for.
+// Permission checks. Call them before looking anything up, so that a denial does not reveal whether an object exists.
 #pragma once
 
 #include <string>
@@ -10,15 +10,19 @@
 
 namespace cc::service {
 
-// Checks a permission. Writes an audit record if it is refused, also for a dry run.
-Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
-                   std::string_view target, std::string_view environment = {}, std::string_view application = {});
-Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action, const ConfigKey& key);
-// For lists: refuses only callers who may see nothing at all.
-Result<> authorize_somewhere(Context& context, const Call& call, Permission permission, AuditAction action,
-                             std::string_view environment = {}, std::string_view application = {});
-// For an object whose scope is known only after it was looked up: turns a refusal into the error for a missing object,
-// which has the message `missing`. The refusal would show that the object exists, and name its application.
-Result<> hide_refusal(const Result<>& allowed, Error missing);
+// Fails unless the caller has `permission`. A denial is audited under `action` and `audit_target`, even in a dry run.
+// May replace ctx.caller; see identity::narrow_to_authorized_access_keys().
+Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
+                   std::string_view audit_target, std::string_view environment = {}, std::string_view application = {});
+Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
+                   const ConfigAddress& address);
+// Like authorize(), but succeeds if the caller has `permission` in any part of the scope. Used for lists, which must
+// then filter their items.
+Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
+                                AuditAction action, std::string_view environment = {},
+                                std::string_view application = {});
+// Replaces a denial with `not_found_error`. Use it when an object's scope is only known after looking it up: the denial
+// would reveal that the object exists, and name its application.
+Result<> mask_denial_as_not_found(const Result<>& auth_result, Error not_found_error);
 
 }  // namespace cc::service

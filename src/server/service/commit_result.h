@@ -3,23 +3,23 @@
 
 #include <vector>
 
-#include "contract/identity/dependent.h"
+#include "contract/identity/dependent_resource.h"
 #include "model/types.h"
 
 namespace cc::service {
 
 struct CommitResult {
-  Revision revision = 0;  // of the commit; the newest revision if nothing has changed
+  Revision revision = 0;  // the revision of the commit, or the latest one if nothing changed
   bool created = false;
-  bool repeated = false;                          // the result of an earlier request with the same idempotency key
-  std::vector<contract::Dependent> dependents{};  // if the change has ended a user, a grant or an access key
+  bool replayed = false;  // the result of an earlier request with the same idempotency key
+  std::vector<contract::DependentResource> dependents{};  // affected by removing a user, grant or access key
 };
 
-// The item after a change that has created or changed it.
+// An item as it is after being created or updated.
 template <class T>
 struct PutResult {
   T item;
-  bool created = false, repeated = false;
+  bool created = false, replayed = false;
 };
 
 }  // namespace cc::service

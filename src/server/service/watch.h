@@ -1,12 +1,12 @@
-// Waits for changes of configs.
+// Waits for configs to change.
 //
-//   Watch watch(context, call.session, call.instance, interests, std::move(instance_wait));
-//   const Mono until = watch.end_of_wait(deadline);
-//   while (watch.must_wait(until)) co_await watch.sleep();
-//   // watch.refused()? watch.stopping()? else watch.changes()
+//   Watch watch(services, ctx.session, ctx.instance, watch_keys, std::move(wait_guard));
+//   const SteadyTime until = watch.clamp_deadline(deadline);
+//   while (watch.arm_if_unchanged(until)) co_await watch.async_wait();
+//   // Check error() and is_server_stopping(), then call collect_changes().
 //
-// must_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed. A
-// waiting client costs some hundred bytes here.
+// No change can be missed, because arm_if_unchanged() checks the view and registers in one step, on the thread that
+// also updates the view. A waiting client costs a few hundred bytes here.
 #pragma once
 
 #include <chrono>
@@ -22,99 +22,102 @@
 
 #include "base/result.h"
 #include "contract/configs/releases.h"
-#include "server/service/cluster/instance_tracking.h"
 #include "server/service/context.h"
+#include "server/service/instances/instance_tracking.h"
 
 namespace cc::service {
 
-constexpr std::size_t kMaxInterests = 10'000;
-constexpr std::chrono::minutes kLongestWait{5};
+constexpr std::size_t kMaxWatchKeys = 10'000;
+constexpr std::chrono::minutes kMaxWatchTimeout{5};
 
-// Checks the permission to read all of them. A prefix within one application requires it; with a shorter prefix the
-// client gets the configs that it may read. Also refuses invalid keys, prefixes that no key can have, and more than
-// kMaxInterests.
-Result<> authorize_watch(Context& context, const Call& call, std::span<const view::Interest> interests);
+// Checks that the caller may read all `watch_keys`. A prefix that spans applications only needs the permission
+// somewhere, since the results are filtered. Also rejects invalid addresses, prefixes that cannot match any, and more
+// than kMaxWatchKeys entries.
+Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx,
+                         std::span<const view::WatchKey> watch_keys);
 
 using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>,
                                               asio::io_context::executor_type>;
 
+// Belongs to the I/O thread of its ServiceContext, which must outlive it.
 class Watch {
  public:
-  // requires: authorize_watch() succeeded.
-  // Reports changes of the releases that `who` gets. If it is destroyed while it must wait, the client has broken
-  // `instance_wait` off.
-  Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests,
-        InstanceWait instance_wait);
+  // Watches the releases that `instance` receives. authorize_watch() must have succeeded. Destroying the watch during a
+  // wait records that the client aborted `wait_guard`.
+  Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance, std::vector<view::WatchKey> watch_keys,
+        InstanceWaitGuard wait_guard);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  // When a wait that begins now must end with "no change": at `wanted`, or earlier for InstanceWait::longest().
-  Mono end_of_wait(Mono wanted) const;
-  // False if there is a response to send: a change, a timeout, the node stops, the caller may no longer watch, or there
-  // is no memory for a long list of keys.
-  // Otherwise the caller must await sleep() and call this again.
-  bool must_wait(Mono until);
-  auto sleep() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
+  // Returns when a wait that starts now must end with "no change": at `requested`, or earlier if
+  // InstanceWaitGuard::max_wait_duration() requires it.
+  SteadyTime clamp_deadline(SteadyTime requested) const;
+  // Returns true if the caller must await async_wait() and then call this again. Returns false when it is time to
+  // respond: there is a change, the deadline has passed, the node is stopping, or error() is set. Permissions are
+  // rechecked on each call.
+  bool arm_if_unchanged(SteadyTime deadline);
+  auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
-  const std::optional<Error>& refused() const { return refused_; }
-  bool stopping() const { return context_.stopping; }
+  // Set if the caller has lost access, or there is not enough memory for the watch keys.
+  const std::optional<Error>& error() const { return error_; }
+  bool is_server_stopping() const { return services_.stopping; }
   const identity::CallerPtr& caller() const { return caller_; }
-  const InstanceIdentity& instance() const { return who_; }
-  InstanceWait& instance_wait() { return instance_wait_; }
+  const InstanceIdentity& instance() const { return instance_; }
+  InstanceWaitGuard& wait_guard() { return wait_guard_; }
 
   struct Changes {
     std::vector<ReleasePtr> releases;  // oldest first; changes of one revision are never split
-    Revision revision = 0;             // the revision from which the next call continues
+    Revision resume_revision = 0;      // the revision from which the next call continues
   };
-  // The oldest `limit` (0: all) changes after the revisions of the interests. Contains only changes that the caller may
-  // see, as listed_for(). The cost depends on the number of changes only.
-  Changes changes(std::size_t limit = 0);
-  // Whether changes() would return one. Its cost does not depend on their number.
+  // Returns the oldest `limit` changes (all if 0) after the revisions in the watch keys. Includes only those that the
+  // caller may see, passed through redact_for_listing(). The cost depends only on the number of changes.
+  Changes collect_changes(std::size_t limit = 0);
+  // Returns true if collect_changes() would find a change. The cost does not depend on their number.
   bool has_changes() const;
   // Ignores changes up to `revision` from now on.
-  void advance(Revision revision);
+  void advance_to(Revision revision);
 
  private:
-  bool register_wait(Mono until);
-  bool still_allowed();
-  bool reserve_memory();  // false: refused
+  bool register_wait(SteadyTime deadline);
+  bool reauthorize();
+  bool reserve_memory();  // on failure, sets error_ and returns false
   void release_memory();
-  view::View::Filter may_see() const;
+  view::ConfigView::ReleaseFilter visibility_filter() const;
 
-  Context& context_;
+  ServiceContext& services_;
   SessionPtr session_;
   identity::CallerPtr caller_;
-  const InstanceIdentity who_;
-  std::vector<view::Interest> interests_;
-  WatchMemory::Use memory_{context_.watch_memory};  // while it waits
+  const InstanceIdentity instance_;
+  std::vector<view::WatchKey> watch_keys_;
+  WatchMemoryBudget::Reservation memory_reservation_{services_.watch_memory};  // held while waiting
   view::Waiter waiter_;
   WatchTimer timer_;
   std::function<void()> wake_;
-  std::optional<Error> refused_;
-  InstanceWait instance_wait_;
+  std::optional<Error> error_;
+  InstanceWaitGuard wait_guard_;
 };
 
 // Waits for the next commit, even if it changes no config. Used like Watch, at the same cost.
 class RevisionWatch {
  public:
-  RevisionWatch(Context& context, SessionPtr session, Revision after);
+  RevisionWatch(ServiceContext& services, SessionPtr session, Revision after_revision);
   ~RevisionWatch();
   RevisionWatch(const RevisionWatch&) = delete;
   RevisionWatch& operator=(const RevisionWatch&) = delete;
 
-  // False if this I/O thread has a revision newer than `after`, after a timeout, if the node stops, or if the session
-  // has ended.
-  bool must_wait(Mono until);
-  auto sleep() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
+  // Like Watch::arm_if_unchanged(). Returns false if this I/O thread has a revision newer than `after_revision`, the
+  // deadline has passed, the node is stopping, or the session has ended.
+  bool arm_if_unchanged(SteadyTime deadline);
+  auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
-  // The newest revision, or `after` if there is no newer one. An error if the session has ended.
-  Result<contract::NewestRevision> revision() const;
+  // Returns the latest revision, but at least `after_revision`. Fails if the session has ended.
+  Result<contract::WatchRevisionsResponse> make_response() const;
 
  private:
-  Context& context_;
+  ServiceContext& services_;
   SessionPtr session_;
-  const Revision after_;
+  const Revision after_revision_;
   view::Waiter waiter_;
   WatchTimer timer_;
   std::function<void()> wake_;

@@ -1,10 +1,10 @@
-// The logger of this folder.
+// The logger of this directory.
 #pragma once
 
 #include "base/log.h"
 
 namespace cc::consensus {
 
-inline const Logger log{"consensus"};
+inline const Logger kLog{"consensus"};
 
 }  // namespace cc::consensus

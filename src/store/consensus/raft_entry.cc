@@ -11,101 +11,109 @@ namespace {
 
 constexpr std::string_view kBarrier{"\0\0\0\0\0\0\0\0", 8};
 
-std::string take(cc_bytes bytes) {
-  std::string copy(view_of(bytes));
+std::string take_cc_bytes(cc_bytes bytes) {
+  std::string copy(to_string_view(bytes));
   cc_bytes_free(bytes);
   return copy;
 }
 
-// The reverse of to_disk(). The result refers to the bytes of `entry`.
-Result<cc_entry> from_disk(const Entry& entry, Index index) {
+// The reverse of to_disk_entry(). The result refers to the bytes of `entry`.
+Result<cc_entry> from_disk_entry(const Entry& entry, Index index) {
   cc_entry out{.index = index, .term = entry.term, .kind = CC_COMMAND, .data = {}, .members = {}};
   if (entry.kind == EntryKind::barrier) return out;
-  out.data = view_of(entry.bytes);
-  if (frame_of(entry.bytes) == Frame::change) {
-    TRY(const std::string_view change, unframe(entry.bytes));
+  out.data = to_ffi_bytes(entry.bytes);
+  if (parse_frame_type(entry.bytes) == FrameType::conf_change) {
+    TRY(const std::string_view change, parse_frame_payload(entry.bytes));
     out.kind = CC_MEMBERS;
-    out.data = view_of(change);
+    out.data = to_ffi_bytes(change);
   }
   return out;
 }
 
 }  // namespace
 
-Entry to_disk(const cc_entry& entry) {
-  const std::string_view data = view_of(entry.data);
+Entry to_disk_entry(const cc_entry& entry) {
+  const std::string_view data = to_string_view(entry.data);
   if (entry.kind == CC_MEMBERS) {
-    Entry framed = entry_of(data, Frame::change);
+    Entry framed = make_framed_entry(data, FrameType::conf_change);
     framed.term = entry.term;
     return framed;
   }
-  if (data.empty()) return {.term = entry.term, .kind = EntryKind::barrier, .bytes = kBarrier, .owner = nullptr};
-  return {.term = entry.term, .kind = EntryKind::command, .bytes = data, .owner = nullptr};
+  if (data.empty()) return {.term = entry.term, .kind = EntryKind::barrier, .bytes = kBarrier, .bytes_owner = nullptr};
+  return {.term = entry.term, .kind = EntryKind::command, .bytes = data, .bytes_owner = nullptr};
 }
 
-Result<std::optional<Members>> members_after(const Entry& entry) {
+Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry) {
   if (entry.kind == EntryKind::barrier) return std::nullopt;
   std::string list;
-  if (entry.kind == EntryKind::members) {
+  if (entry.kind == EntryKind::membership) {
     list = entry.bytes;
   } else {
-    TRY(const std::string_view content, unframe(entry.bytes));
-    const std::optional<Frame> frame = frame_of(entry.bytes);
-    if (frame == Frame::command) return std::nullopt;
-    list = frame == Frame::change ? take(cc_change_context(view_of(content))) : std::string(content);
+    TRY(const std::string_view content, parse_frame_payload(entry.bytes));
+    const std::optional<FrameType> frame = parse_frame_type(entry.bytes);
+    if (frame == FrameType::command) return std::nullopt;
+    list = frame == FrameType::conf_change ? take_cc_bytes(cc_conf_change_context(to_ffi_bytes(content)))
+                                           : std::string(content);
   }
-  TRY(Members members, Members::decode(list));
+  TRY(MemberList members, MemberList::decode(list));
   return members;
 }
 
-std::string encode_for_raft(const Members& members) {
+std::string encode_conf_state(const MemberList& members) {
   std::vector<MemberId> voters;
   std::vector<MemberId> learners;
-  for (const Member& member : members.all)
-    (member.membership == Membership::voter ? voters : learners).push_back(member.id);
-  return take(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
+  for (const Member& member : members.items)
+    (member.type == MemberType::voter ? voters : learners).push_back(member.member_id);
+  return take_cc_bytes(cc_encode_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
-std::vector<cc_change> difference(const Members& from, const Members& to) {
-  std::vector<cc_change> changes;
-  for (const Member& member : from.all) {
-    if (to.find(member.id) == nullptr) changes.push_back({.kind = CC_REMOVE, .id = member.id});
+std::vector<cc_conf_change> diff_members(const MemberList& from, const MemberList& to) {
+  std::vector<cc_conf_change> changes;
+  for (const Member& member : from.items) {
+    if (to.find(member.member_id) == nullptr) changes.push_back({.kind = CC_REMOVE, .id = member.member_id});
   }
-  for (const Member& member : to.all) {
-    const bool votes = member.membership == Membership::voter;
-    const Member* const before = from.find(member.id);
-    if (before != nullptr && (before->membership == Membership::voter) == votes) continue;
-    changes.push_back({.kind = votes ? CC_ADD_VOTER : CC_ADD_LEARNER, .id = member.id});
+  for (const Member& member : to.items) {
+    const bool is_voter = member.type == MemberType::voter;
+    const Member* const before = from.find(member.member_id);
+    if (before != nullptr && (before->type == MemberType::voter) == is_voter) continue;
+    changes.push_back({.kind = is_voter ? CC_ADD_VOTER : CC_ADD_LEARNER, .id = member.member_id});
   }
   return changes;
 }
 
-Result<RestartPoint> restart_point(const LogStorage::Stored& log, MemberId self, Index committed) {
-  RestartPoint out{
-      .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};
-  const Index last = log.entries.empty() ? log.snapshot.index : log.first + log.entries.size() - 1;
-  std::vector<std::pair<Index, Members>> lists{{log.snapshot.members_index, log.snapshot.members}};
-  for (Index index = log.first; const Entry& entry : log.entries) {
-    if (entry.kind == EntryKind::members) {
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& persistent_state, MemberId self,
+                                               Index commit_index) {
+  InitialRaftState out{.term = persistent_state.snapshot.term,
+                       .members = persistent_state.snapshot.members,
+                       .membership_log_index = persistent_state.snapshot.membership_log_index};
+  const Index last = persistent_state.entries.empty()
+                         ? persistent_state.snapshot.index
+                         : persistent_state.first_index + persistent_state.entries.size() - 1;
+  std::vector<std::pair<Index, MemberList>> lists{
+      {persistent_state.snapshot.membership_log_index, persistent_state.snapshot.members}};
+  for (Index index = persistent_state.first_index; const Entry& entry : persistent_state.entries) {
+    if (entry.kind == EntryKind::membership) {
       // Committed, but not a change that raft-rs knows. Nodes that lack this entry get a snapshot.
       out.entries.clear();
-      committed = std::max(committed, index);
+      commit_index = std::max(commit_index, index);
     } else {
-      TRY(const cc_entry converted, from_disk(entry, index));
+      TRY(const cc_entry converted, from_disk_entry(entry, index));
       out.entries.push_back(converted);
     }
-    TRY(auto members, members_after(entry));
+    TRY(auto members, decode_membership_entry(entry));
     if (members && index > lists.back().first) lists.emplace_back(index, *std::move(members));
     ++index;
   }
-  const Members& newest = lists.back().second;
-  if (newest.voters() == 1 && newest.votes(self)) committed = last;
-  out.committed = std::clamp(committed, log.snapshot.index, std::max(last, log.snapshot.index));
-  if (out.committed > log.snapshot.index) out.term = log.entries[out.committed - log.first].term;
+  const MemberList& latest = lists.back().second;
+  if (latest.voter_count() == 1 && latest.is_voter(self)) commit_index = last;
+  out.commit_index =
+      std::clamp(commit_index, persistent_state.snapshot.index, std::max(last, persistent_state.snapshot.index));
+  if (out.commit_index > persistent_state.snapshot.index)
+    out.term = persistent_state.entries[out.commit_index - persistent_state.first_index].term;
   for (auto& [index, members] : lists) {
-    if (index > out.committed) break;
+    if (index > out.commit_index) break;
     out.members = std::move(members);
-    out.members_index = index;
+    out.membership_log_index = index;
   }
   return out;
 }

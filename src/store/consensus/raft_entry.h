@@ -14,34 +14,37 @@
 
 namespace cc::consensus {
 
-inline cc_bytes view_of(std::string_view bytes) {
+inline cc_bytes to_ffi_bytes(std::string_view bytes) {
   return {bytes.data(), bytes.size()};
 }
-inline std::string_view view_of(cc_bytes bytes) {
+inline std::string_view to_string_view(cc_bytes bytes) {
   return {static_cast<const char*>(bytes.data), bytes.size};
 }
 
-// A command shares the bytes of `entry`.
-Entry to_disk(const cc_entry& entry);
+// For a command, the result points into `entry`'s data, which must outlive it.
+Entry to_disk_entry(const cc_entry& entry);
 
-// The members after this entry, if it changes them. corruption when it cannot be read.
-Result<std::optional<Members>> members_after(const Entry& entry);
+// Returns the member list in `entry`, or nullopt if it is not a membership change. Fails with `corruption` if it is
+// malformed.
+Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry);
 
-// Voters and learners, as cc_snapshot has them.
-std::string encode_for_raft(const Members& members);
-// The changes from one list of members to another, removals first.
-std::vector<cc_change> difference(const Members& from, const Members& to);
+// Encodes the voters and learners for cc_snapshot::members.
+std::string encode_conf_state(const MemberList& members);
+// Returns the raft-rs changes that turn `from` into `to`, removals first.
+std::vector<cc_conf_change> diff_members(const MemberList& from, const MemberList& to);
 
 // The state of a log on disk, for cc_raft_new().
-struct RestartPoint {
-  Index committed = 0;  // everything up to here is known to be committed
-  Term term = 0;        // of that entry
-  Members members;      // after entry `committed`
-  Index members_index = 0;
-  std::vector<cc_entry> entries;  // also from before `committed`; they refer to the bytes in the log
+struct InitialRaftState {
+  Index commit_index = 0;  // everything up to here is known to be committed
+  Term term = 0;           // The term of the entry at `commit_index`.
+  MemberList members;      // As of `commit_index`.
+  Index membership_log_index = 0;
+  std::vector<cc_entry> entries;  // Includes committed entries. Points into the PersistentState.
 };
-// `committed`: an index that is known to be committed from elsewhere, such as the state machine. If this node is the
-// only voter in the last list of members, its whole log is committed: no entry can have been committed without it.
-Result<RestartPoint> restart_point(const LogStorage::Stored& log, MemberId self, Index committed);
+// Computes the state to start raft-rs with. `commit_index` is a lower bound from another source, such as the state
+// machine. If this node is the sole voter in the latest member list, its whole log counts as committed, because nothing
+// can have been committed without it.
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& persistent_state, MemberId self,
+                                               Index commit_index);
 
 }  // namespace cc::consensus

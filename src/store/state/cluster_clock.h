@@ -1,12 +1,10 @@
-// A clock that is equal on all nodes, to decide what is old enough to be deleted.
+// A replicated clock that decides which data is old enough to purge.
 //
-// It shows how long the cluster has had a leader. The leader measures that with its monotonic clock and reports it in
-// the log (server/node/leader/history_retention.h), so a wrong wall clock on any node has no influence. The clock is
-// never ahead: time without a leader, and the last minutes of each leader, are not counted, and data is kept that much
-// longer.
+// It counts how long the cluster has had a leader. The leader measures this with its monotonic clock and reports it in
+// the log (server/node/leader/history_retention.h), so a wrong wall clock has no effect. The clock can only run slow:
+// it misses time without a leader and each leader's last minutes, and data is kept that much longer.
 //
-// The table `elapsed` has the newest revision and audit record at some times of this clock: many recent ones, and fewer
-// old ones.
+// The table `cluster_uptime` stores samples of the clock, densely for recent times and sparsely for old ones.
 #pragma once
 
 #include <chrono>
@@ -21,37 +19,39 @@ namespace cc::state {
 
 class Database;
 
-struct ClockSample {
-  std::chrono::milliseconds elapsed{0};
-  Revision revision = 0;    // the newest at that time
-  std::uint64_t audit = 0;  // the newest id of an audit record at that time
+// The latest revision and audit record at one reading of the clock.
+struct ClusterClockSample {
+  std::chrono::milliseconds cluster_uptime{0};
+  Revision revision = 0;
+  std::uint64_t last_audit_id = 0;
 };
 
+// An immutable copy of the stored samples.
 class ClusterClock {
  public:
   ClusterClock() = default;
-  explicit ClusterClock(std::vector<ClockSample> samples) : samples_(std::move(samples)) {}  // oldest first
+  explicit ClusterClock(std::vector<ClusterClockSample> samples) : samples_(std::move(samples)) {}  // oldest first
 
-  std::chrono::milliseconds now() const;
-  // The minimum time since a newer revision exists.
-  std::chrono::milliseconds age_of(Revision revision) const;
-  // Audit records up to this id are older than `age`; 0: none.
-  std::uint64_t audit_older_than(std::chrono::milliseconds age) const { return sample_older_than(age).audit; }
-  Revision revision_older_than(std::chrono::milliseconds age) const {
-    return sample_older_than(age).revision;
-  }  // likewise
+  std::chrono::milliseconds uptime() const;
+  // Returns a lower bound on the time since a newer revision was committed.
+  std::chrono::milliseconds revision_age(Revision revision) const;
+  // These return an ID or revision up to which everything is older than `age`, or 0 if there is none.
+  std::uint64_t last_audit_id_older_than(std::chrono::milliseconds age) const {
+    return sample_older_than(age).last_audit_id;
+  }
+  Revision last_revision_older_than(std::chrono::milliseconds age) const { return sample_older_than(age).revision; }
 
  private:
-  ClockSample sample_older_than(std::chrono::milliseconds age) const;
+  ClusterClockSample sample_older_than(std::chrono::milliseconds age) const;
 
-  std::vector<ClockSample> samples_;
+  std::vector<ClusterClockSample> samples_;
 };
 
 ClusterClock read_cluster_clock(Database& database);
 // Reads the clock from a state file. Its node may be running.
-Result<ClusterClock> read_cluster_clock(const Path& file);
+Result<ClusterClock> read_cluster_clock(const Path& state_file);
 
-// Sets the clock to `moment.elapsed`, unless it shows more already.
-void advance_cluster_clock(Database& database, const ClockSample& moment);
+// Advances the clock to `sample.elapsed`. Does nothing if it has already reached that time.
+void advance_cluster_clock(Database& database, const ClusterClockSample& sample);
 
 }  // namespace cc::state

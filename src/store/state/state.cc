@@ -1,7 +1,6 @@
 #include "store/state/state.h"
 
 #include <atomic>
-#include <mutex>
 #include <optional>
 #include <utility>
 
@@ -10,15 +9,15 @@
 
 #include "base/check.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
-#include "store/state/apply/apply_cursor.h"
-#include "store/state/apply/mapping_rows.h"
-#include "store/state/mix.h"
-#include "store/state/refusal.h"
-#include "store/state/sqlite/checkpoints.h"
+#include "store/state/apply/apply_state.h"
+#include "store/state/hash_mix.h"
+#include "store/state/outcome_error.h"
+#include "store/state/sqlite/checkpointer.h"
 #include "store/state/sqlite/checksum.h"
-#include "store/state/sqlite/damage_watch.h"
+#include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/identity_changes.h"
 #include "store/state/sqlite/migrations.h"
@@ -26,111 +25,113 @@
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/sqlite/replace_file.h"
 #include "store/state/sqlite/snapshot.h"
-#include "store/state/sqlite/startup_load.h"
+#include "store/state/tables/identity_rows.h"
+#include "store/state/tables/mapping_rows.h"
 
 namespace cc::state {
 
 struct State::Impl {
   Path file;
-  Options options;
+  StateOptions options;
   std::stop_token stop;  // for restore()
   // The writing connection. Null after an unrecoverable error; the next transaction opens it again.
   std::unique_ptr<Database> database;
-  std::unique_ptr<Checkpoints> checkpoints;  // of `database`
-  std::optional<ApplyCursor> cursor;         // absent after a rollback
-  std::string last_command;                  // of the open transaction; only its checksum is stored
+  std::unique_ptr<Checkpointer> checkpointer;  // of `database`
+  std::optional<ApplyState> apply_state;       // absent after a rollback
+  std::string last_command;                    // of the open transaction; only its checksum is stored
   bool opened_before = false;        // from then on, closing another descriptor of the files would release their locks
   bool failed = false;               // only roll_back() is allowed
-  std::atomic<bool> in_use = false;  // see OneAtATime
+  std::atomic<bool> in_use = false;  // see ExclusiveUseGuard
 
-  mutable std::mutex mutex;
-  Position committed;  // guarded by mutex
+  mutable Mutex mutex;
+  AppliedPosition committed GUARDED_BY(mutex);
 
   Result<> open();
   void close() {
-    checkpoints.reset();
+    checkpointer.reset();
     database.reset();
   }
   Result<> begin();
-  void set_committed(Position position) {
-    const std::lock_guard lock(mutex);
+  void set_committed(AppliedPosition position) {
+    const MutexLock lock(mutex);
     committed = std::move(position);
   }
 };
 
 namespace {
 
-// Held by each call that uses the transaction: there is only one, and it has no lock.
-class OneAtATime {
+// Asserts that calls using the transaction never overlap. No lock protects it.
+class ExclusiveUseGuard {
  public:
-  explicit OneAtATime(std::atomic<bool>& in_use) : in_use_(in_use) {
+  explicit ExclusiveUseGuard(std::atomic<bool>& in_use) : in_use_(in_use) {
     const bool used_by_another_call = in_use_.exchange(true, std::memory_order_relaxed);
     CHECK(!used_by_another_call);
   }
-  ~OneAtATime() { in_use_.store(false, std::memory_order_relaxed); }
-  OneAtATime(const OneAtATime&) = delete;
-  OneAtATime& operator=(const OneAtATime&) = delete;
+  ~ExclusiveUseGuard() { in_use_.store(false, std::memory_order_relaxed); }
+  ExclusiveUseGuard(const ExclusiveUseGuard&) = delete;
+  ExclusiveUseGuard& operator=(const ExclusiveUseGuard&) = delete;
 
  private:
   std::atomic<bool>& in_use_;
 };
 
-// The check takes a quarter of a second for 200 MB. In larger files, damage is found when it is read.
-constexpr std::uint64_t kCheckedUpTo = 256u << 20;
+// The check takes a quarter of a second for 200 MB. In larger files, corruption is detected when a page is read.
+constexpr std::uint64_t kMaxQuickCheckBytes = 256u << 20;
 
 void check_structure(Database& database, const Path& file) {
   std::error_code error;
-  if (std::filesystem::file_size(file, error) > kCheckedUpTo || error) return;
-  Rows rows = database.query("PRAGMA quick_check(1)");
-  if (!rows.next() || rows.view(0) != "ok")
-    throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.text(0)), SQLITE_CORRUPT);
+  if (std::filesystem::file_size(file, error) > kMaxQuickCheckBytes || error) return;
+  RowCursor rows = database.query("PRAGMA quick_check(1)");
+  if (!rows.next() || rows.get_string_view(0) != "ok")
+    throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.get_string(0)), SQLITE_CORRUPT);
 }
 
-// Reason and values of a refusal are not replicated (README.md).
-std::uint32_t crc_of_replicated(const std::string& encoded) {
-  // Fields are encoded in order, each behind its number: only refusals need to be parsed.
+// Excludes the reason and values of a rejection, which are not replicated (README.md).
+std::uint32_t compute_replicated_crc(const std::string& encoded) {
+  // Fields are encoded in order of their numbers, so the first tag shows whether this is a rejection that must be
+  // parsed.
   if (encoded.empty() || static_cast<unsigned char>(encoded[0]) >> 3 > log::Outcome::kReasonFieldNumber)
     return crc32(encoded);
   log::Outcome outcome;
   outcome.ParseFromString(encoded);
-  keep_only_replicated(outcome);
+  strip_unreplicated_fields(outcome);
   return crc32(outcome.SerializeAsString());
 }
 
-// The outcome has the revision, and the versions and hashes of published contents.
-void extend_running_hash(ApplyCursor& cursor, const std::string& outcome) {
-  for (const std::uint64_t word :
-       {cursor.position.applied, std::uint64_t{crc_of_replicated(outcome)}, cursor.last_release, cursor.last_audit})
-    cursor.position.running_hash = mix(cursor.position.running_hash, word);
+// The outcome covers the revision, and the release numbers and hashes of published contents.
+void extend_running_hash(ApplyState& apply_state, const std::string& outcome) {
+  for (const std::uint64_t word : {apply_state.position.applied_index, std::uint64_t{compute_replicated_crc(outcome)},
+                                   apply_state.last_release_id, apply_state.last_audit_id})
+    apply_state.position.running_hash = hash_mix(apply_state.position.running_hash, word);
 }
 
-std::unexpected<Error> must_be_rolled_back() {
+std::unexpected<Error> rollback_required_error() {
   return fail(Code::internal, "the open transaction has failed and was not rolled back");
 }
 
 }  // namespace
 
 Result<> State::Impl::open() {
-  // Also after a failed restore: the old file must not be opened without its -wal.
-  TRYV(finish_replacement(file));
-  return guarded(file, [&]() -> Result<> {
+  // Needed after a failed restore as well as at startup: the old file must not be opened without its -wal.
+  TRYV(recover_file_replacement(file));
+  return catch_sqlite_errors(file, [&]() -> Result<> {
     std::unique_ptr<Database> opened;
     try {
-      if (!std::exchange(opened_before, true) && has_damaged_checkpointed_frames(file))
+      if (!std::exchange(opened_before, true) && has_corrupt_checkpointed_wal_frames(file))
         throw SQLite::Exception("the write-ahead log has a wrong checksum", SQLITE_CORRUPT);
-      opened = std::make_unique<Database>(file, Database::Access::write);
-      TRYV(migrate(*opened, file, options.known_version));
+      opened = std::make_unique<Database>(file, Database::OpenMode::write);
+      TRYV(migrate_schema(*opened, file, options.supported_command_version));
       check_structure(*opened, file);
-      track_identity_changes(*opened);
+      install_identity_change_triggers(*opened);
     } catch (const SQLite::Exception& failure) {
-      if (error_of(failure, file).code == Code::corruption)
-        DamageWatch::report(file, fmt::format("{}: {}", file.string(), failure.what()));
+      if (sqlite_exception_to_error(failure, file).code == Code::corruption)
+        CorruptionListener::report(file, fmt::format("{}: {}", file.string(), failure.what()));
       throw;
     }
-    cursor = read_cursor(*opened);
-    set_committed(cursor->position);
+    apply_state = read_apply_state(*opened);
+    set_committed(apply_state->position);
     database = std::move(opened);
-    checkpoints = std::make_unique<Checkpoints>(file, *database);
+    checkpointer = std::make_unique<Checkpointer>(file, *database);
     return {};
   });
 }
@@ -138,18 +139,18 @@ Result<> State::Impl::open() {
 Result<> State::Impl::begin() {
   if (!database) TRYV(open());
   if (database->in_transaction()) {
-    CHECK(cursor.has_value());
+    CHECK(apply_state.has_value());
     return {};
   }
-  database->execute("BEGIN IMMEDIATE");
-  if (!cursor) cursor = read_cursor(*database);
+  database->execute_script("BEGIN IMMEDIATE");
+  if (!apply_state) apply_state = read_apply_state(*database);
   return {};
 }
 
 State::State(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 State::~State() = default;
 
-Result<std::unique_ptr<State>> State::open(const Path& file, Options options, const std::stop_token& stop) {
+Result<std::unique_ptr<State>> State::open(const Path& file, StateOptions options, const std::stop_token& stop) {
   auto impl = std::make_unique<Impl>();
   impl->file = file;
   impl->options = options;
@@ -158,72 +159,72 @@ Result<std::unique_ptr<State>> State::open(const Path& file, Options options, co
   return std::unique_ptr<State>(new State(std::move(impl)));
 }
 
-Position State::position() const {
-  const std::lock_guard lock(impl_->mutex);
+AppliedPosition State::applied_position() const {
+  const MutexLock lock(impl_->mutex);
   return impl_->committed;
 }
 
-std::uint32_t State::known_version() const {
-  return impl_->options.known_version;
+std::uint32_t State::supported_command_version() const {
+  return impl_->options.supported_command_version;
 }
 
-Result<std::string> State::apply(Index index, std::string_view command) {
-  const OneAtATime only_call(impl_->in_use);
-  auto outcome = guarded(impl_->file, [&]() -> Result<std::string> {
-    if (impl_->failed) return must_be_rolled_back();
+Result<std::string> State::apply(LogIndex index, std::string_view encoded_command) {
+  const ExclusiveUseGuard guard(impl_->in_use);
+  auto outcome = catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
+    if (impl_->failed) return rollback_required_error();
     TRYV(impl_->begin());
-    ApplyCursor& cursor = *impl_->cursor;
-    // An error, because the disk can cause it: a commit that has failed may be in the file.
-    if (index <= cursor.position.applied) {
+    ApplyState& apply_state = *impl_->apply_state;
+    // This is an error, not a CHECK, because the disk can cause it: a failed commit may still have reached the file.
+    if (index <= apply_state.position.applied_index) {
       return fail(Code::internal, fmt::format("entry {} of the log was to be applied again; the state is at {}", index,
-                                              cursor.position.applied));
+                                              apply_state.position.applied_index));
     }
-    TRY(std::string answer, apply_command(*impl_->database, cursor, impl_->options, command));
-    cursor.position.applied = index;
-    extend_running_hash(cursor, answer);
-    impl_->last_command = command;
-    return answer;
+    TRY(std::string encoded, apply_command(*impl_->database, apply_state, impl_->options, encoded_command));
+    apply_state.position.applied_index = index;
+    extend_running_hash(apply_state, encoded);
+    impl_->last_command = encoded_command;
+    return encoded;
   });
   if (!outcome) impl_->failed = true;
   return outcome;
 }
 
 std::uint64_t State::running_hash() const {
-  return impl_->cursor ? impl_->cursor->position.running_hash : position().running_hash;
+  return impl_->apply_state ? impl_->apply_state->position.running_hash : applied_position().running_hash;
 }
 
-std::optional<std::string> State::timeline() const {
-  if (!impl_->cursor) return std::nullopt;
-  return impl_->cursor->timeline;
+std::optional<std::string> State::timeline_id() const {
+  if (!impl_->apply_state) return std::nullopt;
+  return impl_->apply_state->timeline_id;
 }
 
-Changes State::take_changes() {
-  const OneAtATime only_call(impl_->in_use);
-  if (!impl_->cursor) {
-    const Position at = position();
-    return {.revision = at.revision, .version = at.version};
+ChangeSet State::take_changes() {
+  const ExclusiveUseGuard guard(impl_->in_use);
+  if (!impl_->apply_state) {
+    const AppliedPosition current = applied_position();
+    return {.revision = current.revision, .command_version = current.command_version};
   }
-  Changes changes = std::exchange(impl_->cursor->changes, {});
-  changes.revision = impl_->cursor->position.revision;
-  changes.version = impl_->cursor->position.version;
+  ChangeSet changes = std::exchange(impl_->apply_state->pending_changes, {});
+  changes.revision = impl_->apply_state->position.revision;
+  changes.command_version = impl_->apply_state->position.command_version;
   return changes;
 }
 
 Result<> State::commit() {
-  const OneAtATime only_call(impl_->in_use);
-  auto committed = guarded(impl_->file, [&]() -> Result<> {
-    if (impl_->failed) return must_be_rolled_back();
+  const ExclusiveUseGuard guard(impl_->in_use);
+  auto committed = catch_sqlite_errors(impl_->file, [&]() -> Result<> {
+    if (impl_->failed) return rollback_required_error();
     if (!impl_->database || !impl_->database->in_transaction()) return {};
     // Only a restore goes back. Clients and projections continue from these numbers.
-    const Position before = position();
-    const Position& after = impl_->cursor->position;
-    CHECK(after.applied > before.applied, after.applied, before.applied);
+    const AppliedPosition before = applied_position();
+    const AppliedPosition& after = impl_->apply_state->position;
+    CHECK(after.applied_index > before.applied_index, after.applied_index, before.applied_index);
     CHECK(after.revision >= before.revision, after.revision, before.revision);
-    impl_->cursor->position.applied_crc = crc32(std::exchange(impl_->last_command, {}));
-    write_position(*impl_->database, impl_->cursor->position);
-    impl_->database->execute("COMMIT");
-    impl_->checkpoints->committed();
-    impl_->set_committed(impl_->cursor->position);
+    impl_->apply_state->position.last_command_crc = crc32(std::exchange(impl_->last_command, {}));
+    write_applied_position(*impl_->database, impl_->apply_state->position);
+    impl_->database->execute_script("COMMIT");
+    impl_->checkpointer->on_commit();
+    impl_->set_committed(impl_->apply_state->position);
     return {};
   });
   if (!committed) impl_->failed = true;
@@ -231,83 +232,83 @@ Result<> State::commit() {
 }
 
 void State::roll_back() {
-  const OneAtATime only_call(impl_->in_use);
-  impl_->cursor.reset();
+  const ExclusiveUseGuard guard(impl_->in_use);
+  impl_->apply_state.reset();
   impl_->failed = false;
   if (!impl_->database) return;
   try {
     impl_->database->roll_back();
-    impl_->set_committed(read_position(*impl_->database));  // the failed commit may have succeeded
+    impl_->set_committed(read_applied_position(*impl_->database));  // the failed commit may have succeeded
   } catch (const SQLite::Exception&) {
     impl_->close();  // which rolls back, too
   }
 }
 
 Result<std::unique_ptr<State::Snapshot>> State::begin_snapshot() {
-  return hold_snapshot(impl_->file);
+  return open_snapshot(impl_->file);
 }
 
-Result<> State::restore(const Path& snapshot) {
-  const OneAtATime only_call(impl_->in_use);
+Result<> State::restore(const Path& snapshot_file) {
+  const ExclusiveUseGuard guard(impl_->in_use);
   CHECK(!impl_->database || !impl_->database->in_transaction() || impl_->failed);  // its changes would be lost
-  TRYV(prepare_replacement(impl_->file, snapshot, impl_->options.known_version, impl_->stop));
+  TRYV(prepare_file_replacement(impl_->file, snapshot_file, impl_->options.supported_command_version, impl_->stop));
   impl_->close();
-  TRYV(put_replacement_in_place(impl_->file));
+  TRYV(commit_file_replacement(impl_->file));
   return impl_->open();
 }
 
-Result<std::unique_ptr<ReleaseReader>> State::read_releases(std::size_t connections) const {
-  return ReleaseReader::open(impl_->file, connections);
+Result<std::unique_ptr<ReleaseReader>> State::open_release_reader(std::size_t connection_count) const {
+  return ReleaseReader::open(impl_->file, connection_count);
 }
 
-Result<Identity> State::identity() {
-  return guarded(impl_->file, [&]() -> Result<Identity> {
+Result<IdentityData> State::read_identity_data() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityData> {
     if (!impl_->database) TRYV(impl_->open());
-    return load_all_identity(*impl_->database);
+    return load_identity_data(*impl_->database);
   });
 }
 
-Result<IdentityUpdate> State::take_identity_update(bool everything) {
-  return guarded(impl_->file, [&]() -> Result<IdentityUpdate> {
+Result<IdentityUpdate> State::take_identity_update(bool force_full_reload) {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityUpdate> {
     if (!impl_->database) TRYV(impl_->open());
-    return take_identity_changes(*impl_->database, everything);
+    return take_identity_changes(*impl_->database, force_full_reload);
   });
 }
 
-Result<std::string> State::keyring() {
-  return guarded(impl_->file, [&]() -> Result<std::string> {
+Result<std::string> State::read_wrapped_keyring() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
     if (!impl_->database) TRYV(impl_->open());
-    Rows rows = impl_->database->query("SELECT wrapped FROM keyring");
-    return rows.next() ? rows.text(0) : std::string();
+    RowCursor rows = impl_->database->query("SELECT wrapped FROM keyring");
+    return rows.next() ? rows.get_string(0) : std::string();
   });
 }
 
-Result<Schemas> State::schemas(const Schemas& before) {
-  return guarded(impl_->file, [&]() -> Result<Schemas> {
+Result<SchemaSet> State::read_schemas(const SchemaSet& previous) {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<SchemaSet> {
     if (!impl_->database) TRYV(impl_->open());
-    return load_schemas(*impl_->database, before);
+    return load_schemas(*impl_->database, previous);
   });
 }
 
-Result<NameMappings> State::mappings() {
-  return guarded(impl_->file, [&]() -> Result<NameMappings> {
+Result<NameMappings> State::read_name_mappings() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<NameMappings> {
     if (!impl_->database) TRYV(impl_->open());
-    return load_mappings(*impl_->database);
+    return load_name_mappings(*impl_->database);
   });
 }
 
-Result<Forgotten> State::forgotten() {
-  return guarded(impl_->file, [&]() -> Result<Forgotten> {
+Result<PurgeWatermark> State::get_purge_watermark() {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<PurgeWatermark> {
     if (!impl_->database) TRYV(impl_->open());
-    return read_forgotten(*impl_->database);
+    return read_purge_watermark(*impl_->database);
   });
 }
 
-Result<std::string> State::checksum() const {
-  return guarded(impl_->file, [&]() -> Result<std::string> {
-    const auto database = open_reader(impl_->file);
-    database->execute("BEGIN");  // ended by closing the connection
-    return checksum_of(*database);
+Result<std::string> State::compute_checksum() const {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
+    const auto database = open_read_connection(impl_->file);
+    database->execute_script("BEGIN");  // ended by closing the connection
+    return compute_state_checksum(*database);
   });
 }
 

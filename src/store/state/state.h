@@ -1,12 +1,9 @@
-// The state: one SQLite file for each node. Only committed commands change it, in order.
-//
-// One thread, the log thread, applies commands, and only it may call the members under "apply". Any thread may run the
-// queries of queries.h, on separate connections. Applying is deterministic: two nodes that have applied the same log
-// have the same checksum().
+// The replicated state: one SQLite file per node, changed only by applying committed log entries in order. Applying is
+// deterministic, so two nodes that have applied the same entries return the same compute_checksum().
 //
 // Commands are applied inside one open transaction until commit(). The applied index is stored in the same transaction,
-// so the file always has the correct position. The log makes commands durable, so a transaction may span many batches,
-// each of which is delivered (take_changes) before the transaction ends.
+// so no command is applied twice after a crash. The Raft log has already made the commands durable, so a transaction
+// may span many batches, and each batch may be delivered (take_changes()) before the transaction commits.
 #pragma once
 
 #include <cstdint>
@@ -20,15 +17,15 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
-#include "model/event.h"
+#include "model/changed_resources.h"
+#include "model/config_event.h"
 #include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/team.h"
-#include "model/touched.h"
 #include "model/types.h"
 #include "store/state/command_version.h"
-#include "store/state/forgotten.h"
-#include "store/state/queries/login_address.h"
+#include "store/state/purge_watermark.h"
+#include "store/state/queries/login_record.h"
 #include "store/state/schemas/schema_rows.h"
 #include "store/state/sqlite/release_reader.h"
 
@@ -41,145 +38,161 @@ class Outcome;
 
 namespace cc::state {
 
-using Index = std::uint64_t;
+using LogIndex = std::uint64_t;
 
 struct RevokedToken {
   std::string id;
-  Wall expires;
+  Timestamp expires_at;
 };
 
-// The changes of a batch of commands.
-struct Changes {
-  std::vector<Event> events;  // in order of revision
-  std::vector<ForgottenConfig> forgotten;
-  TouchedSet touched;
-  bool keyring = false;                      // the keyring has changed: State::keyring()
-  bool schemas = false;                      // schemas have changed: State::schemas()
-  bool mappings = false;                     // mappings of names have changed: State::mappings()
-  bool identity = false;                     // something in Identity has changed: State::take_identity_update()
-  std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
-  std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
+// What a batch of commands changed. The node uses it to update its in-memory data.
+struct ChangeSet {
+  std::vector<ConfigChangeEvent> events;  // in order of revision
+  std::vector<PurgedConfig> purged_configs;
+  ChangedResourceSet changed_resources;
+  bool keyring_changed = false;              // reload with State::read_wrapped_keyring()
+  bool schemas_changed = false;              // reload with State::read_schemas()
+  bool mappings_changed = false;             // reload with State::read_name_mappings()
+  bool identity_changed = false;             // reload with State::take_identity_update()
+  std::vector<RevokedToken> revoked_tokens;  // newly revoked; IdentityData includes them too
+  std::vector<LoginRecord> logins;           // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
   std::vector<std::string> deleted_environments;
-  std::vector<std::string> probes;  // ids of log::WriteProbe
-  Revision revision = 0;            // newest revision after the batch
-  std::uint32_t version = 0;        // command version that the group may use from now on
+  std::vector<std::string> write_probe_ids;  // ids of log::WriteProbe
+  Revision revision = 0;                     // latest revision after the batch
+  std::uint32_t command_version = 0;         // the version that the cluster may use from now on
 };
 
-struct Position {
-  Index applied = 0;              // Raft index of the newest command in the file
-  std::uint32_t applied_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
+// Describes how much of the log a state has applied.
+struct AppliedPosition {
+  LogIndex applied_index = 0;          // Raft index of the latest command in the file
+  std::uint32_t last_command_crc = 0;  // CRC-32 of that command; detects a state built from another log
   Revision revision = 0;
-  std::string cluster_id;          // empty before InitializeCluster
-  std::uint32_t version = 0;       // command version that the group may use
-  std::uint64_t running_hash = 0;  // State::running_hash()
+  std::string cluster_id;             // empty before InitializeCluster
+  std::uint32_t command_version = 0;  // the version that the cluster may use
+  std::uint64_t running_hash = 0;     // see State::running_hash()
 };
 
 // Everything that is needed to check permissions.
-struct Identity {
+struct IdentityData {
   std::vector<User> users;
-  std::vector<AccessKey> keys;
+  std::vector<AccessKey> access_keys;
   std::vector<RevokedToken> revoked_tokens;
-  std::vector<Application> applications;  // needed for grants by team; include their parsers
-  std::vector<Environment> environments;  // needed for the warnings that they refuse
-  std::vector<std::string> token_keys{};  // public keys, sorted
-  std::vector<Team> teams{};              // by name
+  std::vector<Application> applications;         // needed for their teams and parsers
+  std::vector<Environment> environments;         // needed for their refuse_warnings policy
+  std::vector<std::string> token_public_keys{};  // public keys, sorted
+  std::vector<Team> teams{};                     // sorted by name
 };
 
-// The difference between two Identities.
+// An incremental or full update of IdentityData.
 struct IdentityUpdate {
-  bool is_complete = false;  // `rows` has everything; the other members do not count
-  // The users and keys with these names and ids, unless they were deleted; all revoked tokens, or none.
-  Identity rows{};
-  std::vector<std::string> user_names{}, key_ids{};
-  bool has_revoked_tokens = false;
-  std::vector<std::string> new_applications{};  // without a team or any other property that permissions depend on
+  bool is_full_reload = false;  // if set, `data` is complete and the other members are ignored
+  // Holds the users and access keys listed below; one that is listed but missing here was deleted. Also holds all
+  // revoked tokens if `revoked_tokens_changed` is set.
+  IdentityData data{};
+  std::vector<std::string> changed_user_names{}, changed_access_key_ids{};
+  bool revoked_tokens_changed = false;
+  std::vector<std::string> new_applications{};  // those with no team or other property that affects permissions
 };
 
-struct Options {
-  // The newest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
-  std::uint32_t known_version = max_supported_version();
+struct StateOptions {
+  // The latest command version that this node can apply. Newer states, snapshots and commands are rejected.
+  std::uint32_t supported_command_version = max_supported_command_version();
 
   // The limits below affect the state, so they must be equal on all nodes.
 
-  // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_keys.h) …
-  std::chrono::milliseconds remember_requests = std::chrono::hours(24);
-  // … and up to this number, but each at least for this time.
-  std::size_t max_remembered_requests = 100'000;
-  std::chrono::milliseconds remember_requests_at_least{60'000};
-  std::uint64_t keep_versions = 100'000;  // for each config; older releases are deleted
-  // Audit records of ordinary changes, and of requests that changed nothing: apply/audit_shares.h.
-  std::uint64_t keep_audited_changes = 1'000'000;
-  std::uint64_t keep_audited_attempts = 100'000;
-  std::uint64_t revoked_tokens_per_user = 1000;  // not expired; above this, all tokens of the user are revoked
+  // How long the outcome of a request is kept for retries, measured by a logical clock (apply/idempotency_store.h).
+  std::chrono::milliseconds idempotency_ttl = std::chrono::hours(24);
+  // Beyond this count the oldest outcomes expire early, but never before `min_idempotency_ttl`.
+  std::size_t max_idempotency_keys = 100'000;
+  std::chrono::milliseconds min_idempotency_ttl{60'000};
+  std::uint64_t max_releases_per_config = 100'000;  // older releases are deleted
+  // Limits on the audit records of ordinary changes, and of requests that changed nothing. See apply/audit_quotas.h.
+  std::uint64_t max_change_audit_records = 1'000'000;
+  std::uint64_t max_non_change_audit_records = 100'000;
+  // If a user has more unexpired revoked tokens than this, all of the user's tokens are revoked instead.
+  std::uint64_t max_revoked_tokens_per_user = 1000;
 };
 
+// Owns the connection that writes the state file. Only the log thread may call the methods in the "apply" section; the
+// others are thread-safe. Methods that access the file block. For queries, see queries/queries.h.
 class State {
  public:
-  // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is damaged or of a newer product
-  // version; the message says what to do. Damage is also reported to DamageWatch, now and later. Once `stop` is
-  // requested, restore() ends early, with `unavailable`.
-  static Result<std::unique_ptr<State>> open(const Path& file, Options options = {}, const std::stop_token& stop = {});
+  // Opens or creates `file` and migrates its schema. Fails with corruption if the file is corrupt or was written by a
+  // newer version; the message tells the operator what to do. Corruption found now or later is also reported to
+  // CorruptionListener. Requesting `stop` aborts restore(), which then fails with unavailable.
+  static Result<std::unique_ptr<State>> open(const Path& file, StateOptions options = {},
+                                             const std::stop_token& stop = {});
   ~State();
 
-  Position position() const;
-  std::uint32_t known_version() const;  // Options::known_version
+  // Returns the position as of the last commit.
+  AppliedPosition applied_position() const;
+  std::uint32_t supported_command_version() const;
 
   // --- apply: log thread only ---
 
-  // Applies one command in the open transaction, and returns the encoded log::Outcome. A refusal (conflict, not_found,
-  // …) is an outcome, not an error, and is committed, too. After an error (disk full, I/O) the open transaction is
-  // invalid: call roll_back().
-  Result<std::string> apply(Index index, std::string_view command);
+  // Applies one command, opening a transaction if needed, and returns the encoded log::Outcome. `index` must be greater
+  // than that of the previous command. A rejection (conflict, not_found, …) is an outcome, not an error, and is
+  // committed like any other. After an error (disk full, I/O) the caller must call roll_back().
+  Result<std::string> apply(LogIndex index, std::string_view encoded_command);
 
-  // A hash of the results of all commands, including those of the open transaction. It is equal on all nodes at the
-  // same applied index. After one different result, it stays different.
+  // Returns a hash of the outcomes of all commands, including uncommitted ones. It is equal on all nodes at the same
+  // applied index. Once a node has computed a different outcome, its hash stays different.
   std::uint64_t running_hash() const;
-  // The id of the timeline (sqlite/timeline.h); nothing between roll_back() and the next apply().
-  std::optional<std::string> timeline() const;
+  // Returns the ID of the timeline (restore/timeline.h), or nullopt between roll_back() and the next apply().
+  std::optional<std::string> timeline_id() const;
 
-  // The changes since the last call. After a crash the log is applied again, with the same changes.
-  Changes take_changes();
+  // Returns the changes since the last call. They are safe to deliver before commit(), because replaying the log after
+  // a crash reproduces them.
+  ChangeSet take_changes();
 
-  // The current data, including uncommitted changes.
-  Result<Identity> identity();
-  // What has changed in identity() since the last call. Complete if `everything` is set, and after the file was opened.
-  Result<IdentityUpdate> take_identity_update(bool everything);
-  // See PutKeyring; empty if there is none.
-  Result<std::string> keyring();
-  Result<Schemas> schemas(const Schemas& before = {});  // shares the unchanged ones with `before`, of the same history
-  Result<NameMappings> mappings();
-  Result<Forgotten> forgotten();
+  // The functions in this block also see uncommitted changes.
+  Result<IdentityData> read_identity_data();
+  // Returns what changed in read_identity_data() since the last call. The update is always full if `force_full_reload`
+  // is set or the file was just opened.
+  Result<IdentityUpdate> take_identity_update(bool force_full_reload);
+  // Returns the encrypted keyring (see log::PutKeyring), or "" if there is none.
+  Result<std::string> read_wrapped_keyring();
+  // Returns all schemas, sharing the unchanged ones with `previous`, which must come from the same history.
+  Result<SchemaSet> read_schemas(const SchemaSet& previous = {});
+  Result<NameMappings> read_name_mappings();
+  Result<PurgeWatermark> get_purge_watermark();
 
-  // Ends the open transaction, if any.
+  // Commits the open transaction, if any. After an error the caller must call roll_back().
   Result<> commit();
+  // Discards the open transaction and any changes not yet taken. A failed commit may still have reached the file, so
+  // resume from position().
   void roll_back();
 
-  // The state at the last commit(), held until it is written or discarded. Starting a snapshot is cheap. It may be
-  // written on another thread while commands are applied.
+  // Pins the state as of the last commit() until it is written or destroyed. Beginning a snapshot is cheap. Another
+  // thread may write it while commands are being applied.
   class Snapshot {
    public:
     virtual ~Snapshot() = default;
-    virtual const Position& position() const = 0;
-    virtual std::uint64_t bytes() const = 0;       // of the file
-    virtual Result<> write(const Path& file) = 0;  // may be called once; creates a SQLite database
-    // Alternative to write(): ensures that after a power failure the state's own file has this position or a later one.
-    virtual Result<> secure() = 0;
+    virtual const AppliedPosition& position() const = 0;
+    virtual std::uint64_t size_bytes() const = 0;
+    // Copies the state to a new SQLite database. May be called only once.
+    virtual Result<> write_to(const Path& file) = 0;
+    // An alternative to write_to(): syncs the state file itself, so that it has at least position() after a power
+    // failure.
+    virtual Result<> make_durable() = 0;
   };
   Result<std::unique_ptr<Snapshot>> begin_snapshot();
 
-  // Replaces the state by a copy of `snapshot`, atomically: a crash leaves the old state or the new one. corruption
-  // when it is not a valid state. requires: no open transaction. Query connections notice this and reopen the file.
-  Result<> restore(const Path& snapshot);
+  // Atomically replaces the state with a copy of `snapshot_file`: a crash leaves either the old state or the new one.
+  // Fails with corruption if the snapshot is not a valid state. No transaction may be open. Query connections detect
+  // the new file and reopen it.
+  Result<> restore(const Path& snapshot_file);
 
   // --- reading committed data; any thread ---
 
   // See ReleaseReader::open().
-  Result<std::unique_ptr<ReleaseReader>> read_releases(std::size_t connections = 1) const;
+  Result<std::unique_ptr<ReleaseReader>> open_release_reader(std::size_t connection_count = 1) const;
 
-  // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.
-  Result<std::string> checksum() const;
+  // Returns a SHA-256 of the replicated content of all tables (see README.md). It is equal on all nodes at the same
+  // applied index.
+  Result<std::string> compute_checksum() const;
 
  private:
   struct Impl;

@@ -1,8 +1,8 @@
-// The data of one I/O thread: every published config, every tombstone, and the waiting clients.
+// An I/O thread's in-memory index of all published configs and tombstones, and of the requests waiting for a change.
 //
-// Not thread-safe, without I/O and locks: each I/O thread has its own view. A change arrives as a message (update),
-// which first updates the map and then wakes the watchers. Checking and registering happen on that thread without
-// interruption, so no change is missed.
+// Not thread-safe: each I/O thread owns a view, so reads need no lock or I/O. Commits arrive on that thread through
+// update(), which changes the index and then wakes the waiters. A watcher checks for changes and registers on the same
+// thread without suspending in between, so it cannot miss one.
 #pragma once
 
 #include <cstdint>
@@ -19,147 +19,160 @@
 
 namespace cc::view {
 
-// A key, or all keys that start with a prefix, and the revision that the watcher has.
-struct Interest {
-  std::string text;
-  bool prefix = false;
-  Revision after = 0;
+// Selects the changes after `after_revision` to one config, or to all configs under an address prefix.
+struct WatchKey {
+  std::string address;
+  bool is_prefix = false;
+  Revision after_revision = 0;
 };
 
-class ReleaseParts;
-class View;
+class ShardLoader;
+class ConfigView;
 
-// Whether a list has deleted configs.
-enum class Tombstones : unsigned char { omit, include };
+// Controls whether a listing includes deleted configs.
+enum class TombstonePolicy : unsigned char { omit, include };
 
-// Sees the published releases, and ignores gray releases.
-inline const InstanceIdentity kSeesMain{};
+// An identity that always gets the published release, never a gray release.
+inline const InstanceIdentity kBaselineInstance{};
 
-// A watcher, or a request that waits for a revision. The destructor removes it from the view. View::update calls `wake`
-// once, if one of its interests has a newer revision, or if the awaited revision is reached. `wake` must not destroy a
-// Waiter or change the view: it must post a task.
+// A caller-owned handle for one add_change_waiter() or add_revision_waiter(). Destroying it cancels the wait.
+//
+// The view calls `on_wake` at most once, from inside update() or load(). The callback must not destroy a Waiter or
+// modify the view, and should post a task instead.
 class Waiter {
  public:
   Waiter() = default;
   ~Waiter();
   Waiter(const Waiter&) = delete;
   Waiter& operator=(const Waiter&) = delete;
-  bool waiting() const { return view_ != nullptr; }
-  // After it was woken by a change: none of its interests had a change up to this revision. Otherwise 0.
-  Revision unchanged_until() const { return unchanged_until_; }
+  bool is_waiting() const { return view_ != nullptr; }
+  // After update() woke this waiter for a change, returns a revision up to which none of its watch keys had changed.
+  // Otherwise returns 0.
+  Revision synced_revision() const { return synced_revision_; }
 
  private:
-  friend class View;
-  struct WatchedKey;
-  // One interest of a waiter, linked with those of other waiters for the same key or prefix.
+  friend class ConfigView;
+  struct WaitList;
+  // A node in the intrusive list of waiters for one address or prefix. A waiter has one per watch key.
   struct Registration {
     Waiter* waiter = nullptr;
-    WatchedKey* place = nullptr;
+    WaitList* wait_list = nullptr;
     Registration* previous = nullptr;
     Registration* next = nullptr;
-    Revision after = 0;
+    Revision after_revision = 0;
   };
-  View* view_ = nullptr;
-  std::function<void()> wake_;
+  ConfigView* view_ = nullptr;
+  std::function<void()> on_wake_;
   std::unique_ptr<Registration[]> registrations_;
-  std::size_t count_ = 0;
-  const InstanceIdentity* who_ = nullptr;
-  Revision awaited_ = 0;  // 0: it is a watcher
-  Revision unchanged_until_ = 0;
+  std::size_t registration_count_ = 0;
+  const InstanceIdentity* instance_ = nullptr;
+  Revision awaited_revision_ = 0;  // Nonzero only during add_revision_waiter().
+  Revision synced_revision_ = 0;
 };
 
-// Whether both are the same release, shown in the same way. Both may be null.
-bool same(const ReleasePtr& a, const ReleasePtr& b);
+// Returns true if both are null, or are copies of the same variant (such as revealed or not) of the same release.
+bool is_same_release(const ReleasePtr& a, const ReleasePtr& b);
 
-class View {
+class ConfigView {
  public:
-  View();
-  ~View();
+  ConfigView();
+  ~ConfigView();
 
-  // From now on the program stops if another thread reads, changes or watches the configs. {}: any thread may.
-  void set_thread(std::thread::id thread) { thread_ = thread; }
+  // Makes access from any other thread fail a CHECK. A default-constructed ID disables the check.
+  void set_owner_thread(std::thread::id thread_id) { owner_thread_ = thread_id; }
 
-  // Replaces all data: all releases, each key once, and their revision. Then wakes. Fastest in order of key.
-  void load(std::span<const PackedPtr> releases, Revision revision);
-  // The same without waiting for the releases. Each call below first takes the parts that it needs, and blocks if one
-  // is not loaded yet; it throws std::runtime_error if one cannot be loaded. requires: there are no waiters
-  void load_on_demand(std::shared_ptr<ReleaseParts> parts, Revision revision);
+  // Replaces the view's contents with `releases`, the full state at `revision`, and wakes the affected waiters.
+  // Addresses must be unique. Input sorted by address loads fastest.
+  void load(std::span<const PackedReleasePtr> releases, Revision revision);
+  // Like load(), but lazy. Until is_loading() is false, the methods below first merge the shards that they need, and
+  // block while those load. Lookups throw std::runtime_error if a shard fails to load.
+  // REQUIRES: There are no waiters.
+  void load_on_demand(std::shared_ptr<ShardLoader> shard_loader, Revision revision);
   bool is_loading() const;
-  // Takes one more part, if that does not block. Call it until is_loading() is false.
-  bool take_loaded_part();
-  // The releases and tombstones of a commit, in order; releases that are not newer than the current one are ignored.
-  // Then wakes.
-  void update(std::span<const PackedPtr> releases, Revision revision);
-  // Removes the tombstone with this revision, if the config still has it. Wakes nobody.
-  void remove_tombstone(std::string_view key_text, Revision revision);
+  // Merges the next shard if it has loaded, and returns whether it did. Call it repeatedly until is_loading() is false.
+  bool try_merge_next_shard();
+  // Applies a commit's releases and tombstones in order, and then wakes the affected waiters. Ignores any release that
+  // is not newer than the one in the view.
+  void update(std::span<const PackedReleasePtr> releases, Revision revision);
+  // Purges the config's tombstone if it still has this `revision`. Wakes no waiters.
+  void remove_tombstone(std::string_view address, Revision revision);
 
   Revision revision() const { return revision_; }
-  // Null when the config never existed or is forgotten; a tombstone when it was deleted. Later calls may return another
-  // copy: see same().
-  ReleasePtr find(std::string_view key_text) const;
-  // The release that `who` gets, which may be a gray release.
-  ReleasePtr find(std::string_view key_text, const InstanceIdentity& who) const;
-  // What `who` got before the last change of a config that had gray releases: no history has their contents. Null if
-  // there was no such change, or if the limited memory for this was needed for later ones.
-  ReleasePtr find_replaced(std::string_view key_text, const InstanceIdentity& who) const;
-  // The packed release, valid until the next load() or update(): for callers that need neither content nor checksums.
-  const PackedRelease* look_up(std::string_view key_text) const;
-  std::size_t configs() const;          // number of published configs
-  std::size_t waiters() const;          // number of waiters
-  std::uint64_t content_bytes() const;  // of the parts that it has taken
-  // A number that increases whenever a config with this prefix appears, changes, is deleted, or its gray releases
-  // change. It also increases for other configs of the application, and rarely for others. Takes constant time.
-  std::uint64_t changes_below(std::string_view prefix) const;
-  // The number of calls of load(). In between, a key and a revision identify a release.
-  std::uint64_t loads() const { return loads_; }
+  // Returns the published release, a tombstone if the config was deleted, or null if it never existed or was purged.
+  // Each call may return a different copy, so compare results with is_same_release().
+  ReleasePtr find(std::string_view address) const;
+  // Returns the release served to `instance`, which may be a gray release.
+  ReleasePtr find(std::string_view address, const InstanceIdentity& instance) const;
+  // Returns what `instance` was served before the last change made while the config had gray releases, whose contents
+  // are not in the release history. Returns null if there was no such change or it has been evicted from the cache.
+  ReleasePtr find_previous_gray_release(std::string_view address, const InstanceIdentity& instance) const;
+  // Like find(), but avoids unpacking, for callers that need neither content nor checksums. The pointer is valid until
+  // the view is next modified.
+  const PackedRelease* find_packed(std::string_view address) const;
+  std::size_t config_count() const;  // Excludes tombstones.
+  std::size_t waiter_count() const;
+  std::uint64_t content_bytes() const;  // While loading, counts only the shards merged so far.
+  // Returns, in constant time, a counter that increases whenever a config under `prefix` is created, changed or
+  // deleted, or its gray releases change. It also increases for other configs of the same application, and on hash
+  // collisions.
+  std::uint64_t prefix_generation(std::string_view prefix) const;
+  // Returns how often load() was called. An address and a revision identify a release only while this stays the same.
+  std::uint64_t load_generation() const { return load_generation_; }
 
-  struct Changes {
-    std::vector<ReleasePtr> releases;  // oldest first, without duplicates; releases of one revision are never separated
-    Revision revision = 0;             // complete up to this revision; equal to revision() if there are no more changes
-    std::size_t looked_at = 0;         // the number of checked releases
+  struct ChangeBatch {
+    std::vector<ReleasePtr> releases;  // Oldest first, without duplicates. A revision is never split across batches.
+    Revision revision = 0;             // The batch is complete up to here. Equals revision() if no changes remain.
+    std::size_t scanned_count = 0;     // The number of releases examined.
   };
-  using Filter = std::function<bool(const PackedRelease&)>;
-  // Releases and tombstones that match `interests`, as `who` gets them, are newer than the revision of the interest,
-  // and pass the filter, if any. With a `limit` the result ends with the revision that reaches it, or when too many
-  // releases were checked or unpacked for one call on this thread: call again for changes newer than `revision`. The
-  // cost is proportional to the result, or to the releases that match the interests, whichever is smaller. 0: no limit.
-  Changes changes(std::span<const Interest> interests, std::size_t limit = 0, const Filter& filter = {},
-                  const InstanceIdentity& who = kSeesMain) const;
-  struct OldestChange {
+  using ReleaseFilter = std::function<bool(const PackedRelease&)>;
+  // Returns the releases and tombstones, as served to `instance`, that match `watch_keys` and the optional `filter`.
+  //
+  // A nonzero `limit` ends the batch after the revision that reaches it, or earlier if the call has scanned or unpacked
+  // too much for an I/O thread. Continue from ChangeBatch::revision. The cost is proportional to the number of newer
+  // releases scanned or to the number of watched configs, whichever is smaller.
+  ChangeBatch find_changes(std::span<const WatchKey> watch_keys, std::size_t limit = 0,
+                           const ReleaseFilter& filter = {},
+                           const InstanceIdentity& instance = kBaselineInstance) const;
+  struct OldestChangeResult {
     bool found = false;
-    Revision revision = 0;  // of that change; if none was found, as Changes::revision
+    Revision revision = 0;  // The change's revision or, if none was found, how far the search got.
   };
-  // Like changes() with a limit of 1. The cost does not depend on the number of releases that a revision has changed.
-  OldestChange oldest_change(std::span<const Interest> interests, const Filter& filter,
-                             const InstanceIdentity& who) const;
-  // Whether changes() has to check only a few releases: few match the interests, or few are newer than them.
-  bool finds_changes_quickly(std::span<const Interest> interests) const;
+  // Like find_changes() with a limit of 1. The cost does not depend on the number of releases that a revision has
+  // changed.
+  OldestChangeResult find_oldest_change(std::span<const WatchKey> watch_keys, const ReleaseFilter& filter,
+                                        const InstanceIdentity& instance) const;
+  // Returns true if find_changes() would examine few releases, because few are watched or few are new enough.
+  bool is_cheap_to_scan(std::span<const WatchKey> watch_keys) const;
 
-  // Wakes the waiter after changes of the releases that `who` gets. `who` must exist until the end of the wait.
-  // requires: changes(interests) returns nothing now, and the waiter is not waiting.
-  void wait(Waiter& waiter, std::span<const Interest> interests, std::function<void()> wake,
-            const InstanceIdentity& who = kSeesMain);
-  // Waits for the first update that makes revision() at least `revision`.
-  // requires: revision() < `revision`, and the waiter is not waiting.
-  void wait_for(Waiter& waiter, Revision revision, std::function<void()> wake);
-  void forget(Waiter& waiter);
+  // Registers `waiter` to be woken when a watched release, as served to `instance`, changes. Does not block. `instance`
+  // must outlive the wait, but `watch_keys` need not.
+  // REQUIRES: find_changes(watch_keys) currently finds nothing, and `waiter` is not already waiting.
+  void add_change_waiter(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
+                         const InstanceIdentity& instance = kBaselineInstance);
+  // Registers `waiter` to be woken once revision() reaches `revision`. Does not block.
+  // REQUIRES: revision() < `revision`, and `waiter` is not already waiting.
+  void add_revision_waiter(Waiter& waiter, Revision revision, std::function<void()> on_wake);
+  // Cancels a wait without calling `on_wake`. Does nothing if `waiter` is not waiting on this view.
+  void remove_waiter(Waiter& waiter);
 
-  // Published configs with the prefix, in order of key, from `after` (exclusive), at most `limit`.
-  std::vector<PackedPtr> list(std::string_view prefix, std::string_view after, std::size_t limit,
-                              Tombstones tombstones = Tombstones::omit) const;
-  // The first key of a config or tombstone that is not less than `text`; "" if there is none. Valid as look_up() is.
-  std::string_view first_key_from(std::string_view text) const;
+  // Returns up to `limit` configs under `prefix` in address order, starting after `after_address`.
+  std::vector<PackedReleasePtr> list_by_prefix(std::string_view prefix, std::string_view after_address,
+                                               std::size_t limit,
+                                               TombstonePolicy tombstones = TombstonePolicy::omit) const;
+  // Returns the first address of a config or tombstone that is not less than `start`, or "" if there is none. The
+  // result is valid until the view is next modified.
+  std::string_view lower_bound_address(std::string_view start) const;
 
  private:
-  void check_thread() const;
-  void take_waiters(const std::vector<Waiter*>& due, std::vector<std::function<void()>>& wakes);
-  void take_waiters_for_revision(std::vector<std::function<void()>>& wakes);
+  void assert_owner_thread() const;
+  void take_waiters(const std::vector<Waiter*>& due_waiters, std::vector<std::function<void()>>& callbacks);
+  void take_revision_waiters(std::vector<std::function<void()>>& callbacks);
 
   struct Impl;
   std::unique_ptr<Impl> impl_;
   Revision revision_ = 0;
-  std::uint64_t loads_ = 0;
-  std::thread::id thread_;
+  std::uint64_t load_generation_ = 0;
+  std::thread::id owner_thread_;
 };
 
 }  // namespace cc::view

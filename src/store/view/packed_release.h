@@ -1,11 +1,10 @@
-// A release as stored in the views of a node: one block of memory that all views share. A small release takes about 80
-// bytes beside its key and content; a Release takes 800.
+// The compact form of a release that all of a node's views share. A small release is a single allocation with about 80
+// bytes of overhead beyond its address and content, compared with 800 for a Release.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -14,7 +13,8 @@
 
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 
-#include "model/event.h"
+#include "base/mutex.h"
+#include "model/config_event.h"
 #include "model/gray.h"
 #include "model/types.h"
 #include "store/view/shared_content.h"
@@ -22,89 +22,93 @@
 namespace cc::view {
 
 class PackedRelease;
-using PackedPtr = boost::intrusive_ptr<const PackedRelease>;
+using PackedReleasePtr = boost::intrusive_ptr<const PackedRelease>;
 
-// Immutable. Larger contents are outside the block, and shared with equal ones (shared_content.h). Large secrets,
-// releases with encrypted values or gray releases, and the first with a large content are stored as a Release.
+// Immutable, reference-counted and thread-safe. Small content is stored inline, and larger content is deduplicated
+// (shared_content.h). Some releases just wrap the original Release: large secrets, those with encrypted values or gray
+// releases, and the first to hold a given content that is too large to compress.
 class PackedRelease {
  public:
-  // `frame`: the result of zstd_compress() for the content, if the caller has it.
-  static PackedPtr pack(const ReleasePtr& release, std::string_view frame = {});
-  // The same. `release` keeps the memory of its texts for reuse.
-  static PackedPtr pack(Release&& release, std::string_view frame = {});
+  // If the caller already has zstd_compress() of the content, passing it as `zstd_frame` avoids compressing it again.
+  static PackedReleasePtr pack(const ReleasePtr& release, std::string_view zstd_frame = {});
+  // This overload does not move from a release that it stores inline, so the caller can reuse its string buffers.
+  static PackedReleasePtr pack(Release&& release, std::string_view zstd_frame = {});
 
-  std::string_view key() const { return {text(), key_size_}; }
+  std::string_view address() const { return {trailing_data(), address_size_}; }
   Revision revision() const { return revision_; }
-  bool deleted() const { return deleted_; }
-  bool secret() const { return secret_; }
-  bool is_from_apollo() const { return is_from_apollo_; }  // see kApolloNamespace
-  Version version() const;
-  Format format() const;
-  Revision created() const;
+  bool is_deleted() const { return deleted_; }
+  bool is_secret() const { return secret_; }
+  bool is_from_apollo() const { return is_from_apollo_; }  // see kApolloNamespaceConfigType
+  ReleaseNumber number() const;
+  ConfigFormat format() const;
+  Revision create_revision() const;
   std::uint64_t content_size() const;
-  bool has_values() const;  // Release::with_values
-  bool shows_values() const;
-  // Null: all instances get this release.
-  const GrayReleases* gray() const;
-  // The revision of the latest change of the release or of its gray releases.
-  Revision changed() const { return is_gray_ ? gray()->changed() : revision_; }
+  bool has_encrypted_values() const;  // Returns true if the release has a `revealed_copy`.
+  bool is_revealed() const;
+  // Returns null if the config has no gray releases.
+  const GrayReleases* gray_releases() const;
+  // Returns the revision of the last change to the release or to its gray releases.
+  Revision last_change_revision() const {
+    return has_gray_releases_ ? gray_releases()->last_change_revision() : revision_;
+  }
 
-  // Callers on all threads share one copy of a larger content, as long as any of them holds it.
+  // Returns the full Release. Unless the content is inline, all threads share one copy for as long as any holds it.
   ReleasePtr unpack() const;
-  // The approximate memory for that, in addition to this object.
+  // Estimates the additional bytes of memory that the result of unpack() uses.
   std::size_t unpacked_size() const;
 
   PackedRelease(const PackedRelease&) = delete;
 
  private:
-  struct Small {
-    Version version;
-    Wall time;
-    Revision created;
+  struct InlineHeader {
+    ReleaseNumber number;
+    Timestamp time;
+    Revision create_revision;
     std::uint64_t flags;
     std::uint16_t content_size, author_size, comment_size;
     std::uint8_t rolled_back_from_size, format;
   };
-  struct Larger {
-    Small small;  // without a content
+  struct ExternalContent {
+    InlineHeader header;  // Its content_size is 0.
     SharedContent content;
-    std::mutex mutex{};
-    std::weak_ptr<const Release> unpacked{};  // guarded by mutex
+    Mutex mutex{};
+    std::weak_ptr<const Release> unpacked GUARDED_BY(mutex){};
   };
-  using Rest = std::variant<ReleasePtr, Small, std::unique_ptr<Larger>>;
+  using Storage = std::variant<ReleasePtr, InlineHeader, std::unique_ptr<ExternalContent>>;
 
-  PackedRelease(const Release& release, Rest rest);
+  PackedRelease(const Release& release, Storage storage);
   ~PackedRelease() = default;
-  static PackedPtr make(const Release& release, Rest rest, std::span<const std::string_view> texts);
-  static PackedPtr pack_whole(const ReleasePtr& release);
-  static PackedPtr pack_texts(const Release& release, std::optional<SharedContent> shared = {});
-  const Small* small() const;  // null if it is stored as a Release
-  Larger* larger() const;
-  void unpack_texts(Release& release) const;
+  static PackedReleasePtr make(const Release& release, Storage storage,
+                               std::span<const std::string_view> trailing_fields);
+  static PackedReleasePtr wrap_unpacked(const ReleasePtr& release);
+  static PackedReleasePtr pack_inline(const Release& release, std::optional<SharedContent> shared = {});
+  const InlineHeader* inline_header() const;  // Returns null if this wraps a Release.
+  ExternalContent* external_content() const;
+  void unpack_into(Release& release) const;
 
-  // The key is stored after the object, followed by the other texts of a small release.
-  const char* text() const { return reinterpret_cast<const char*>(this + 1); }
+  // The address directly follows the object in memory. Unless this wraps a Release, the other strings come next.
+  const char* trailing_data() const { return reinterpret_cast<const char*>(this + 1); }
 
   friend void intrusive_ptr_add_ref(const PackedRelease* packed) noexcept {
-    packed->references_.fetch_add(1, std::memory_order_relaxed);
+    packed->ref_count_.fetch_add(1, std::memory_order_relaxed);
   }
   friend void intrusive_ptr_release(const PackedRelease* packed) noexcept;
 
-  mutable std::atomic<std::uint32_t> references_ = 0;
-  std::uint16_t key_size_;
+  mutable std::atomic<std::uint32_t> ref_count_ = 0;
+  std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool is_gray_ : 1;      // it has gray releases
-  bool has_details_ : 1;  // it has members that most releases lack: their texts follow the others
+  bool has_gray_releases_ : 1;
+  bool has_optional_fields_ : 1;  // Rarely used fields are appended to the trailing data.
   Revision revision_;
-  Rest rest_;
+  Storage storage_;
 };
 
-std::vector<PackedPtr> pack(std::span<const Event> events);
+std::vector<PackedReleasePtr> pack_releases(std::span<const ConfigChangeEvent> events);
 
-// The revision with which `who` gets the release.
-inline Revision revision_for(const PackedRelease& release, const InstanceIdentity& who) {
-  const GrayReleases* const gray = release.gray();
-  return gray == nullptr ? release.revision() : gray->revision_for(release.revision(), who);
+// Returns the revision of the release as `instance` sees it, taking gray releases into account.
+inline Revision effective_revision(const PackedRelease& release, const InstanceIdentity& instance) {
+  const GrayReleases* const gray = release.gray_releases();
+  return gray == nullptr ? release.revision() : gray->select_revision(release.revision(), instance);
 }
 
 }  // namespace cc::view

@@ -6,7 +6,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <utility>
@@ -14,22 +13,28 @@
 
 #include <nlohmann/json.hpp>
 
-#include "config_center/detail/connection.h"
 #include "config_center/detail/decoder.h"
+#include "config_center/detail/mutex.h"
+#include "config_center/detail/watcher.h"
 #include "config_center/options.h"
+
+// This include must come last.
+#include "config_center/detail/annotations_def.h"
 
 namespace config_center {
 
-// The configs of an application at one revision.
+// Holds the merged configs of an application at one revision.
 template <class T>
 struct Snapshot {
   T value;
   std::uint64_t revision;
-  bool secret;                       // The value can contain secrets.
-  std::vector<std::string> sources;  // The names of the configs, the one with the highest priority first.
+  // Indicates that the value may contain secrets, and should not be logged.
+  bool secret;
+  // Names the merged configs, highest priority first.
+  std::vector<std::string> sources;
 };
 
-// Owns a listener, and removes it when it is destroyed. It can outlive its client.
+// Keeps a listener registered until it is destroyed. It may outlive its client. It is not thread-safe.
 class [[nodiscard]] Subscription {
  public:
   Subscription() = default;
@@ -40,7 +45,7 @@ class [[nodiscard]] Subscription {
   }
   ~Subscription() { remove(); }
 
-  // The listener is not called again. Waits for listeners that run on another thread.
+  // Unregisters the listener, which is not called again. Blocks while a listener is running on another thread.
   void remove() {
     if (remove_) std::exchange(remove_, nullptr)();
   }
@@ -61,65 +66,67 @@ class Client;
 template <class T>
 [[nodiscard]] Client<T> open(const std::string& application, const Options<T>& options = {});
 
-// Has the current value, and replaces it on its own thread. All methods can be called from any thread, also from a
-// listener. The destructor closes the client, and must not run during on_change(). A client that was moved from can
-// only be destroyed or assigned to.
-// The child of a fork() lacks the thread, and must neither use nor destroy the client.
+// Holds the current value, and updates it from a background thread that it owns. The named methods are thread-safe, and
+// a listener may call them. The destructor closes the client, and must not run during on_change(). A moved-from client
+// may only be destroyed or assigned to. A forked child does not inherit the thread, so it must neither use nor destroy
+// the client.
 template <class T>
 class Client {
  public:
   Client(Client&&) noexcept = default;
-  Client& operator=(Client other) noexcept {
+  // Closes this client, and takes over the other. No other thread may use either of them meanwhile.
+  Client& operator=(Client other) noexcept CONFIG_CENTER_NO_THREAD_SAFETY_ANALYSIS {
     close();
     state_.swap(other.state_);
-    connection_.swap(other.connection_);
+    watcher_.swap(other.watcher_);
     return *this;
   }
   ~Client() { close(); }
 
-  // The current value, never null. It is immutable, and valid as long as you keep the pointer. This never waits for
-  // the network, the check or a listener.
+  // Returns the current value, which is never null. The value is immutable, and stays valid for as long as the caller
+  // keeps the pointer. This never waits for the network, the check or a listener.
   std::shared_ptr<const T> get() const {
     const auto current = snapshot();
     return {current, &current->value};
   }
 
-  // Like get(), with the revision.
+  // Returns the current value together with its revision, with the same guarantees as get().
   std::shared_ptr<const Snapshot<T>> snapshot() const {
-    const std::lock_guard lock(state_->mutex);
+    const detail::MutexLock lock(state_->mutex);
     return state_->current;
   }
 
-  // Calls the listener with the current value at once, on this thread, and then with each new value, on the client's
-  // thread. So it misses nothing. Listeners run one at a time, in the order in which they were added; a slow one
-  // delays the next change. Their exceptions are logged.
+  // Calls the listener with the current value on this thread, and then with every new value on the client's thread,
+  // until the returned Subscription is destroyed. Listeners run one at a time in registration order, so a slow one
+  // delays the next update. Exceptions that they throw are logged.
   Subscription on_change(std::function<void(const T&)> listener) const {
-    const std::lock_guard lock(state_->listeners_mutex);
+    const detail::MutexLock lock(state_->listeners_mutex);
     const auto id = state_->next_id++;
-    const auto added = std::make_shared<Listener>(std::move(listener));
-    state_->listeners.emplace(id, added);
+    const auto entry = std::make_shared<Listener>(std::move(listener));
+    state_->listeners.emplace(id, entry);
     Subscription subscription([weak = std::weak_ptr(state_), id] {
-      if (const auto state = weak.lock()) state->remove(id);
+      if (const auto state = weak.lock()) state->remove_listener(id);
     });
-    const auto outer = state_->subscriber.exchange(std::this_thread::get_id());
-    state_->call(*added, *get());
-    state_->subscriber = outer;
+    const auto previous_thread = state_->subscribing_thread.exchange(std::this_thread::get_id());
+    state_->call_listener(*entry, *get());
+    state_->subscribing_thread = previous_thread;
     return subscription;
   }
 
-  // Stops following changes; get() keeps its last value. Interrupts a request or a pause, but waits for a check or a
-  // listener that runs on the client's thread. Repeating the call has no effect.
+  // Stops watching for changes; get() keeps returning the last value. This interrupts a pending request or retry delay,
+  // but waits for a check or listener that is running on the client's thread. It is idempotent.
   void close() {
     if (!state_) return;
     state_->closed = true;
-    std::unique_lock lock(state_->mutex);
-    if (state_->subscriber == std::this_thread::get_id()) {
+    // This is destroyed after the lock is released, because its destructor waits for listeners, which can call get().
+    std::unique_ptr<detail::Watcher> watcher;
+    const detail::MutexLock lock(state_->mutex);
+    if (state_->subscribing_thread == std::this_thread::get_id()) {
       // The client's thread can be waiting for this listener, so only the destructor waits for that thread.
-      if (connection_) connection_->stop();
+      if (watcher_) watcher_->stop();
       return;
     }
-    const auto connection = std::move(connection_);
-    lock.unlock();  // The destructor of the connection waits for listeners, which can call get().
+    watcher = std::move(watcher_);
   }
 
  private:
@@ -132,39 +139,40 @@ class Client {
   struct State {
     explicit State(const Options<T>& options) : check(options.check), logger(options.logger) {}
 
-    // See detail::Apply.
-    std::string apply(const detail::Document& document) {
+    // See detail::ApplyCallback.
+    std::string apply(const detail::RawSnapshot& raw) {
       std::shared_ptr<const Snapshot<T>> next;
       try {
-        next = std::make_shared<Snapshot<T>>(Snapshot<T>{detail::Decoder<T>(document.body).decode(), document.revision,
-                                                         document.secret, document.sources});
-        if (const auto reason = check ? check(next->value) : ""; !reason.empty()) return detail::shorten(reason);
+        next = std::make_shared<Snapshot<T>>(
+            Snapshot<T>{detail::Decoder<T>(raw.body).decode(), raw.revision, raw.secret, raw.sources});
+        if (const auto reason = check ? check(next->value) : ""; !reason.empty())
+          return detail::truncate_reason(reason);
       } catch (...) {
-        return detail::shorten(detail::exception_message());
+        return detail::truncate_reason(detail::current_exception_message());
       }
-      const std::lock_guard lock(listeners_mutex);
+      const detail::MutexLock lock(listeners_mutex);
       auto old = next;  // The old value is destroyed after the readers' mutex is released.
       {
-        const std::lock_guard readers_lock(mutex);
+        const detail::MutexLock readers_lock(mutex);
         if (!closed) current.swap(old);
       }
       // A copy, because a listener can add and remove listeners.
       for (const auto& [id, listener] : Listeners(listeners)) {
-        if (!closed && listeners.count(id)) call(*listener, next->value);
+        if (!closed && listeners.count(id)) call_listener(*listener, next->value);
       }
       return "";
     }
 
-    void call(const Listener& listener, const T& value) const {
+    void call_listener(const Listener& listener, const T& value) const {
       try {
         listener(value);
       } catch (...) {
-        detail::log(logger, Level::warning, "A listener failed: " + detail::exception_message());
+        detail::log(logger, Level::warning, "A listener failed: " + detail::current_exception_message());
       }
     }
 
-    void remove(std::uint64_t id) {
-      const std::lock_guard lock(listeners_mutex);
+    void remove_listener(std::uint64_t id) {
+      const detail::MutexLock lock(listeners_mutex);
       const auto removed = listeners.extract(id);  // Its destructor can remove further listeners.
     }
 
@@ -172,28 +180,33 @@ class Client {
     const Logger logger;
 
     std::atomic<bool> closed = false;
-    std::atomic<std::thread::id> subscriber{std::thread::id()};  // The thread that runs a listener in on_change().
+    // Identifies the thread that is running a listener inside on_change(), if any.
+    std::atomic<std::thread::id> subscribing_thread{std::thread::id()};
 
-    std::mutex mutex;  // Guards current and connection_. It is held only to copy a pointer.
-    std::shared_ptr<const Snapshot<T>> current;
+    detail::Mutex mutex;  // It is held only briefly, and never while user code runs.
+    std::shared_ptr<const Snapshot<T>> current CONFIG_CENTER_GUARDED_BY(mutex);
 
     using Listeners = std::map<std::uint64_t, std::shared_ptr<Listener>>;
-    std::recursive_mutex listeners_mutex;  // Guards the next two members, and is held while listeners run.
-    Listeners listeners;
-    std::uint64_t next_id = 0;
+    detail::RecursiveMutex listeners_mutex;  // It is held while listeners run, and is acquired before `mutex`.
+    Listeners listeners CONFIG_CENTER_GUARDED_BY(listeners_mutex);
+    std::uint64_t next_id CONFIG_CENTER_GUARDED_BY(listeners_mutex) = 0;
   };
 
   explicit Client(const Options<T>& options) : state_(std::make_shared<State>(options)) {}
 
   std::shared_ptr<State> state_;
-  std::unique_ptr<detail::Connection> connection_;
+  std::unique_ptr<detail::Watcher> watcher_ CONFIG_CENTER_GUARDED_BY(state_->mutex);
 };
 
 template <class T>
 Client<T> open(const std::string& application, const Options<T>& options) {
   Client<T> client(options);
-  client.connection_ = std::make_unique<detail::Connection>(
-      application, options, [state = client.state_](const auto& document) { return state->apply(document); });
+  auto watcher = std::make_unique<detail::Watcher>(
+      application, options, [state = client.state_](const auto& raw) { return state->apply(raw); });
+  {
+    const detail::MutexLock lock(client.state_->mutex);
+    client.watcher_ = std::move(watcher);
+  }
   return client;
 }
 
@@ -213,16 +226,18 @@ class Fake : public Client<T> {
   // Replaces all values, and returns after the listeners. The revision starts at 1, and counts the calls. If the
   // values are refused, the old ones stay, and this throws Error with the reason as its message.
   void set(const nlohmann::json& values) {
-    const auto state = this->state_;
-    const std::lock_guard lock(state->listeners_mutex);
-    detail::Document document;
-    document.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
-    document.revision = ++revision_;
-    if (const auto reason = state->apply(document); !reason.empty()) throw Error(Error::Kind::refused, reason);
+    const auto state = this->state_;  // This keeps the mutex alive if a listener destroys the fake.
+    const detail::MutexLock lock(this->state_->listeners_mutex);
+    detail::RawSnapshot raw;
+    raw.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
+    raw.revision = ++revision_;
+    if (const auto reason = state->apply(raw); !reason.empty()) throw Error(Error::Kind::refused, reason);
   }
 
  private:
-  std::uint64_t revision_ = 0;
+  std::uint64_t revision_ CONFIG_CENTER_GUARDED_BY(this->state_->listeners_mutex) = 0;
 };
 
 }  // namespace config_center
+
+#include "config_center/detail/annotations_undef.h"

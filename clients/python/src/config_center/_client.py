@@ -10,8 +10,8 @@ from collections.abc import AsyncGenerator, Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
-from ._decode import Number, decoder, reason_of
-from ._document import Document
+from ._decode import RawNumber, make_decoder, refusal_reason
+from ._snapshot import RawSnapshot
 from ._errors import CALLBACK_ERRORS, RefusedError
 from ._settings import LOGGER
 
@@ -21,25 +21,29 @@ _Self = TypeVar("_Self", bound="Client[Any]")
 
 @dataclass(frozen=True)
 class Snapshot(Generic[T]):
-    """The configs of an application at one revision. Its repr leaves the value out."""
+    """Holds the merged configs of an application at one revision. Its repr omits the value, which may be secret."""
 
     value: T = field(repr=False)
     revision: int
     sources: tuple[str, ...]
-    """The names of the merged configs, the one with the highest priority first."""
+    """Names the merged configs, highest priority first."""
     secret: bool
-    """Whether the value contains secrets."""
+    """Indicates that the value may contain secrets, and should not be logged."""
 
 
 @dataclass(eq=False)
 class _Listener(Generic[T]):
-    function: Callable[[T], object]
+    callback: Callable[[T], object]
     seen: Snapshot[T] | None = None
     lock: threading.RLock = field(default_factory=threading.RLock)
 
 
 class Client(Generic[T]):
-    """The current config of an application. `open`, `open_async` and `Fake` create one. Any thread can use it."""
+    """Holds the current config of an application, and is thread-safe.
+
+    `open`, `open_async` and `Fake` create one. Call `close`, or use it as a context manager, to stop its background
+    thread.
+    """
 
     value: T
     """The last accepted value, also after `close`. All threads share it, so do not modify or assign it.
@@ -47,12 +51,12 @@ class Client(Generic[T]):
     A change replaces the value. Keep it in a variable to read several keys of the same revision.
     """
     snapshot: Snapshot[T]
-    """The last accepted value with its revision."""
+    """Holds the last accepted value together with its revision."""
 
     def __init__(self, type: type[T], check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
             raise TypeError("The check is a coroutine function, and would never run. Use a plain function.")
-        self._decode = decoder(type)
+        self._decode = make_decoder(type)
         self._check = check
         self._logger = logger
         self._closed = False
@@ -75,11 +79,11 @@ class Client(Generic[T]):
                 self._listeners.remove(entry)
 
         self._listeners.append(entry)
-        self._call(entry)
+        self._call_listener(entry)
         return remove
 
     async def watch(self) -> AsyncGenerator[T, None]:
-        """Yields the current value and then each new one, until `close`. A slow consumer skips to the newest."""
+        """Yields the current value and then each new one, until `close`. A slow consumer skips to the latest."""
         loop, changed = asyncio.get_running_loop(), asyncio.Event()
 
         def wake() -> None:
@@ -103,14 +107,14 @@ class Client(Generic[T]):
     def close(self) -> None:
         """Stops following changes. Can be called again, and from a listener.
 
-        Interrupts a request or a pause. Waits at most one second for a listener that runs.
+        Interrupts a request or a retry delay. Waits at most one second for a listener that runs.
         """
         self._closed = True
         for wake in self._wakeups.copy():
             wake()
 
     async def aclose(self) -> None:
-        """Like `close`, but does not block the event loop."""
+        """Closes the client as `close` does, without blocking the event loop."""
         await asyncio.to_thread(self.close)
 
     def __enter__(self: _Self) -> _Self:
@@ -125,31 +129,31 @@ class Client(Generic[T]):
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
 
-    def _accept(self, document: Document) -> None:
-        """Makes the document the current value, or raises RefusedError."""
+    def _apply(self, raw: RawSnapshot) -> None:
+        """Makes the snapshot the current value, or raises RefusedError."""
         try:
-            value = self._decode(document.values)
+            value = self._decode(raw.values)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:
-            raise RefusedError(reason_of(error)) from None  # the cause can quote values
+            raise RefusedError(refusal_reason(error)) from None  # the cause can quote values
         if not self._closed:
-            self.value, self.snapshot = value, Snapshot(value, document.revision, document.sources, document.secret)
+            self.value, self.snapshot = value, Snapshot(value, raw.revision, raw.sources, raw.secret)
 
     def _notify(self) -> None:
         for wake in self._wakeups.copy():
             wake()
         for listener in self._listeners.copy():
-            self._call(listener)
+            self._call_listener(listener)
 
-    def _call(self, listener: _Listener[T]) -> None:
+    def _call_listener(self, listener: _Listener[T]) -> None:
         with listener.lock:
             snapshot = self.snapshot
             if listener.seen is snapshot or (self._closed and listener.seen) or listener not in self._listeners:
                 return
             listener.seen = snapshot
             try:
-                listener.function(snapshot.value)
+                listener.callback(snapshot.value)
             except CALLBACK_ERRORS:
                 self._logger.exception("A listener failed at revision %d", snapshot.revision)
 
@@ -174,9 +178,12 @@ class Fake(Client[T]):
         self.set(values or {})
 
     def set(self, values: Mapping[str, Any]) -> None:
-        """Replaces all values, and calls the listeners before it returns. RefusedError keeps the old value."""
-        received = json.loads(json.dumps(dict(values)), parse_float=Number)
+        """Replaces all values, and calls the listeners on this thread before it returns.
+
+        If the values are refused, it raises RefusedError and keeps the old value.
+        """
+        received = json.loads(json.dumps(dict(values)), parse_float=RawNumber)
         with self._lock:
             self._revision += 1
-            self._accept(Document(b"", "", self._revision, (), False, received))
+            self._apply(RawSnapshot(b"", "", self._revision, (), False, received))
             self._notify()

@@ -17,69 +17,91 @@ LOGGER = logging.getLogger("config_center")
 
 
 class Options(TypedDict, total=False):
-    """The keyword arguments of `open`. Each has priority over its variable. None or empty counts as not set."""
+    """Lists the keyword arguments of `open`.
+
+    An option that is None or empty takes its default. The CONFIG_CENTER_* names are environment variables.
+    """
 
     servers: str | Sequence[str] | None
-    """URLs. Default: CONFIG_CENTER_SERVER, or http://127.0.0.1:8848."""
+    """Lists the server URLs. It defaults to CONFIG_CENTER_SERVER, then to http://127.0.0.1:8848."""
     token: str | None
-    """The access key. Default: CONFIG_CENTER_TOKEN."""
+    """Sets the access key. It defaults to CONFIG_CENTER_TOKEN, unless the token file option is set."""
     token_file: str | os.PathLike[str] | None
-    """A file with an access key or a token, read for each request. Default: CONFIG_CENTER_TOKEN_FILE."""
+    """Names a file that holds an access key or token, and is reread for every request.
+
+    It defaults to CONFIG_CENTER_TOKEN_FILE.
+    """
     ca_file: str | os.PathLike[str] | None
-    """The certificate authorities to trust. Default: CONFIG_CENTER_CA_FILE, or those of the system."""
+    """Names a PEM file of trusted certificate authorities.
+
+    It defaults to CONFIG_CENTER_CA_FILE, then to the system's trust store.
+    """
     cert_file: str | os.PathLike[str] | None
-    """A client certificate, read for each connection. Default: CONFIG_CENTER_CERT_FILE."""
+    """Names a PEM client certificate, reread for each connection. It defaults to CONFIG_CENTER_CERT_FILE."""
     cert_key_file: str | os.PathLike[str] | None
-    """Its key. Default: CONFIG_CENTER_CERT_KEY_FILE."""
+    """Names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE."""
     instance: str | None
-    """The name of this instance. Default: CONFIG_CENTER_INSTANCE, or the host name."""
+    """Identifies this instance in gray releases. It defaults to CONFIG_CENTER_INSTANCE, then to the host name."""
     labels: str | Sequence[str] | None
-    """Such as ["blue", "zone=a"]. Default: CONFIG_CENTER_LABELS."""
+    """Lists labels that gray releases can select, such as "zone=a". It defaults to CONFIG_CENTER_LABELS."""
     copies: str | os.PathLike[str] | None
-    """The folder of the copies on disk, or "none". Default: CONFIG_CENTER_COPIES, or ~/.cache/config-center."""
+    """Names the directory that caches the last accepted snapshot, or is "none" to disable the cache.
+
+    It defaults to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
+    """
     profiles: str | Sequence[str] | None
-    """With ["eu"], order-eu.yaml has priority over order.yaml."""
+    """Lists the active profiles. With "eu", order-eu.yaml overrides order.yaml."""
     configs: str | Sequence[str] | None
-    """The names of the configs to merge; the last one has priority. Default: all configs with keys."""
+    """Lists the configs to merge; later ones override earlier ones.
+
+    By default, all configs that have keys are merged.
+    """
     resolve: bool
-    """Whether the server replaces placeholders such as ${server.port}. Default: False."""
+    """Makes the server replace placeholders such as ${server.port}. It is off by default."""
     start_timeout: float
-    """How many seconds `open` waits for a snapshot. Default: 10."""
+    """Limits how many seconds `open` waits for a server before it falls back to the copy on disk. It defaults to 10."""
     logger: logging.Logger | None
-    """Default: the logger "config_center"."""
+    """Receives the client's log messages. It defaults to the logger "config_center"."""
 
 
 class Settings:
-    """Raises SettingsError. The constructor reads no files, so it can run in an event loop."""
+    """Combines options, environment variables and defaults.
+
+    The constructor raises SettingsError if they are invalid. It reads no files, so it can run in an event loop.
+    """
 
     def __init__(self, application: str, options: Options) -> None:
         if unknown := options.keys() - Options.__annotations__.keys():
             raise TypeError(f"Unknown option {min(unknown)!r}. See config_center.Options.")
-        given: Mapping[str, Any] = options
+        values: Mapping[str, Any] = options
 
         def setting(name: str) -> Any:
-            return given.get(name) or _variable(name.upper())
+            return values.get(name) or _get_env(name.upper())
 
-        def file(name: str) -> Path | None:
+        def path_setting(name: str) -> Path | None:
             return Path(setting(name)).absolute() if setting(name) else None  # a daemon changes its directory
 
         self.application = application
-        self.path = _path(application)
-        servers = _list(options.get("servers") or _variable("SERVER")) or ["http://127.0.0.1:8848"]
-        self.servers = sorted({_url(server) for server in servers})
-        self.token: str | None = options.get("token") or (None if options.get("token_file") else _variable("TOKEN"))
-        self.token_file = file("token_file")
-        self.ca_file, self.cert_file, self.cert_key_file = file("ca_file"), file("cert_file"), file("cert_key_file")
+        self.path = _request_path(application)
+        servers = _parse_list(options.get("servers") or _get_env("SERVER")) or ["http://127.0.0.1:8848"]
+        self.servers = sorted({_normalize_server_url(server) for server in servers})
+        self.token: str | None = options.get("token") or (None if options.get("token_file") else _get_env("TOKEN"))
+        self.token_file = path_setting("token_file")
+        self.ca_file, self.cert_file, self.cert_key_file = (
+            path_setting("ca_file"),
+            path_setting("cert_file"),
+            path_setting("cert_key_file"),
+        )
         if self.cert_key_file and not self.cert_file:
             raise SettingsError("The key of a client certificate is set, but no certificate. Set cert_file, too.")
         self.instance: str = setting("instance") or socket.gethostname()
-        self.labels = ",".join(_list(setting("labels")))
+        self.labels = ",".join(_parse_list(setting("labels")))
         if not (self.instance + self.labels).isprintable():
             raise SettingsError("The name or the labels of the instance contain control characters. Remove them.")
-        self.copies = None if setting("copies") == "none" else file("copies") or _default_copies()
+        self.copies_dir = None if setting("copies") == "none" else path_setting("copies") or _default_copies_dir()
         self.selection = {
-            "configs": _list(options.get("configs")),
-            "profiles": _list(options.get("profiles")),
+            "configs": _parse_list(options.get("configs")),
+            "profiles": _parse_list(options.get("profiles")),
             "resolve": bool(options.get("resolve")),
         }
         self.start_timeout = options.get("start_timeout", 10)
@@ -121,21 +143,21 @@ class Settings:
         return context
 
 
-def _variable(name: str) -> str | None:
+def _get_env(name: str) -> str | None:
     return os.environ.get(f"CONFIG_CENTER_{name}") or None
 
 
-def _list(items: str | Sequence[str] | None) -> list[str]:
+def _parse_list(items: str | Sequence[str] | None) -> list[str]:
     items = items.split(",") if isinstance(items, str) else items or []
     return [item.strip() for item in items if item.strip()]
 
 
-def _path(application: str) -> str:
+def _request_path(application: str) -> str:
     names = application.split("/")
     if len(names) > 3 or {"", ".", ".."} & set(names):
         raise SettingsError(f'The application "{application}" is invalid. Write it as prod/shop or prod/shop/north.')
     if len(names) == 1:
-        if not (environment := _variable("ENVIRONMENT")):
+        if not (environment := _get_env("ENVIRONMENT")):
             raise SettingsError(
                 f'The application "{application}" has no environment. '
                 f"Write it as prod/{application}, or set CONFIG_CENTER_ENVIRONMENT."
@@ -144,7 +166,7 @@ def _path(application: str) -> str:
     return "/v1/merged/" + "/".join(quote(name, safe="") for name in [*names, "default"][:3])
 
 
-def _url(server: str) -> SplitResult:
+def _normalize_server_url(server: str) -> SplitResult:
     if "@" in server or "?" in server:  # the message must not show a password
         raise SettingsError("The URL of a server contains a user, a password or a query. Use a token instead.")
     try:
@@ -158,6 +180,6 @@ def _url(server: str) -> SplitResult:
     raise SettingsError(f"The server {server!r} is not a valid URL. Write it as http://HOST:PORT or https://HOST:PORT.")
 
 
-def _default_copies() -> Path | None:
+def _default_copies_dir() -> Path | None:
     cache = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
     return cache / "config-center" if cache.is_absolute() else None

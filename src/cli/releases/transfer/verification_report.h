@@ -1,4 +1,4 @@
-// The output of a verification: each cause with its cure and a few examples, the counts, and what was not checked.
+// The output of a verification: each cause with its remedy and a few examples, the counts, and what was not checked.
 #pragma once
 
 #include <cstddef>
@@ -8,23 +8,23 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
-#include "client/importers/verification/finding.h"
+#include "importers/verification/finding.h"
 
 namespace cc::cli {
 
-struct Evidence {
+struct VerificationResults {
   std::vector<verification::Finding> findings{};
-  verification::Limits limits{};
+  verification::CoverageGaps limitations{};
   boost::json::array requests{};
-  std::size_t contents = 0, keys = 0;  // that the old server has for the requests
+  std::size_t content_count = 0, key_count = 0;  // totals in the old server's responses
 };
 
-struct Verification {
+struct VerificationReport {
   boost::json::object json;
-  std::string text;    // for people
-  bool equal = false;  // each request was compared, and nothing differs
+  std::string text;     // for people
+  bool passed = false;  // each request was compared, and nothing differs
 };
 
-Verification report_of(Evidence evidence);
+VerificationReport build_verification_report(VerificationResults results);
 
 }  // namespace cc::cli

@@ -11,18 +11,20 @@
 
 namespace cc::cli {
 
-// One environment of a move. For a running Apollo or Nacos, `source.found` can be empty.
-struct MovedSource {
-  SourceOption option;
+// One environment of a migration. For a running Apollo or Nacos, `source.imported` can be empty.
+struct MigrationSource {
+  ImportSourceFlags flags;
   ThirdPartySource source;
 };
 
 // Returns a usage error if the options do not name the server that applications use. Reads nothing.
-Result<> check_verifiable(const SourceOption& option, const std::string& from);
+Result<> validate_verification_flags(const ImportSourceFlags& flags, const std::string& location);
 // Changes no config on either server. Fails if one cannot be reached, or if there is nothing to compare.
-Result<Verification> verify_import(Session& session, const SourceOption& option, const ThirdPartySource& source);
-// The same for a whole server. A namespace of Nacos with configs must be one of `sources`, or in `left_behind`.
-Result<Verification> verify_move(Session& session, const std::vector<MovedSource>& sources,
-                                 const std::vector<std::string>& left_behind = {});
+Result<VerificationReport> verify_import(Session& session, const ImportSourceFlags& flags,
+                                         const ThirdPartySource& source);
+// Like verify_import(), but for a whole server. A namespace of Nacos with configs must be one of `sources`, or in
+// `skipped_namespaces`.
+Result<VerificationReport> verify_migration(Session& session, const std::vector<MigrationSource>& sources,
+                                            const std::vector<std::string>& skipped_namespaces = {});
 
 }  // namespace cc::cli

@@ -10,33 +10,32 @@
 #include "cli/terminal.h"
 #include "server/backup/backup.h"
 #include "server/backup/backup_catalog.h"
-#include "server/backup/changes_since_json.h"
+#include "server/backup/changes_since_backup_json.h"
 
 namespace cc::cli {
 
-boost::json::object json_of(const backup::Manifest& manifest);
-std::string text_of(const backup::Manifest& manifest);
-// The location of the archive.
-std::string place_of(const backup::History& history);
-boost::json::object json_of(const backup::StoredBackup& kept);
-// The changes since a backup.
-std::string text_of(const state::ChangesSince& since);
-// What a restore does to access that has ended since the backup: with a comparison, and without one.
-std::string kept_access_note();
+boost::json::object backup_to_json(const backup::Manifest& manifest);
+std::string format_backup_manifest(const backup::Manifest& manifest);
+std::string format_archive_location(const backup::ArchiveSummary& archive);
+boost::json::object backup_to_json(const backup::StoredBackup& stored);
+std::string format_changes_since_backup(const state::ChangesSinceBackup& changes);
+// Explains what a restore does to access that was revoked since the backup, if it can compare with the current state.
+std::string format_preserved_access_revocations_notice();
 // Names the applications that may lose their team by a restore. Empty if there are none.
-std::string changed_teams_warning(const state::ChangesSince& since);
-std::string unknown_access_warning();
+std::string format_changed_teams_warning(const state::ChangesSinceBackup& changes);
+// The counterpart of format_preserved_access_revocations_notice() for a restore without that comparison.
+std::string format_lost_access_revocations_warning();
 
 // The progress of an operation on a state, in percent once its size is known.
-class StateProgress {
+class BackupProgressBar {
  public:
-  explicit StateProgress(std::string label) : label_(std::move(label)) {}
-  backup::Progress teller();  // must not outlive this
+  explicit BackupProgressBar(std::string label) : label_(std::move(label)) {}
+  backup::ProgressCallback make_callback();  // must not outlive this
 
  private:
   std::string label_;
-  std::unique_ptr<Progress> bar_;
-  std::uint64_t last_shown_ = 0;
+  std::unique_ptr<ProgressBar> bar_;
+  std::uint64_t last_completed_ = 0;
 };
 
 }  // namespace cc::cli

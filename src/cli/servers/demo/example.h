@@ -1,4 +1,4 @@
-// The example in examples/petclinic, whose README describes the format.
+// Loads the demo data from examples/petclinic, whose README describes the format.
 #pragma once
 
 #include <map>
@@ -9,19 +9,20 @@
 
 namespace cc::cli::demo {
 
-inline constexpr const char* kVisitor = "admin";
+inline constexpr const char* kDemoUser = "admin";
 
-struct ExampleInstance {
+struct DemoInstance {
   std::string name, environment, access_key;
-  std::map<std::string, std::string> refuses;  // a text in a config → the reason for which it refuses that config
+  // The instance refuses configs that contain one of these substrings, and reports the mapped reason.
+  std::map<std::string, std::string> refusal_reason_by_substring;
 };
 
-struct LoadedExample {
-  std::string visitor_token, reviewer, reviewer_token;
-  std::vector<ExampleInstance> instances;
+struct DemoData {
+  std::string demo_user_token, reviewer_name, reviewer_token;
+  std::vector<DemoInstance> instances;
 };
 
-// Loads it into the new node at `url`. `password` is that of kVisitor, and becomes that of the other users.
-Result<LoadedExample> load_example(const std::string& url, const std::string& password);
+// Loads the example into the new node at `url`. `password` is kDemoUser's password; the other users get the same one.
+Result<DemoData> seed_demo_data(const std::string& url, const std::string& password);
 
 }  // namespace cc::cli::demo

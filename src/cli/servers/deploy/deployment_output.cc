@@ -6,23 +6,23 @@
 
 namespace cc::cli {
 
-boost::json::object json_of(const deploy::Outcome& outcome) {
-  return {{"stage", outcome.stage},
-          {"host", outcome.host},
-          {"step", deploy::in_english(outcome.step)},
-          {"state", deploy::to_string(outcome.state)},
-          {"message", deploy::in_english(outcome.message)}};
+boost::json::object step_result_to_json(const deploy::StepResult& result) {
+  return {{"stage", result.stage_name},
+          {"host", result.host},
+          {"step", deploy::to_english(result.step_name)},
+          {"state", deploy::to_string(result.state)},
+          {"message", deploy::to_english(result.message)}};
 }
 
-boost::json::object json_of(const deploy::Record& record) {
-  return {{"number", record.number},
+boost::json::object deployment_to_json(const deploy::DeploymentRecord& record) {
+  return {{"number", record.run_number},
           {"operation", record.operation},
-          {"release", record.release},
-          {"who", record.who},
-          {"began", format_time(record.began)},
-          {"seconds", std::chrono::duration<double>(record.ended - record.began).count()},
-          {"result", record.result},
-          {"steps", record.outcomes.size()}};
+          {"release", record.release_name},
+          {"who", record.user},
+          {"began", format_timestamp(record.started_at)},
+          {"seconds", std::chrono::duration<double>(record.finished_at - record.started_at).count()},
+          {"result", record.outcome},
+          {"steps", record.step_results.size()}};
 }
 
 }  // namespace cc::cli

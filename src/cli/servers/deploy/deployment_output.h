@@ -3,13 +3,13 @@
 
 #include <boost/json/object.hpp>
 
-#include "operations/deploy/steps/deployment_record.h"
+#include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/steps/executor.h"
 
 namespace cc::cli {
 
-boost::json::object json_of(const deploy::Outcome& outcome);
-// Without the steps, only their number.
-boost::json::object json_of(const deploy::Record& record);
+boost::json::object step_result_to_json(const deploy::StepResult& result);
+// Includes the number of steps, but not the steps themselves.
+boost::json::object deployment_to_json(const deploy::DeploymentRecord& record);
 
 }  // namespace cc::cli

@@ -6,18 +6,19 @@
 
 #include "base/result.h"
 #include "operations/playground/component_group.h"
-#include "operations/playground/folder.h"
+#include "operations/playground/workspace.h"
 
 namespace cc::cli {
 
 struct PlaygroundOptions {
-  std::optional<unsigned> nodes;
+  std::optional<unsigned> node_count;
   std::optional<playground::Port> port_base;
-  std::string folder;  // empty: a temporary folder
-  bool full = false, install = false;
+  std::string directory;  // empty: a temporary directory
+  bool full_stack = false, install_missing_programs = false;
 };
 
-// Finds or installs the programs, and reads or creates the ports and secrets in the folder. Starts nothing.
-Result<playground::Site> playground_site(const PlaygroundOptions& options, const playground::Folder& folder);
+// Finds or installs the programs, and reads or creates the ports and secrets in the directory. Starts nothing.
+Result<playground::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options,
+                                                           const playground::Workspace& workspace);
 
 }  // namespace cc::cli

@@ -16,7 +16,7 @@ void append_number(std::string& out, std::uint64_t number) {
 
 }  // namespace
 
-std::string_view reason_of(unsigned status) noexcept {
+std::string_view reason_phrase(unsigned status) noexcept {
   switch (status) {
     case 100:
       return "Continue";
@@ -97,7 +97,7 @@ std::string_view reason_of(unsigned status) noexcept {
   }
 }
 
-std::string http_date(std::chrono::sys_seconds time) {
+std::string format_http_date(std::chrono::sys_seconds time) {
   constexpr std::array<std::string_view, 7> kDays{"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
   constexpr std::array<std::string_view, 12> kMonths{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                                      "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
@@ -110,39 +110,39 @@ std::string http_date(std::chrono::sys_seconds time) {
                      clock.seconds().count());
 }
 
-bool has_no_body(unsigned status) noexcept {
+bool is_bodyless_status(unsigned status) noexcept {
   return status < 200 || status == 204 || status == 304;
 }
 
-void append_head(std::string& out, const Response& response, const HeadOptions& options) {
+void append_response_head(std::string& out, const Response& response, const ResponseHeadOptions& options) {
   out += "HTTP/1.1 ";
   append_number(out, response.status);
   out += ' ';
-  out += reason_of(response.status);
+  out += reason_phrase(response.status);
   out += "\r\n";
-  out += response.head();
+  out += response.header_lines();
   if (options.chunked) {
     out += "Transfer-Encoding: chunked\r\n";
-  } else if (!options.until_close && !has_no_body(response.status)) {
+  } else if (!options.close_delimited && !is_bodyless_status(response.status)) {
     out += "Content-Length: ";
-    append_number(out, response.bytes().size());
+    append_number(out, response.body().size());
     out += "\r\n";
   }
   // A proxy with a cache would otherwise give a config to callers who may not read it, and after its next change.
-  if (!response.head().contains("Cache-Control: ")) out += "Cache-Control: private, no-cache\r\n";
+  if (!response.header_lines().contains("Cache-Control: ")) out += "Cache-Control: private, no-cache\r\n";
   // Prevents browsers from guessing another content type.
   out += "X-Content-Type-Options: nosniff\r\nDate: ";
   out += options.date;
   out += "\r\nX-Request-Id: ";
   out += options.request_id;
-  switch (options.persistence) {
-    case Persistence::implied:
+  switch (options.connection) {
+    case ConnectionHeader::omitted:
       out += "\r\n\r\n";
       break;
-    case Persistence::keep_alive:
+    case ConnectionHeader::keep_alive:
       out += "\r\nConnection: keep-alive\r\n\r\n";
       break;
-    case Persistence::close:
+    case ConnectionHeader::close:
       out += "\r\nConnection: close\r\n\r\n";
       break;
   }

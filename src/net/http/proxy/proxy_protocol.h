@@ -9,21 +9,21 @@
 namespace cc::http {
 
 struct ProxyHeader {
-  enum class Kind {
-    none,     // not a PROXY header
-    partial,  // more bytes are needed
-    whole,
+  enum class ParseStatus {
+    none,     // The input does not start with a PROXY header.
+    partial,  // More bytes are needed.
+    complete,
     malformed
   };
-  Kind kind = Kind::none;
-  std::size_t size = 0;  // size of a complete header in bytes
-  std::string client;    // address of the client; empty: a connection of the proxy itself, such as a health check
+  ParseStatus status = ParseStatus::none;
+  std::size_t size_bytes = 0;  // Set only for a complete header.
+  std::string client_ip;       // Empty if the proxy connected on its own behalf, as for a health check.
 };
 
-// `begin`: all bytes of the connection so far.
-ProxyHeader parse_proxy_header(std::string_view begin);
+// `input` holds all bytes received on the connection so far.
+ProxyHeader parse_proxy_header(std::string_view input);
 
-// Whether an invalid request is a PROXY header. `line`: begins after the skipped empty lines.
-bool is_proxy_header(std::string_view line);
+// Returns true if an invalid request looks like a PROXY header. Leading empty lines must already have been skipped.
+bool is_proxy_protocol_header(std::string_view line);
 
 }  // namespace cc::http

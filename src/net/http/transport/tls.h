@@ -2,12 +2,12 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include <boost/asio/ip/address.hpp>
 
+#include "base/mutex.h"
 #include "net/http/server.h"
 
 struct ssl_st;
@@ -15,22 +15,23 @@ struct ssl_ctx_st;
 
 namespace cc::http {
 
-// With forward secrecy and authenticated encryption.
-inline constexpr const char* kCiphersOfTls12 = "ECDHE+AESGCM:ECDHE+CHACHA20";
+// Allows only ciphers with forward secrecy and authenticated encryption.
+inline constexpr const char* kTls12Ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
 
 struct TlsContext::Impl {
-  // Creates a server session for a socket, which must outlive it; null when out of memory. Thread-safe. Accepts by ALPN
-  // either HTTP/2 or HTTP/1.1.
-  ssl_st* session(int socket, bool http2 = false);
+  // Creates a server session that offers either HTTP/2 or HTTP/1.1 through ALPN, or returns null if out of memory. The
+  // caller owns the session, and the socket must outlive it. Thread-safe.
+  ssl_st* create_ssl(int socket_fd, bool use_http2 = false);
 
-  // Whether this address may use plain HTTP on a TLS port (plain_http.h).
-  bool allows_plain_http(const asio::ip::address& from) const;
+  // Returns true if this client may use plain HTTP on the TLS port (plain_http.h).
+  bool allows_plain_http(const asio::ip::address& client_ip) const;
 
   std::string certificate_file, key_file, client_ca_file;
-  std::vector<asio::ip::address> plain_http_from;  // constant once the server listens, like the next member
-  bool plain_http_from_everywhere = false;
-  std::mutex mutex;
-  std::shared_ptr<ssl_ctx_st> current;  // guarded by mutex
+  // These two need no lock, because they do not change once the server listens.
+  std::vector<asio::ip::address> plain_http_allowlist;
+  bool allow_all_plain_http = false;
+  Mutex mutex;
+  std::shared_ptr<ssl_ctx_st> ssl_context GUARDED_BY(mutex);
 };
 
 }  // namespace cc::http

@@ -1,5 +1,5 @@
-// Non-blocking reads and writes on a connection, plain or TLS. Each call does what is possible now, and returns what to
-// wait for.
+// Non-blocking I/O on a plain or TLS socket. Each call does what it can immediately, and returns what to wait for
+// before calling again. Not thread-safe.
 #pragma once
 
 #include <memory>
@@ -21,45 +21,49 @@ using Socket = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::execut
 class Transport {
  public:
   enum class Status { done, want_read, want_write, closed };
-  struct Progress {
+  struct IoResult {
     Status status = Status::done;
-    std::size_t bytes = 0;  // transferred; may be more than 0 with any status
+    std::size_t bytes_transferred = 0;  // Can be nonzero with any status.
   };
 
-  Transport(Socket socket, TlsContext* tls, bool http2 = false);  // null: no TLS; `http2`: protocol to accept by ALPN
+  // `tls` is null for a plain connection, and must otherwise outlive the handshake. `use_http2` selects the protocol
+  // offered through ALPN.
+  Transport(Socket socket, TlsContext* tls, bool use_http2 = false);
   ~Transport();
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  Progress handshake();  // done immediately for a plain connection, or when the client uses plain HTTP: see below
-  Progress read(char* to, std::size_t size);  // done: at least one byte
-  Progress write(std::string_view first, std::string_view second);
-  // Whether TLS has buffered data that read() has not returned yet. The socket does not become readable for it.
-  bool has_more() const;
-  void shut_down() noexcept;  // closes the sending side
+  // Also reports `done` if there is no TLS or the client speaks plain HTTP, so check is_plain_http_denied() afterwards.
+  IoResult handshake();
+  IoResult read(char* buffer, std::size_t size);  // `done` means that at least one byte was read.
+  // Writes the two buffers in order. `done` means that both were written completely.
+  IoResult write(std::string_view first_buffer, std::string_view second_buffer);
+  // Returns true if TLS has buffered input that read() has not returned yet. That does not make the socket readable.
+  bool has_buffered_input() const;
+  void shutdown() noexcept;  // Closes only the sending side.
   void close() noexcept;
-  // Makes the socket one of `context`. Call it on the thread of the present context, while nothing waits. The socket is
-  // closed if this fails.
-  void move_to(asio::io_context& context) noexcept;
+  // Rebinds the socket to `io_context`, or closes it on failure. Call it on the current context's thread, with no
+  // asynchronous wait pending.
+  void rebind_to(asio::io_context& io_context) noexcept;
 
-  bool encrypted() const { return ssl_ != nullptr; }
-  // After the handshake: the client used plain HTTP on a TLS port without permission.
-  bool needs_tls() const { return needs_tls_; }
-  const x509_st* certificate() const;  // this side's certificate; null without TLS
+  bool is_tls() const { return ssl_ != nullptr; }
+  // After handshake(), returns true if the client used plain HTTP on a TLS port without being allowed to.
+  bool is_plain_http_denied() const { return plain_http_denied_; }
+  const x509_st* certificate() const;  // Returns the server's certificate, or null without TLS.
   Socket& socket() { return socket_; }
 
  private:
-  struct FreeSession {
+  struct SessionDeleter {
     void operator()(ssl_st* session) const noexcept;
   };
-  Progress encrypted_write(std::string_view bytes);
-  Progress look_at_first_byte();
-  Status want(int result) const;
+  IoResult write_tls(std::string_view bytes);
+  IoResult sniff_protocol();
+  Status ssl_status(int result) const;
 
   Socket socket_;
-  std::unique_ptr<ssl_st, FreeSession> ssl_;
-  TlsContext* tls_;  // until the first byte was checked
-  bool needs_tls_ = false;
+  std::unique_ptr<ssl_st, SessionDeleter> ssl_;
+  TlsContext* tls_;  // Cleared once the first byte has been inspected.
+  bool plain_http_denied_ = false;
 };
 
 }  // namespace cc::http

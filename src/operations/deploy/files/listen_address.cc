@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 
 namespace cc::deploy {
 
@@ -18,17 +18,17 @@ bool is_ip_address(std::string_view address) {
          ::inet_pton(AF_INET6, text.c_str(), bytes.data()) == 1;
 }
 
-std::string local_address(const Host& host) {
+std::string local_connect_address(const Host& host) {
   return is_ip_address(host.address) ? host.address : "127.0.0.1";
 }
 
 std::string listen_address(const Host& host, Port port) {
-  return host_and_port(is_ip_address(host.address) ? std::string_view(host.address) : std::string_view(), port);
+  return format_host_and_port(is_ip_address(host.address) ? std::string_view(host.address) : std::string_view(), port);
 }
 
-RenderedFile start_with_network(std::string_view unit) {
+RenderedFile render_network_online_drop_in(std::string_view unit) {
   return {.path = fmt::format("/etc/systemd/system/{}.service.d/config-center.conf", unit),
-          .content = header_comment(fmt::format("Own settings: systemctl edit {}", unit)) +
+          .content = generated_file_header(fmt::format("Own settings: systemctl edit {}", unit)) +
                      "[Unit]\n"
                      "# It listens on an address of this host, which may come late when the host starts.\n"
                      "Wants=network-online.target\n"

@@ -1,5 +1,5 @@
 // What other parts of a deployment need to monitor the load balancer and to take nodes out of it: names in the files of
-// load_balancer_files(). HAProxy lists a node under the name of its host.
+// render_load_balancer_files(). HAProxy lists a node under the name of its host.
 #pragma once
 
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kBalancerBackend = "nodes";
-inline constexpr std::string_view kBalancerSocket =
-    "/run/haproxy/admin.sock";  // HAProxy's runtime API, for root and haproxy
-inline constexpr std::string_view kStatisticsPath = "/stats", kStatisticsUser = "admin";  // on stats_port
+inline constexpr std::string_view kBalancerBackendName = "nodes";
+// HAProxy's runtime API, for root and haproxy.
+inline constexpr std::string_view kBalancerAdminSocketPath = "/run/haproxy/admin.sock";
+inline constexpr std::string_view kBalancerStatsPath = "/stats", kBalancerStatsUser = "admin";  // on stats_port
 inline constexpr std::string_view kBalancerMetricsPath = "/metrics";  // on the same port, without login
 
 // Whether load balancers send client addresses to the nodes with the PROXY protocol. The nodes must know the IP

@@ -1,13 +1,13 @@
-// Changes a secret that all nodes share, while they run. Each phase is deployed to all nodes before the next begins:
+// Rotates a secret that all nodes share, while they run. Each phase is deployed to all nodes before the next starts:
 //
-//   phase      files in the folder of the secrets    the nodes use   and also accept
-//   announced  NAME, NAME.next                       the old one     the new one
-//   switched   NAME, NAME.previous                   the new one     the old one
-//   waiting    NAME, NAME.previous, NAME.until       the same, until the tokens of the old one have expired
-//   none       NAME                                  the new one
+//   phase        files in the secrets directory    nodes use   and also accept
+//   staged       NAME, NAME.next                   old secret  new secret
+//   switched     NAME, NAME.previous               new secret  old secret
+//   overlapping  NAME, NAME.previous, NAME.until   new secret  old secret, until its tokens have expired
+//   none         NAME                              new secret
 //
-// Nodes of neighbouring phases accept each other, and the files are the whole state. So a rotation that is interrupted
-// anywhere continues with the deployment of its current phase.
+// Nodes in adjacent phases accept each other, and the files are the entire state. An interrupted rotation therefore
+// resumes by deploying its current phase.
 #pragma once
 
 #include <chrono>
@@ -22,25 +22,26 @@ namespace cc::deploy {
 
 class SecretRotation {
  public:
-  enum class Phase { none, announced, switched, waiting };
+  enum class Phase { none, staged, switched, overlapping };
 
-  // `name`: of the secret's file, "raft" or "jwt".
-  SecretRotation(const Path& folder, std::string_view name) : file_(folder / name) {}
+  // `name` is the secret's file name, "raft" or "jwt".
+  SecretRotation(const Path& directory, std::string_view name) : file_(directory / name) {}
 
   Phase phase() const;
-  Result<std::string> also_accepted() const;  // empty in the phase `none`
-  Result<Wall> waits_until() const;           // only in the phase `waiting`
+  Result<std::string> read_secondary_secret() const;  // empty in the phase `none`
+  Result<Timestamp> read_overlap_deadline() const;    // only in the phase `overlapping`
 
   // Generates the new secret. Does nothing unless the phase is `none`.
-  Result<> begin() const;
+  Result<> start() const;
 
   // Call it only when all nodes run with the current phase. Returns whether their settings have changed, and must be
-  // deployed. `overlap`: how long the old secret is accepted after its last use; zero also ends the phase `waiting`.
-  Result<bool> advance(Wall now, std::chrono::milliseconds overlap) const;
+  // deployed. `overlap_duration`: how long the old secret is accepted after its last use; zero also ends the phase
+  // `overlapping`.
+  Result<bool> advance(Timestamp now, std::chrono::milliseconds overlap_duration) const;
 
  private:
-  Path with(std::string_view suffix) const { return Path(file_) += suffix; }
-  bool has(std::string_view suffix) const;
+  Path path_with_suffix(std::string_view suffix) const { return Path(file_) += suffix; }
+  bool has_file(std::string_view suffix) const;
   Path file_;
 };
 

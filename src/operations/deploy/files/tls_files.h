@@ -9,15 +9,16 @@
 
 namespace cc::deploy {
 
-// PATH.pem and PATH.key.
-RenderedFiles certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
-                                std::string_view owner);
-RenderedFiles certificate_files(const KeyPair& pair, std::string_view path, std::string_view owner);
+// Returns the files `path`.pem and `path`.key.
+RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
+                                       std::string_view file_owner);
+RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path,
+                                       std::string_view file_owner);
 
-// In one file, as HAProxy requires.
-RenderedFile joined_certificate_file(const KeyPair& pair, std::string_view path);
+// Puts the certificate and key in one file, as HAProxy requires.
+RenderedFile render_combined_pem_file(const CertificateAndKey& key_pair, std::string_view path);
 
 // The CA certificate, at kInstalledCaFile.
-RenderedFiles authority_files(const Topology& topology, const Secrets& secrets, const Host& host);
+RenderedFiles render_ca_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
 }  // namespace cc::deploy

@@ -9,59 +9,62 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "operations/deploy/steps/executor.h"
-#include "operations/deploy/steps/program_version.h"
+#include "operations/deploy/steps/program_release.h"
 #include "operations/deploy/steps/step.h"
 
 namespace cc::deploy {
 
 // Creates an encrypted and verified backup of each running node's state on its own host, with the current release.
-// Deletes older backups, except the two newest and those of the runs in `needed`.
-Stage backup_stage(const Topology& topology, const Run& run, const std::vector<std::uint64_t>& needed);
+// Deletes older backups, except the two latest and those of the runs in `retained_run_numbers`.
+Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
+                        const std::vector<std::uint64_t>& retained_run_numbers);
 
-// Fails if `target` is older than the release of a node, and cannot read the backup that this run has made there.
-Stage downgrade_stage(const Topology& topology, const Release& target, const Run& run);
+// Fails if `target_release` is older than the release of a node, and cannot read the backup that this run has made
+// there.
+Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target_release,
+                                 const DeploymentRun& run);
 
 // A backup on a node's host.
-struct KeptBackup {
+struct RemoteBackup {
   std::string host;
-  std::string file;
+  std::string remote_path;
   std::string name;  // "20261128T031500Z-r1042"
   std::uint64_t revision = 0;
-  bool from_other_installation = false;  // then its revisions do not continue those of this installation
+  bool from_other_installation = false;  // If so, its revisions are unrelated to this installation's.
 };
-// Finds the backup of a run on the host with the newest one. not_found if no host has one.
-Result<KeptBackup> find_backup(const Hosts& hosts, std::uint64_t run);
+// Returns the latest of the backups that the run made on the hosts. Fails with not_found if there is none.
+Result<RemoteBackup> find_backup(const HostContext& hosts, std::uint64_t run_number);
 
 // Uploads a backup of the operator to a node's host for this run. Verifies every row there with the node's key.
-Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint64_t run);
+Result<RemoteBackup> upload_backup(const HostContext& hosts, const Path& file, std::uint64_t run_number);
 
-// Creates and verifies a backup of the current data on a running node: on the leader, which has all data, or on another
-// node if that fails. Downloads the encrypted file into the operator's folder under its name; already_exists if it
-// exists.
 struct FetchedBackup {
-  KeptBackup backup;
-  Path file;
+  RemoteBackup backup;
+  Path local_path;
 };
-Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& folder);
+// Creates and verifies a backup on the leader, which has all data, or on another running node if that fails. Downloads
+// the encrypted file into `directory`. Fails with already_exists if a file of that name is there.
+Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Path& directory);
 
-// A text with the changes since the backup, from the host that has the backup.
-Result<std::string> changed_since(const Hosts& hosts, const KeptBackup& backup);
+// Describes the changes made since the backup, as seen by the host that stores it.
+Result<std::string> describe_changes_since(const HostContext& hosts, const RemoteBackup& backup);
 
-// Stops all nodes, records the changes since the backup on the node with the newest data, and restores every node. If
-// the backup is from another installation, clients receive all configs again. `before` runs before the configuration is
-// restored, `after` before the nodes start. The nodes form a new cluster with all of them as members. `work`: a
-// temporary folder on the operator's machine that must exist until the end.
+// Stops all nodes, records the changes since the backup on the node with the latest data, and restores every node. If
+// the backup is from another installation, clients receive all configs again. `before_configure` runs before the
+// configuration is restored, `after_configure` before the nodes start. The nodes form a new cluster with all of them as
+// members. `work_dir`: a temporary directory on the operator's machine that must exist until the end.
 struct RestoreStages {
-  Stages before, after;
+  Stages before_configure, after_configure;
 };
-RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& backup, const Release& target,
-                                const Run& run, const Path& work);
+RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup,
+                                  const ProgramRelease& target_release, const DeploymentRun& run, const Path& work_dir);
 
 // The name of the stage in which the voters get the data of a backup.
-inline constexpr std::string_view kRestoreStage = "restore the data";
+inline constexpr std::string_view kRestoreStageName = "restore the data";
 
-// Stops the observers of the site that have data from before the run `restore`, and sets that data aside. So a site
-// that a restore has left out follows with the next deployment.
-Stage observers_after_restore(const Topology& topology, const Site& site, std::uint64_t restore, const Run& run);
+// Stops the site's observers whose data predates `restore_run_number`, and moves that data aside. This lets a site that
+// a restore skipped catch up at the next deployment.
+Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run_number,
+                                const DeploymentRun& run);
 
 }  // namespace cc::deploy

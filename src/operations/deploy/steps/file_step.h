@@ -8,11 +8,12 @@
 
 namespace cc::deploy {
 
-// `masked`: the check does not print the content. `overwrite`: replaces the file even if it was changed manually.
-Step file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const Run& run,
-               bool overwrite);
+// Secrets are masked in the output of the check. With `overwrite_manual_changes`, the file is replaced even if it was
+// edited by hand.
+Step make_file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const DeploymentRun& run,
+                    bool overwrite_manual_changes);
 
 // A script for sed that masks the secrets in a diff, including old secrets that are not known any more.
-std::string masking(const RenderedFile& file, const Secrets& secrets);
+std::string secret_masking_script(const RenderedFile& file, const Secrets& secrets);
 
 }  // namespace cc::deploy

@@ -1,4 +1,4 @@
-// Installs Grafana from the first of these that the topology has: its file, the folder of package files, its
+// Installs Grafana from the first source that the topology configures: a package file, the packages directory, or a
 // repository.
 #pragma once
 
@@ -10,8 +10,8 @@
 namespace cc::deploy {
 
 // Both require topology.grafana.
-Step grafana_step(const Topology& topology);
+Step make_grafana_install_step(const Topology& topology);
 // A script for Grafana's host that changes nothing. It fails with advice if the step could not get the package.
-std::string grafana_source_script(const Topology& topology);
+std::string grafana_package_source_check_script(const Topology& topology);
 
 }  // namespace cc::deploy

@@ -1,5 +1,5 @@
-// The permanent number (raft.node_id) of each node. A number is never used for another host, so nodes can be added and
-// removed. Stored next to the records of an installation.
+// Assigns each node a permanent raft.node_id. An ID is never reused for another host, so nodes can be added and removed
+// safely. The IDs are stored next to the deployment history.
 #pragma once
 
 #include <cstdint>
@@ -14,30 +14,31 @@
 namespace cc::deploy {
 
 // The raft.node_id of the node on that host, a voter or an observer.
-std::uint64_t node_number(const Topology& topology, const std::string& host);
+std::uint64_t node_id(const Topology& topology, const std::string& host);
 
-class NodeIds {
+class NodeIdRegistry {
  public:
-  // Reads the stored numbers; empty if there is no file. Returns corruption with the name of the file.
-  static Result<NodeIds> read(const Path& file);
-  Result<> keep(const Path& file) const;
+  // Returns an empty registry if the file does not exist. Fails with corruption, naming the file, if it is malformed.
+  static Result<NodeIdRegistry> load(const Path& file);
+  Result<> save(const Path& file) const;
 
-  // invalid_argument if the topology makes a voter an observer, or an observer a voter.
-  Result<> check_memberships(const Topology& topology) const;
+  // Fails with invalid_argument if the topology turns a voter into an observer or vice versa.
+  Result<> check_roles_unchanged(const Topology& topology) const;
 
-  // Assigns each node its previous number, or one that was never used. The voters of the first deployment are the
-  // initial members; later ones and all observers join. Fills NodeService::numbers, joined, founders and left.
-  void apply(NodeService& app, const Topology& topology);
+  // Gives each node its previous ID, or one that was never used. The voters of the first deployment are the initial
+  // members; later voters and all observers join. Fills in `node_ids`, `joined_hosts`, `initial_members` and
+  // `removed_nodes` of `app`.
+  void assign_ids(AppSpec& app, const Topology& topology);
 
  private:
   struct Node {
-    std::uint64_t number = 0;
-    bool founder = false;
+    std::uint64_t id = 0;
+    bool is_initial_member = false;
     std::string address;  // latest host:port of the node's Raft
-    bool left = false;
-    bool observer = false;
+    bool is_removed = false;
+    bool is_observer = false;
   };
-  std::map<std::string, Node> nodes_;  // by host
+  std::map<std::string, Node> nodes_by_host_;
 };
 
 }  // namespace cc::deploy

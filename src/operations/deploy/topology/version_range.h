@@ -1,5 +1,5 @@
-// A range of versions: ">=15 <18", "12", "". Conditions are separated by blanks and must all hold. A bare version means
-// "=", and matches all that begin with it: "12" matches 12.11.
+// A version range such as ">=15 <18", "12" or "". Conditions are separated by spaces and must all hold. A bare version
+// means "=", and matches by prefix: "12" matches 12.11.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace cc::deploy {
 
 class VersionRange {
  public:
-  VersionRange() = default;  // any
+  VersionRange() = default;  // Matches any version.
   // Returns invalid_argument with the invalid condition.
   static Result<VersionRange> parse(std::string_view text);
 
@@ -20,12 +20,12 @@ class VersionRange {
   // epoch ("7:"), and everything from the first character that is neither digit nor dot.
   bool contains(std::string_view version) const;
   // Whether it contains a version that begins with these numbers: ">=15.4" allows "15".
-  bool allows_one_of(std::string_view series) const;
-  bool any() const { return conditions_.empty(); }
+  bool allows_version_prefix(std::string_view version_prefix) const;
+  bool is_unconstrained() const { return conditions_.empty(); }
   const std::string& to_string() const { return text_; }
 
  private:
-  enum class Relation { equal, less, limit, greater, at_least };
+  enum class Relation { equal, less, less_equal, greater, greater_equal };
   struct Condition {
     Relation relation;
     std::vector<unsigned long> version;

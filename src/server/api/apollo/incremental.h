@@ -7,26 +7,29 @@
 
 #include "base/async/task.h"
 #include "server/api/apollo/namespace.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 #include "server/service/context.h"
 
 namespace cc::api::apollo {
 
-// Like release_key_of(), but any node can find the contents by it: "r127-v3-5d41402abc4b2a76" for each release. The
-// client cannot check the result of changes, so the last part identifies the content, also after a restore. With
-// secrets it is release_key_of(). `given`: the releases in the form that the caller gets.
-std::string incremental_release_key(const Found& given);
+// Like make_release_key(), but lets any node find the contents: each release is encoded as "r127-v3-5d41402abc4b2a76".
+// The client cannot verify the result of applying changes, so the last part identifies the content, even across a
+// restore. Falls back to make_release_key() for secrets. `served_releases` must be in the form that the caller
+// receives.
+std::string make_incremental_release_key(const NamespaceReleases& served_releases);
 
-struct IncrementalRequest {
-  identity::Owner owner;  // of the request
-  const InstanceIdentity& who;
-  std::string_view release_key;  // of the client
-  std::string_view members;      // those that the response has in any case, as JSON: "appId":"shop",…
+struct IncrementalSyncRequest {
+  identity::QuotaOwner quota_owner;  // whose quota the request uses
+  const InstanceIdentity& instance;
+  std::string_view release_key;          // as sent by the client
+  std::string_view common_json_members;  // present in every response: "appId":"shop",…
 };
 
-// The body with the changes that lead to `given`. Nothing if the base is unknown or they do not pay: then send all
-// keys. requires: the caller may read `given`, and the namespace has keys, not a text.
-Task<std::optional<SharedBody>> incremental_body(service::Context& context, const Found& given,
-                                                 const IncrementalRequest& request);
+// Returns a body with the changes that bring the client to `served_releases`. Returns nullopt if its base is unknown or
+// a delta is not worthwhile, in which case all keys must be sent.
+// Requires that the caller may read `served_releases`, and that the namespace consists of keys rather than a text.
+Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
+                                                           const NamespaceReleases& served_releases,
+                                                           const IncrementalSyncRequest& request);
 
 }  // namespace cc::api::apollo

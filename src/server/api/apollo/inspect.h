@@ -1,12 +1,13 @@
-// What a client of Apollo gets, for explanations.
+// Determines which configs an Apollo client receives, for the explain API.
 #pragma once
 
-#include "server/service/configs/explain.h"
+#include "server/service/history/explain.h"
 
 namespace cc::api::apollo {
 
-// A service::SelectClientSources. requires: the caller may read the application
-Task<Result<service::ClientSources>> select_namespace_sources(service::Context& context, const service::Call& call,
-                                                              const contract::KeyToExplain& wanted);
+// Implements service::PropertySourceSelector. Requires that the caller may read the application.
+Task<Result<service::ClientPropertySources>> select_namespace_sources(service::ServiceContext& services,
+                                                                      const service::RequestContext& ctx,
+                                                                      const contract::ExplainKeyRequest& request);
 
 }  // namespace cc::api::apollo

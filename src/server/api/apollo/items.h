@@ -12,25 +12,24 @@
 namespace cc::api::apollo {
 
 struct NamespaceContent {
-  bool is_text = false;  // Namespace::is_text: the only item is `content`
-  Format format = Format::properties;
+  bool is_text = false;  // NamespaceName::is_text: the only item is `content`
+  ConfigFormat format = ConfigFormat::properties;
   std::optional<std::string> text;  // absent: there is neither a config nor a draft
 };
 
-// The items, as a client of Apollo gets them. invalid_argument if the text is not valid in its format.
-Result<FlatKeys> items_of(const NamespaceContent& content);
+// Returns the items as an Apollo client sees them. Fails with invalid_argument if the text does not parse.
+Result<FlatKeyValues> extract_items(const NamespaceContent& content);
 
 struct ItemChange {
   enum class Kind { create, update, create_or_update, remove } kind = Kind::create;
   std::string key, value;
 };
-// The text after the change. not_found if the item to update or remove is missing. invalid_argument if the item to
-// create exists, or if the text cannot be changed so that only this item differs.
-Result<std::string> change_item(const NamespaceContent& content, ItemChange change);
+// Returns the text with the change applied. Fails with not_found if the item to update or remove is missing, and with
+// invalid_argument if the item to create exists or the edit would affect other items.
+Result<std::string> apply_item_change(const NamespaceContent& content, ItemChange change);
 
-// The error for a missing item.
-Error no_item(std::string_view key);
-// The item with this key, or else the first whose key differs only in upper and lower case; or null.
-const FlatKey* find_item(const FlatKeys& items, std::string_view key);
+Error item_not_found_error(std::string_view key);
+// Returns the item with this key, or else the first case-insensitive match, or null.
+const FlatKeyValue* find_item(const FlatKeyValues& items, std::string_view key);
 
 }  // namespace cc::api::apollo

@@ -13,61 +13,69 @@
 namespace cc::api::apollo {
 
 // The ID of a client without an application; it reads public namespaces.
-inline constexpr std::string_view kNoApplication = "ApolloNoAppIdPlaceHolder";
+inline constexpr std::string_view kNoAppIdPlaceholder = "ApolloNoAppIdPlaceHolder";
 
 // The environment, applications and clusters in which the namespaces of a client are searched.
-struct Place {
+struct NamespaceSearchScope {
   std::string environment, application;
-  std::vector<std::string>
-      clusters;  // the requested cluster unless it is `default`, that of its data center, `default`
+  // The requested cluster unless it is `default`, that of its data center, `default`.
+  std::vector<std::string> clusters;
 };
-Place place_of(std::string_view environment, std::string_view application, std::string_view cluster,
-               std::string_view data_center);
+NamespaceSearchScope make_search_scope(std::string_view environment, std::string_view application,
+                                       std::string_view cluster, std::string_view data_center);
 
-// The application that an appId means, if it exists only in other upper and lower case; otherwise "".
-std::string respelled_application(const service::Context& context, std::string_view environment,
-                                  std::string_view app_id);
-// Only then may a response depend on that spelling.
-bool reads_application(const service::Context& context, const service::SessionPtr& session,
-                       std::string_view environment, std::string_view application);
+// Returns the application's actual name if `app_id` matches it only case-insensitively, and "" otherwise.
+std::string find_application_ignoring_case(const service::ServiceContext& services, std::string_view environment,
+                                           std::string_view app_id);
+// A response may depend on the result of find_application_ignoring_case() only if this returns true.
+bool can_read_application(const service::ServiceContext& services, const service::SessionPtr& session,
+                          std::string_view environment, std::string_view application);
 
 // A cluster that may have a namespace, in one spelling of both names. Valid until the view changes.
-struct Location {
-  std::string stem;  // the key of its configs without an ending that the client does not name
-  // The releases and tombstones for Namespace::configs. Null for those that do not exist or do not count.
-  std::array<const view::PackedRelease*, Namespace::kMaxConfigs> configs{};
-  bool is_from_apollo = false;  // in any of the clusters; then only the first of Namespace::configs counts
+struct NamespaceLocation {
+  std::string address_prefix;  // the config address, minus any extension that the client did not specify
+  // The release or tombstone for each of NamespaceName::config_names, or null if it is missing or ignored.
+  std::array<const view::PackedRelease*, NamespaceName::kMaxCandidateConfigs> releases{};
+  bool is_imported_from_apollo = false;  // in any cluster; if set, only the first of `config_names` is used
 
-  const view::PackedRelease* published() const;  // the first; or null
+  const view::PackedRelease* first_published_release() const;  // null if there is none
 };
-// In order of precedence: by cluster, and the client's spelling, which is always there, before others.
-std::vector<Location> locations_of(const view::View& view, const Place& place, std::string_view application,
-                                   const Namespace& name);
-// Those of the client's application, then those of the shared one.
-std::vector<Location> all_locations_of(const service::Context& context, const Place& place, const Namespace& name,
-                                       bool with_shared);
-// The configs that form the namespace: the first published one of each application.
-std::vector<const view::PackedRelease*> served_from(const std::vector<Location>& all, const Namespace& name);
+// Returns the locations in order of precedence: by cluster, with the client's spelling (always included) first.
+std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const NamespaceSearchScope& scope,
+                                                        std::string_view application, const NamespaceName& name);
+// Returns the locations in the client's application, followed by those in the shared application.
+std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
+                                                            const NamespaceSearchScope& scope,
+                                                            const NamespaceName& name, bool include_shared);
+// Returns the configs that form the namespace: the first published one of each application.
+std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
+                                                               const NamespaceName& name);
 
-struct Found {
-  ReleasePtr own, shared;  // the configs of the application and of the shared application. Either may be null
-  explicit operator bool() const { return own || shared; }
-  bool operator==(const Found& other) const { return view::same(own, other.own) && view::same(shared, other.shared); }
+struct NamespaceReleases {
+  // The configs of the application and of the shared application. Either may be null.
+  ReleasePtr application_release, shared_release;
+  explicit operator bool() const { return application_release || shared_release; }
+  bool operator==(const NamespaceReleases& other) const {
+    return view::is_same_release(application_release, other.application_release) &&
+           view::is_same_release(shared_release, other.shared_release);
+  }
 };
-// The published configs of a namespace. `with_shared`: the caller may read the shared application.
-Found find_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared);
+// Returns the published configs of a namespace. Set `include_shared` if the caller may read the shared application.
+NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const NamespaceSearchScope& scope,
+                                          const NamespaceName& name, bool include_shared);
 
-bool has_gray_releases(const Found& published);
-// The releases of `published` that this instance gets, with gray releases.
-Found given_of(const Found& published, const InstanceIdentity& who);
+bool has_gray_releases(const NamespaceReleases& releases);
+// Replaces each published release by the gray release that selects `instance`, if there is one.
+NamespaceReleases resolve_gray_releases(const NamespaceReleases& main_releases, const InstanceIdentity& instance);
 
-// The releases that exist, the shared one first.
-std::vector<ReleasePtr> in_merge_order(const Found& found);
-// The keys of a namespace that is not a text. `configs`: of in_merge_order().
-FlatKeys merged_items(std::span<const service::FlatConfigPtr> configs);
+// Returns the non-null releases, the shared one first.
+std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespace_releases);
+// Merges the keys of a key-value namespace. `configs` must be ordered by releases_in_merge_order().
+FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs);
 
 // The applications whose configs form the namespace: the client's own, then the shared one.
-std::vector<std::string> applications_of(const service::Context& context, const Place& place, const Namespace& name,
-                                         bool with_shared);
+std::vector<std::string> applications_to_search(const service::ServiceContext& services,
+                                                const NamespaceSearchScope& scope, const NamespaceName& name,
+                                                bool include_shared);
 
 }  // namespace cc::api::apollo

@@ -3,12 +3,13 @@
 
 #include "base/async/task.h"
 #include "net/http/message/request_response.h"
-#include "server/api/consul/answered_queries.h"
+#include "server/api/consul/served_query_tracker.h"
 #include "server/service/context.h"
 
 namespace cc::api::consul {
 
-// `answered` must outlive the task.
-Task<http::Response> read(service::Context& context, AnsweredQueries& answered, http::Request& request);
+// `served_queries` must outlive the task.
+Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTracker& served_queries,
+                                http::Request& request);
 
 }  // namespace cc::api::consul

@@ -16,21 +16,21 @@
 namespace cc::api::nacos {
 
 // The values that a client has sent under the names of Nacos; "" for those that are absent.
-struct SentCredentials {
+struct RawCredentials {
   std::string_view authorization = "", access_token = "", user = "", password = "";
-  // Takes a header of gRPC, if it is one of them.
-  void take(std::string_view name, std::string_view value);
-  bool operator==(const SentCredentials&) const = default;
+  // Stores the value of a gRPC header if it is a credential.
+  void set_from_header(std::string_view name, std::string_view value);
+  bool operator==(const RawCredentials&) const = default;
 };
 
 struct Credential {
-  std::string authorization;  // for api::call_of(); "" for an anonymous client, and if there is a password
+  std::string authorization;  // for api::authenticate(); empty if anonymous or if `password` is set
   std::string user{}, password{};
   bool needs_login() const { return !password.empty(); }
 };
-// In the order of Nacos: "Authorization: Bearer", accessToken, password. A password that is an access key needs no
-// login.
-Credential choose_credential(const SentCredentials& sent);
+// Applies the precedence of Nacos: "Authorization: Bearer", then accessToken, then the password. A password that is an
+// access key needs no login.
+Credential choose_credential(const RawCredentials& raw);
 
 bool is_access_key(std::string_view password);
 
@@ -39,26 +39,26 @@ bool is_access_key(std::string_view password);
 // password. Belongs to one I/O thread.
 class LoginCache {
  public:
-  // `context` must outlive it.
-  explicit LoginCache(service::Context& context);
+  // `services` must outlive it.
+  explicit LoginCache(service::ServiceContext& services);
 
-  // "Bearer …", or the errors of service::log_in(). Requests of one user and address take turns, and share a login.
-  // `call` has no caller. requires: credential.needs_login()
-  Task<Result<std::string>> log_in(service::Call call, Credential credential);
+  // Returns "Bearer …", or an error from service::log_in(). Concurrent requests from one user and IP are serialized and
+  // share a login. `ctx` has no caller yet. Requires credential.needs_login().
+  Task<Result<std::string>> log_in(service::RequestContext ctx, Credential credential);
 
  private:
-  struct Login {
+  struct CachedLogin {
     std::string password_digest, authorization;
-    Wall reused_until{};
+    Timestamp expires_at{};
   };
-  const Login* find_valid(const std::string& client, std::string_view address);
-  void remember(const std::string& client, Login login);
+  const CachedLogin* find_valid_login(const std::string& client_digest, std::string_view address);
+  void insert(const std::string& client_digest, CachedLogin login);
 
-  service::Context& context_;
+  service::ServiceContext& services_;
   const std::string digest_key_;
-  // Both by the digest of address and user.
-  std::map<std::string, Login> logins_;
-  std::map<std::string, asio::steady_timer> running_;  // the timer is destroyed when the login ends
+  // Both maps are keyed by a digest of the client's IP and user name.
+  std::map<std::string, CachedLogin> logins_;
+  std::map<std::string, asio::steady_timer> pending_logins_;  // the timer is destroyed when the login ends
 };
 
 }  // namespace cc::api::nacos

@@ -6,7 +6,7 @@
 //   v1/auth/users/login and others                     user and password → token   login.cc
 //   v1/console/health/readiness and others             what scripts wait for       health.cc
 //
-// Service discovery returns 501. Clients since Nacos 2 also use gRPC: see clients.h.
+// Service discovery returns 501. Clients since Nacos 2 also use gRPC: see grpc_clients.h.
 #pragma once
 
 #include <memory>
@@ -20,8 +20,8 @@ namespace cc::api::nacos {
 
 using NameMappingPtr = std::shared_ptr<const NameMapping>;
 
-// `context` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names);
+// `services` must outlive the router; both belong to one I/O thread.
+void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& name_mapping);
 
 extern const Protocol kProtocol;
 

@@ -17,41 +17,41 @@ namespace cc::api::native {
 
 // How often a wait checks whether its node is stale. Each wait has its own timer, so that the clients of a stale node
 // do not all leave it at the same moment.
-inline constexpr std::chrono::seconds kFreshnessCheck{5};
+inline constexpr std::chrono::seconds kNodeStalenessCheckInterval{5};
 
-bool wants_events(const http::Request& request);  // Accept: text/event-stream
-// "30s", at most service::kLongestWait.
-Result<std::chrono::milliseconds> parse_wait(std::string_view text);
-// The revision of a Last-Event-ID; 0 without one.
-Result<Revision> last_event_of(const http::Request& request);
+bool accepts_event_stream(const http::Request& request);  // Accept: text/event-stream
+// Parses a duration such as "30s". Fails if it exceeds service::kMaxWatchTimeout.
+Result<std::chrono::milliseconds> parse_wait_duration(std::string_view text);
+// Returns the revision in the Last-Event-ID header, or 0 if there is none.
+Result<Revision> parse_last_event_id(const http::Request& request);
 
-// The parameters of a wait. requires: service::authorize_watch() has allowed it.
-struct Waiting {
+// The parameters of a watch that service::authorize_watch() has allowed.
+struct WatchParams {
   service::SessionPtr session;
   InstanceIdentity instance;
-  std::vector<view::Interest> interests;
-  Mono until;
-  service::ReadConsistency fresh;  // consistency of the first read
-  // Set for a client that can go to another node: its revision. Then a long poll ends within seconds if this node is
-  // stale, or does not have that revision.
-  std::optional<Revision> needs_current{};
-  bool may_wait = false;                  // the client has given a time to wait
-  bool is_of_other_timeline = false;      // the revisions of `interests` are
-  service::InstanceWait instance_wait{};  // set by wait_or_stream()
-  Mono::duration quiet{};                 // likewise, for a stream: the time between heartbeats
+  std::vector<view::WatchKey> watch_keys;
+  SteadyTime deadline;
+  service::ReadConsistency consistency;  // consistency of the first read
+  // The client's revision, set only if the client can fail over to another node. A long poll then ends within seconds
+  // if this node is stale or does not have that revision.
+  std::optional<Revision> required_revision{};
+  bool is_long_poll = false;                   // the client specified a wait time
+  bool has_timeline_mismatch = false;          // the client's revisions belong to another timeline
+  service::InstanceWaitGuard instance_wait{};  // set by serve_watch()
+  SteadyTime::duration heartbeat_interval{};   // set by serve_watch(), for streams
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
-using BuildResponse = Task<http::Response> (*)(service::Context& context, http::Request& request,
-                                               service::Watch& watch);
+using WatchResponseBuilder = Task<http::Response> (*)(service::ServiceContext& services, http::Request& request,
+                                                      service::Watch& watch);
 
-// Waits, and builds the response with `say`. A client that accepts events gets each config's newest release or
-// tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects, the
-// node stops, its session ends, or a proxy would end it. A release that was replaced before it could be sent is
+// Waits, and builds the response with `build_response`. A client that accepts events gets each config's latest release
+// or tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects,
+// the node stops, its session ends, or a proxy would end it. A release that was replaced before it could be sent is
 // skipped, so a slow client needs no queue.
-Task<http::Response> wait_or_stream(service::Context& context, http::Request& request, Result<Waiting> waiting,
-                                    BuildResponse say);
+Task<http::Response> serve_watch(service::ServiceContext& services, http::Request& request, Result<WatchParams> params,
+                                 WatchResponseBuilder build_response);
 
-// Tells a client that continues from an old revision which deletions it can have missed.
-void mark_forgotten(const service::Context& context, http::Response& response);
+// Sets the header that lets a client resuming from an old revision detect that it may have missed deletions.
+void set_purged_revision_header(const service::ServiceContext& services, http::Response& response);
 
 }  // namespace cc::api::native

@@ -3,32 +3,33 @@
 
 #include <string_view>
 
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "model/types.h"
 #include "net/http/message/request_response.h"
 #include "server/api/authentication.h"
-#include "server/api/native/serve.h"
+#include "server/api/native/route_registry.h"
 #include "server/service/configs/configs.h"
 
 namespace cc::api::native {
 
-// The published content, not copied; 304 when the request's If-None-Match matches.
-http::Response content_answer(const http::Request& request, ReleasePtr release);
-// 404; for a tombstone with its revision. `release` may be null.
-http::Response no_content_answer(const http::Request& request, std::string_view key, const ReleasePtr& release);
+// Responds with the published content without copying it, or with 304 if If-None-Match matches.
+http::Response content_response(const http::Request& request, ReleasePtr release);
+// Responds with 404, including the revision if `tombstone` is a tombstone. `tombstone` may be null.
+http::Response config_not_found_response(const http::Request& request, std::string_view address,
+                                         const ReleasePtr& tombstone);
 
 // The status and the headers of a change of published configs.
-ReplyHead head_of_change(const service::Change& change);
-// The only published config of the change; 201 if it is new, 202 if it is rolling out. After a dry run: the gray
-// releases that would hide it.
-Result<Reply<contract::Published>> published_reply(const service::Change& change);
-// The same for all configs in the commit.
-Reply<contract::Committed> committed_reply(const service::Change& change);
-contract::Change change_record(const Release& release);
+ReplyMetadata make_publish_reply_metadata(const service::PublishResult& result);
+// Describes the single config that was published. The status is 201 if it is new, and 202 if it is rolling out. After a
+// dry run, the reply lists the gray releases that would hide it.
+Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result);
+// Like make_publish_reply(), but describes every config in the commit.
+Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& result);
+contract::WatchEvent to_watch_event(const Release& release);
 
 // Sets X-Config-Repeated if the result is that of an earlier request.
-void mark_repeated(http::Response& response, bool repeated);
+void set_idempotent_replay_header(http::Response& response, bool replayed);
 
-std::uint64_t shown_size(const Release& release);  // size of the content; 0 if it is masked
+std::uint64_t content_size_unless_masked(const Release& release);  // size of the content; 0 if it is masked
 
 }  // namespace cc::api::native

@@ -1,21 +1,21 @@
-// /probes/proxy/…: tells `config-center doctor` how its request has arrived, so that it can judge the proxies in
-// between. It needs no login, and so shows no address but the one that a trusted proxy has named as its client. Not
-// part of /v1. The query can have:
+// /probes/proxy/… reports to `config-center doctor` how its request arrived, so that it can diagnose the proxies in
+// between. It needs no login, so the only IP it reveals is the client IP reported by a trusted proxy. It is not part of
+// /v1. Query parameters:
 //
 //   from=ADDRESS:PORT   the client's end of its connection; if that is the node's peer, there is no proxy
-//   checked=DURATION    for the report on health checks: how far back they count
-//   wait                it is answered after the longest wait of a long poll
-//   stream              the response is an event stream: one event at once, and its end after kStreamTime
+//   checked=DURATION    how far back to report health checks
+//   wait                respond only after the maximum wait of a long poll
+//   stream              respond with an event stream that sends one event immediately and ends after kStreamTime
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "net/http/router.h"
 #include "server/service/context.h"
 
@@ -23,31 +23,31 @@ namespace cc::api::probe {
 
 inline constexpr std::string_view kProxyProbePath = "/probes/proxy/";
 
-// When each address has last asked this node for /readyz. Forgets it after ten minutes. Thread-safe.
-class HealthCheckers {
+// Remembers for ten minutes when each IP last requested /readyz from this node. Thread-safe.
+class HealthCheckTracker {
  public:
   // Ignores a request that a proxy has made for one of its clients.
-  void note(const http::Request& check, Mono now);
-  // Whether the peer of the request, and whether any address, has checked since then.
-  struct Checks {
-    bool by_peer = false, by_any = false;
+  void record(const http::Request& request, SteadyTime now);
+  // Whether the request's peer, and whether anyone at all, has sent a health check in the period.
+  struct RecentChecks {
+    bool seen_from_requester = false, seen_from_any_address = false;
   };
-  Checks since(Mono time, const http::Request& request) const;
+  RecentChecks checks_since(SteadyTime since, const http::Request& request) const;
 
  private:
-  mutable std::mutex mutex_;
-  std::map<std::string, Mono> last_;
+  mutable Mutex mutex_;
+  std::map<std::string, SteadyTime> last_check_at_ GUARDED_BY(mutex_);
 };
 
 // The settings of the node that doctor needs.
 struct ProxyProbeOptions {
-  std::uint64_t max_body = 0;
-  std::chrono::milliseconds max_wait{};
+  std::uint64_t max_body_bytes = 0;
+  std::chrono::milliseconds max_long_poll_wait{};
   bool serves_nacos = false;
 };
 
-// `context` and `checkers` must outlive the router.
-void add_proxy_probe(http::Router& router, service::Context& context, const HealthCheckers& checkers,
-                     const ProxyProbeOptions& options);
+// `services` and `tracker` must outlive the router.
+void add_proxy_probe_routes(http::Router& router, service::ServiceContext& services, const HealthCheckTracker& tracker,
+                            const ProxyProbeOptions& options);
 
 }  // namespace cc::api::probe

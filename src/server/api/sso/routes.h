@@ -6,25 +6,25 @@
 #include <vector>
 
 #include "net/http/router.h"
-#include "server/api/sso/provider.h"
+#include "server/api/sso/oidc_client.h"
 #include "server/service/context.h"
 
 namespace cc::api::sso {
 
 struct Options {
-  std::string name;  // display name of the provider
+  std::string display_name;  // display name of the provider
   std::string scopes = "openid profile email";
   std::string user_claim = "preferred_username", groups_claim = "groups";
   std::vector<std::string> required_acr, required_amr;  // the ID token needs one of each list that is not empty
-  std::string url;  // the address of the console for browsers; empty: http::outer_url() of their requests
+  std::string console_url;  // as seen by browsers; if empty, http::resolve_external_url() is used
 };
 
-struct SingleSignOn {
-  Provider provider;
+struct SsoContext {
+  OidcClient oidc_client;
   Options options;
 };
 
 // `sso` must outlive the router; several I/O threads can share it.
-void add_routes(http::Router& router, service::Context& context, SingleSignOn& sso);
+void add_routes(http::Router& router, service::ServiceContext& services, SsoContext& sso);
 
 }  // namespace cc::api::sso

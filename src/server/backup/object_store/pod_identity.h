@@ -13,37 +13,38 @@
 
 namespace cc::backup {
 
-// Where and how to ask for them.
+// Describes where and how to fetch the credentials.
 struct PodIdentity {
   enum class Kind { aws_web_identity, aws_agent, azure, google } kind;
-  std::string url;
-  std::string token_file{};                                 // the pod's own token; empty for google
-  std::vector<std::pair<std::string, std::string>> form{};  // beside that token
+  std::string credentials_url;
+  std::string token_file{};                                        // the pod's own token; empty for google
+  std::vector<std::pair<std::string, std::string>> form_fields{};  // sent along with that token
 };
-// By the variables that each cloud sets in a pod, and that its own programs read. Nothing if they are not set.
+// Reads the environment variables that each cloud sets in a pod for its own tools. Returns nullopt if they are not set.
 std::optional<PodIdentity> find_pod_identity(const StorageOptions& options);
 
 struct TemporaryCredentials {
-  std::string id, secret;  // only for S3
+  std::string access_key_id, secret_access_key;  // only for S3
   std::string token;
-  Wall expires{};
+  Timestamp expires_at{};
 };
 
 // Not thread-safe.
-class PodCredentials {
+class PodCredentialsProvider {
  public:
-  PodCredentials(PodIdentity identity, HttpClient::Options web, const Clock& clock);
+  PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options, const Clock& clock);
 
-  // Asks for new ones if they expire within minutes. It then reads the pod's token again, which the kubelet renews.
-  Result<TemporaryCredentials> get();
+  // Refreshes the credentials if they expire within minutes. A refresh rereads the pod's token, which the kubelet
+  // rotates.
+  Result<TemporaryCredentials> get_credentials();
 
  private:
   Result<TemporaryCredentials> fetch();
 
   const PodIdentity identity_;
-  HttpClient web_;
+  HttpClient http_;
   const Clock& clock_;
-  std::optional<TemporaryCredentials> last_;
+  std::optional<TemporaryCredentials> cached_;
 };
 
 }  // namespace cc::backup

@@ -1,5 +1,5 @@
-// Signs a request with version 4 of Amazon's signature, in the variant for S3 and compatible services: the path is
-// encoded once and not normalised. Internal to src/server/backup.
+// Implements AWS Signature Version 4 in the variant for S3 and compatible services, where the path is encoded once and
+// not normalized. Internal to src/server/backup.
 #pragma once
 
 #include <string>
@@ -11,14 +11,14 @@
 
 namespace cc::backup {
 
-struct SigningKey {
-  std::string id, secret;
-  std::string token = {};  // session token; empty if there is none
+struct S3SigningKey {
+  std::string access_key_id, secret_access_key;
+  std::string session_token = {};  // session token; empty if there is none
   std::string region;
   std::string service = "s3";
 };
 
-struct ToSign {
+struct SignableRequest {
   std::string method;
   std::string path;                                          // encoded
   std::vector<std::pair<std::string, std::string>> query;    // not encoded
@@ -26,13 +26,13 @@ struct ToSign {
   std::string payload_sha256;                                // hex
 };
 
-// "a=1&b=", encoded, in the order in which it is signed.
-std::string query_text(std::vector<std::pair<std::string, std::string>> query);
+// Returns the encoded query in signing order, such as "a=1&b=".
+std::string encode_canonical_query(std::vector<std::pair<std::string, std::string>> query);
 
-std::string canonical_request(const ToSign& request);
-// "20150830T123600Z"
-std::string amazon_time(Wall time);
+std::string build_canonical_request(const SignableRequest& request);
+// Formats the time like "20150830T123600Z".
+std::string format_amz_date(Timestamp time);
 // The value of the header "authorization".
-std::string authorization(const SigningKey& key, const ToSign& request, Wall time);
+std::string build_s3_authorization_header(const S3SigningKey& key, const SignableRequest& request, Timestamp time);
 
 }  // namespace cc::backup

@@ -2,35 +2,34 @@
 // Prometheus.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
 #include <thread>
 
 #include "base/clock.h"
-#include "net/monitor/alert_evaluation.h"
+#include "base/mutex.h"
+#include "monitoring/alert_evaluator.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
 
-// The rules of the settings or of their file, with all webhooks; nothing if there are none.
-Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings);
+// Loads the rules and their webhooks from the settings or the rules file. Returns nullopt if there are none.
+Result<std::optional<monitoring::AlertingConfig>> load_alert_rules(const Settings& settings);
 
-class Alerting {
+class AlertSender {
  public:
-  // `port`: of the API. `page` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
-  Alerting(monitor::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> page,
-           const Clock& clock);
-  ~Alerting();  // waits a few seconds at most for a notification that is being sent
-  Alerting(const Alerting&) = delete;
-  Alerting& operator=(const Alerting&) = delete;
+  // `port` is the API port. `scrape_metrics` may block on the I/O threads. `clock` must outlive this object.
+  AlertSender(monitoring::AlertingConfig rules, const Settings& settings, std::uint16_t port,
+              std::function<std::string()> scrape_metrics, const Clock& clock);
+  ~AlertSender();  // waits a few seconds at most for a notification that is being sent
+  AlertSender(const AlertSender&) = delete;
+  AlertSender& operator=(const AlertSender&) = delete;
 
-  // Stops evaluating permanently: `page` is no longer called after this returns.
+  // Stops evaluating permanently: `scrape_metrics` is no longer called after this returns.
   void stop_evaluating();
 
  private:
@@ -38,9 +37,9 @@ class Alerting {
   // the previous one.
   struct WebhookQueue {
     std::string url;
-    std::mutex mutex;
-    std::condition_variable_any filled;
-    std::deque<std::string> waiting;  // guarded by mutex
+    Mutex mutex;
+    StoppableCondVar not_empty;
+    std::deque<std::string> pending GUARDED_BY(mutex);
     std::jthread thread;
   };
   void evaluate_rules(const std::stop_token& stop);
@@ -48,8 +47,8 @@ class Alerting {
   static void send_queued(WebhookQueue& queue, const std::stop_token& stop);
 
   const std::string url_;
-  monitor::Alerts alerts_;
-  const std::function<std::string()> page_;
+  monitoring::AlertEvaluator evaluator_;
+  const std::function<std::string()> scrape_metrics_;
   const Clock& clock_;
   std::deque<WebhookQueue> queues_;
   std::jthread evaluation_thread_;

@@ -7,13 +7,13 @@
 
 #include "base/clock.h"
 #include "net/http/router.h"
-#include "server/node/audit_file.h"
-#include "server/node/backup/scheduled_backups.h"
+#include "server/node/audit_file_writer.h"
+#include "server/node/backup/backup_scheduler.h"
 #include "server/node/io_thread.h"
 #include "server/node/maintenance.h"
-#include "server/node/monitoring/counters.h"
-#include "server/notifications/retrying_sender.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/node/monitoring/node_stats.h"
+#include "server/notifications/dispatcher.h"
+#include "server/service/audit/audit_writer.h"
 
 namespace cc::node {
 
@@ -24,24 +24,23 @@ struct MetricsSources {
   const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
-  Counters& counters;
+  NodeStats& node_stats;
   const service::AuditWriter& audit;
   http::TlsContext* tls;            // null without TLS
   const archive::Archive* archive;  // null without an archive
   asio::thread_pool& workers;
-  const http::ResourceUsage& usage;
-  const service::AnswerCache& answer_cache;
-  const std::vector<std::unique_ptr<IoThread>>& threads;
-  const redis::EdgeCopy* edge = nullptr;      // null without Redis
-  const ScheduledBackups* backups = nullptr;  // null if scheduled backups are disabled
-  const Maintenance* maintenance = nullptr;   // null if scheduled maintenance is disabled
-  const notifications::RetryingSender* notifications = nullptr;
-  const AuditFile* audit_file = nullptr;  // null without log.audit_file
+  const http::ResourceUsage& resource_usage;
+  const service::ResponseCache& response_cache;
+  const std::vector<std::unique_ptr<IoThread>>& io_threads;
+  const redis::EdgeCopy* edge_copy = nullptr;                   // null without Redis
+  const BackupScheduler* backup_scheduler = nullptr;            // null if scheduled backups are disabled
+  const MaintenanceScheduler* maintenance_scheduler = nullptr;  // null if scheduled maintenance is disabled
+  const notifications::Dispatcher* notification_dispatcher = nullptr;
+  const AuditFileWriter* audit_file_writer = nullptr;  // null without log.audit_file
 };
 
-// Returns the page. Blocks until all I/O threads have answered. They must run, and this must not be called on one of
-// them.
-std::string metrics_page(const MetricsSources& sources);
+// Renders the page. Blocks until every I/O thread has responded, so they must be running, and none of them may call it.
+std::string collect_metrics(const MetricsSources& sources);
 
 // Adds GET <metrics_path>. Its handlers stay on the I/O thread that serves them, and request the values of the others
 // and of a worker.

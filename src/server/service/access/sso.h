@@ -1,4 +1,4 @@
-// Single sign-on: a person whom the OpenID provider has authenticated gets a user, with their groups.
+// Single sign-on: maps people authenticated by the OpenID provider to users and groups.
 #pragma once
 
 #include <string>
@@ -15,20 +15,21 @@ namespace cc::service {
 // The identity that the provider has confirmed.
 struct SsoIdentity {
   std::string issuer, subject;  // together they identify a person permanently
-  std::string name;             // the name of the user, if this login creates it
+  std::string username;         // the name of the user, if this login creates it
   std::string display_name;     // may be empty
   std::vector<std::string> groups;
 };
 
-// Finds the user by issuer and subject: it keeps its name when the name at the provider changes. Creates the user at
-// the first login, without a password. permission_denied when the name then belongs to another user, or the user is
-// disabled. Stores the display name and the groups, if they have changed.
-Task<Result<User>> user_of_sso(Context& context, const Call& call, SsoIdentity identity);
+// Returns the user for `identity`, updating its display name and groups. Users are matched by issuer and subject, so
+// they keep their name if it changes at the provider. The first login creates the user, without a password. Fails with
+// permission_denied if the name is then taken, or if the user is disabled.
+Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity);
 
-// user_of_sso(), and a login of that user.
-Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity);
+// Calls provision_sso_user() and issues a token. Renewal cannot extend this login.
+Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx,
+                                                      SsoIdentity identity);
 
 // Writes the audit record of a failed login.
-void record_refused_sso(Context& context, const Call& call, const Error& refusal);
+void audit_sso_failure(ServiceContext& services, const RequestContext& ctx, const Error& error);
 
 }  // namespace cc::service

@@ -8,26 +8,28 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "model/node_id.h"
+#include "server/service/cluster/fan_out.h"
 #include "server/service/cluster/recent_metrics.h"
-#include "server/service/cluster/survey.h"
 
 namespace cc::peer {
-class MetricsQuestion;
+class MetricsQuery;
 }  // namespace cc::peer
 
 namespace cc::service {
 
-struct Call;
+struct RequestContext;
 
 struct ClusterMetrics {
-  // Of several nodes: combined as contract::kMetricSeries says. Their newest samples count as simultaneous.
-  RecentMetrics::Recent recent{};
-  std::vector<NodeId> nodes{}, missing_nodes{};  // those that have answered, and the others
+  // Aggregated across nodes as contract::kMetricSeries specifies. Their latest samples are treated as simultaneous.
+  RecentMetrics::Window window{};
+  std::vector<NodeId> responding_nodes{}, missing_nodes{};
 };
-// At most `samples` samples of `node`; empty: of all. Requires the permission `operate`. not_found if it is no member.
-Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call, NodeId node, std::size_t samples);
+// Returns up to `max_samples` samples of `only_node`, or of all nodes if it is empty. Requires the permission
+// `operate`. Fails with not_found if `only_node` is not a member.
+Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx,
+                                                   NodeId only_node, std::size_t max_samples);
 
-// For answer_question().
-std::string answer_about_metrics(const SurveySources& sources, const peer::MetricsQuestion& question);
+// Returns this node's serialized response to query_cluster_metrics().
+std::string handle_metrics_request(const FanOutDependencies& dependencies, const peer::MetricsQuery& request);
 
 }  // namespace cc::service

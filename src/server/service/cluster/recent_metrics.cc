@@ -2,21 +2,23 @@
 
 #include <algorithm>
 
+#include "base/mutex.h"
+
 namespace cc::service {
 
-void RecentMetrics::add(Wall now, const Sample& sample) {
-  const std::lock_guard lock(mutex_);
-  ring_.at(count_++ % kMax) = sample;
-  newest_ = now;
+void RecentMetrics::add(Timestamp now, const Sample& sample) {
+  const MutexLock lock(mutex_);
+  ring_.at(sample_count_++ % kMaxSamples) = sample;
+  last_sample_at_ = now;
 }
 
-RecentMetrics::Recent RecentMetrics::read(std::size_t max) const {
-  const std::lock_guard lock(mutex_);
-  const std::size_t wanted = std::min({max, count_, kMax});
-  Recent recent{.start = newest_ - kStep * (wanted == 0 ? 0 : wanted - 1), .samples = {}};
-  recent.samples.reserve(wanted);
-  for (std::size_t i = count_ - wanted; i < count_; ++i)
-    recent.samples.push_back(ring_.at(i % kMax));
+RecentMetrics::Window RecentMetrics::latest_window(std::size_t max_samples) const {
+  const MutexLock lock(mutex_);
+  const std::size_t count = std::min({max_samples, sample_count_, kMaxSamples});
+  Window recent{.start = last_sample_at_ - kSampleInterval * (count == 0 ? 0 : count - 1), .samples = {}};
+  recent.samples.reserve(count);
+  for (std::size_t i = sample_count_ - count; i < sample_count_; ++i)
+    recent.samples.push_back(ring_.at(i % kMaxSamples));
   return recent;
 }
 

@@ -1,13 +1,13 @@
-// Metrics of this node for charts of the last hour, without Prometheus. A ring buffer in memory. Thread-safe.
+// An in-memory ring buffer of this node's metrics for the last hour, for charts without Prometheus.
 #pragma once
 
 #include <array>
 #include <chrono>
 #include <cstddef>
-#include <mutex>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "contract/cluster/metrics.h"
 
 namespace cc::service {
@@ -15,26 +15,25 @@ namespace cc::service {
 // Thread-safe.
 class RecentMetrics {
  public:
-  static constexpr std::chrono::seconds kStep{10};
-  static constexpr std::size_t kMax = 360;  // number of samples: one hour
-  // In the order of contract::kMetricSeries. NaN: not measured, such as the latency without requests.
+  static constexpr std::chrono::seconds kSampleInterval{10};
+  static constexpr std::size_t kMaxSamples = 360;  // number of samples: one hour
+  // Values are in the order of contract::kMetricSeries. NaN means not measured, such as the latency without requests.
   using Sample = std::array<float, contract::kMetricSeries.size()>;
 
-  // The measurements of the last kStep.
-  void add(Wall now, const Sample& sample);
+  // Appends the measurements of the last kSampleInterval.
+  void add(Timestamp now, const Sample& sample);
 
-  struct Recent {
-    Wall start{};                 // time of the first sample; the others follow at intervals of kStep
+  struct Window {
+    Timestamp start{};            // time of the first sample; the others follow at intervals of kSampleInterval
     std::vector<Sample> samples;  // oldest first
   };
-  // The newest samples, `max` at most.
-  Recent read(std::size_t max) const;
+  Window latest_window(std::size_t max_samples) const;
 
  private:
-  mutable std::mutex mutex_;
-  std::array<Sample, kMax> ring_{};  // guarded by mutex_, like all members below
-  std::size_t count_ = 0;            // number of samples that were added
-  Wall newest_{};
+  mutable Mutex mutex_;
+  std::array<Sample, kMaxSamples> ring_ GUARDED_BY(mutex_){};
+  std::size_t sample_count_ GUARDED_BY(mutex_) = 0;  // number of samples that were added
+  Timestamp last_sample_at_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace cc::service

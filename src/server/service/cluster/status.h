@@ -10,35 +10,37 @@
 #include "contract/cluster/health.h"
 #include "contract/cluster/nodes.h"
 #include "model/types.h"
-#include "server/service/cluster/raft_group.h"
+#include "server/service/cluster/raft_cluster.h"
 #include "server/service/context.h"
 #include "store/consensus/log.h"
 
 namespace cc::service {
 
-// The members and the leader, as this node knows them.
-contract::Group group_status(const consensus::Status& log);
+// Returns the members and the leader as this node sees them.
+contract::ClusterStatus to_cluster_status(const consensus::Status& raft_status);
 
-// For answer_question(): what this node knows of the members.
-std::string answer_about_members(const consensus::Status& log);
+// Returns this node's serialized response to a peer's query about the members.
+std::string handle_members_request(const consensus::Status& raft_status);
 
-// A follower asks the leader which members are reachable, and each node asks those that are slow or stalled. Requires a
-// login or an access key. The checksum reads the whole state, and requires the permission `operate`.
-Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& call,
-                                               contract::NodeStatusRequest request = {});
+// Returns this node's status, with reachability fetched from the leader and details from slow or stalled members.
+// Requires a login or an access key. The optional checksum reads the whole state, and requires the permission
+// `operate`.
+Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, const RequestContext& ctx,
+                                                    contract::NodeStatusRequest request = {});
 
-// In English: whether this node is stalled or slow, and its oldest unfinished work. Empty if it is neither.
-std::string trouble_with_work(const consensus::Status& log);
+// Describes in English that this node is stalled or slow, and its oldest unfinished work. Returns "" if it is neither.
+std::string describe_raft_slowness(const consensus::Status& raft_status);
 
-struct Health {
-  bool serves_reads = false;  // false: load balancers should use other nodes; this one still answers
-  bool takes_changes = false;
+struct NodeHealth {
+  bool serves_reads = false;  // if false, load balancers should avoid this node, though it still responds
+  bool accepts_writes = false;
   bool degraded = false;  // reads are served, but a check fails
   Revision revision = 0;
   std::vector<contract::HealthCheck> checks;
 };
-Health health(const Context& context);
-// The answer of /readyz: why clients should read, or make changes, at another node. Nothing if this one is ready.
-std::optional<std::string> why_not_ready(const Context& context, bool for_writes);
+NodeHealth check_health(const ServiceContext& services);
+// Implements /readyz. Returns why clients should send reads (or writes) to another node, or nullopt if this one is
+// ready.
+std::optional<std::string> not_ready_reason(const ServiceContext& services, bool for_writes);
 
 }  // namespace cc::service

@@ -14,24 +14,27 @@
 
 namespace cc::service {
 
-using contract::ComparedConfig;
-using contract::ComparedKey;
-using contract::ComparedPlace;
-using contract::Comparison;
+using contract::CompareResponse;
+using contract::CompareSide;
+using contract::ConfigDiff;
+using contract::KeyDiff;
 
-// invalid_argument unless it is environment[/application[/cluster[/name]]].
-Result<> check_place(const std::string& place, const Limits& limits);
+// Fails with invalid_argument unless `scope` has the form environment[/application[/cluster[/name]]].
+Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits);
 
-// The rows of changed_keys(). Secret values are kMask. nullopt for secret XML and text, and if `until` passes.
-std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
-                                                     std::string_view right, bool is_secret,
-                                                     const Deadline& until = {});
+// Returns the rows of diff_keys(), with the values replaced by kSecretMask if `is_secret`. Returns nullopt for secret
+// XML or text, or if `deadline` passes.
+std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left,
+                                                 ConfigFormat right_format, std::string_view right, bool is_secret,
+                                                 const Deadline& deadline = {});
 
-// Replaces both releases by shorter ones with the same differences, if it can. Opens them. Each may be null.
-void leave_out_equal_sections(const Call& call, ReleasePtr& left, ReleasePtr& right);
+// Replaces both releases with shorter copies that have the same diff, if possible. Counts as revealing them. Either may
+// be null.
+void strip_common_sections(const RequestContext& ctx, ReleasePtr& left, ReleasePtr& right);
 
-// Compares the configs that the caller may read. not_found if an environment or application does not exist, or if
-// a cluster or config exists in neither of the places; invalid_argument if the places are of different types.
-Task<Result<Comparison>> compare(Context& context, const Call& call, contract::ComparedPlaces places);
+// Compares the configs that the caller may read. Fails with not_found if an environment or application does not exist,
+// or if a cluster or config exists on neither side. Fails with invalid_argument if the scopes are of different kinds.
+Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const RequestContext& ctx,
+                                             contract::CompareRequest request);
 
 }  // namespace cc::service

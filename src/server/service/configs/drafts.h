@@ -16,31 +16,35 @@
 
 namespace cc::service {
 
-struct NewDraft {
-  ConfigKey key;
+struct SaveDraftRequest {
+  ConfigAddress address;
   std::string content;
-  std::optional<Format> format;      // absent: the format of the draft, otherwise of the config, otherwise by its name
-  std::optional<Expected> expected;  // revision of the draft; absent: there is none, or it is the caller's own
-  std::optional<Version> base;       // the release on which the content is based; absent: the newest
-  bool force = false;                // also replaces another user's draft
-  bool may_be_empty = false;         // accepts blank content for a config that has content
+  std::optional<ConfigFormat> format;  // defaults to that of the draft, then of the config, then of the name
+  // The draft's revision. If unset, there must be no draft or only the caller's own.
+  std::optional<ExpectedRevision> expected_revision;
+  std::optional<ReleaseNumber> base_release;  // the release that was edited; defaults to the latest
+  bool force = false;                         // also replaces another user's draft
+  bool allow_empty = false;                   // accepts blank content for a config that has content
 };
 
-struct SavedDraft {
-  std::string key, md5;
+struct DraftWriteResult {
+  std::string address, md5;
   Revision revision = 0;
-  Version base = 0;  // see Draft::base_version
-  bool repeated = false;
-  std::optional<Error> problem;           // the reason why it cannot be published; absent for a discarded draft
+  ReleaseNumber base_release = 0;  // see Draft::base_release
+  bool replayed = false;
+  std::optional<Error> validation_error;  // the reason why it cannot be published; absent for a discarded draft
   std::vector<lint::Problem> warnings{};  // about its content
 };
 
-// Drafts of secret configs are masked by server/service/secrets/secret_visibility.h, also in lists.
-Task<Result<Draft>> read_draft(Context& context, const Call& call, const ConfigKey& key);
-Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft draft);
-Task<Result<SavedDraft>> discard_draft(Context& context, const Call& call, const ConfigKey& key,
-                                       std::optional<Expected> expected, bool force);
-// Lists the drafts that the caller may see, without content.
-Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state::ConfigFilter filter, PageRequest page);
+// Masks a secret draft unless the caller wrote it or may reveal it.
+Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
+Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx,
+                                          SaveDraftRequest request);
+Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
+                                             const ConfigAddress& address,
+                                             std::optional<ExpectedRevision> expected_revision, bool force);
+// Lists the drafts that the caller may see, without content. Sizes and checksums of secret drafts may be masked.
+Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
+                                      PageRequest page);
 
 }  // namespace cc::service

@@ -1,4 +1,5 @@
-// Adding contents to log commands. Contents of secret configs and drafts are encrypted.
+// Encrypts secret configs and drafts as they are added to commands, and decrypts stored texts. A null keyring means
+// that nothing is encrypted.
 #pragma once
 
 #include <optional>
@@ -9,69 +10,81 @@
 #include "model/types.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/context.h"
+#include "store/encryption/inline_values.h"
 #include "store/proto/command.pb.h"
-#include "store/sealing/sealed_values_in_text.h"
 #include "store/state/state.h"
 
 namespace cc::service {
 
-// Adds content and checksums of a release, encrypted if it is secret and there is a keyring. `sums`: of `content`.
-void put_content(const sealing::Keyring* keyring, const ConfigKey& key, bool secret, std::string content,
-                 CheckedContent sums, log::PublishConfigs::One& into);
-// The same for a draft. Drafts are always encrypted, since one may be published as a secret.
-void put_content(const sealing::Keyring* keyring, const ConfigKey& key, std::string content, std::string md5,
-                 log::SaveDraft& into);
+// Sets a release's content and checksums, encrypting it if it is secret. `check_result` must describe `content`.
+// Checksums are recomputed from the ciphertext, so the log cannot confirm a guess.
+void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, bool is_secret,
+                         std::string content, ContentCheckResult check_result, log::PublishConfigs::Item& out);
+// The overload for drafts. They are always encrypted, since any draft may be published as a secret.
+void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, std::string content,
+                         std::string md5, log::SaveDraft& out);
 // Adds the warnings to the history, except for secret configs.
-void put_warnings(bool secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::One& into);
-// Lets the log skip configs whose content is published already, except those whose content the caller may not see
-// (may_skip_unchanged). requires: `publishing` has all its configs
-void skip_unchanged(const Context& context, const Call& call, log::PublishConfigs& publishing);
-// Marks the content as unchanged if it equals the published one, because the log can only compare encrypted content.
-// `sums`: of the unencrypted content.
-void mark_same_as_published(const ReleasePtr& published, const CheckedContent& sums, log::PublishConfigs::One& into);
+void set_command_warnings(bool is_secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::Item& out);
+// Lets the state skip configs whose content is already published, where can_skip_unchanged_publish() allows it. Call it
+// after adding all configs to `command`.
+void enable_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, log::PublishConfigs& command);
+// Marks secret content as unchanged if it equals the published one, because the state can only compare ciphertext.
+// `check_result` must describe the plaintext.
+void mark_same_as_published(const ReleasePtr& published, const ContentCheckResult& check_result,
+                            log::PublishConfigs::Item& out);
 
-constexpr sealing::PlaintextPolicy in_clear(bool force) {
-  return force ? sealing::PlaintextPolicy::taken : sealing::PlaintextPolicy::refused;
+constexpr encryption::PlaintextPolicy to_plaintext_policy(bool allow_plaintext) {
+  return allow_plaintext ? encryption::PlaintextPolicy::allow : encryption::PlaintextPolicy::reject;
 }
-// If the caller may see the encrypted values of `before`: encrypts them again in the new content. Other callers have
-// the encrypted text, and keep it. Unless `in_clear` is `taken`, both get invalid_argument for a plain-text value in
-// place of an encrypted one. Blocks. requires: `content` passes check_format()
-Result<std::string> seal_values_of(const sealing::Keyring& keyring, const Call& call, const Release& before,
-                                   Format format, std::string content, sealing::PlaintextPolicy in_clear,
-                                   const Deadline& until);
-// seal_values_of() the published release (null: none). Also checks the encrypted values of the content.
-Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const Call& call, const ReleasePtr& published,
-                                       const ConfigKey& key, Format format, std::string content,
-                                       sealing::PlaintextPolicy in_clear, const Deadline& until);
-// The same with the published release, on a worker thread. Returns its checksums. `name` is the
-// prefix of error messages.
-Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, const ContentPolicy& policy,
-                                            std::string_view name, Format format, std::string& content,
-                                            sealing::PlaintextPolicy in_clear);
+// Re-encrypts the values in `content` that were encrypted in `previous_release`, if the caller may see them. Other
+// callers only have the ciphertext, which is kept. In either case, PlaintextPolicy::reject fails with invalid_argument
+// if plaintext replaces an encrypted value. `content` must pass validate_syntax(). Blocks.
+Result<std::string> reencrypt_previously_encrypted_values(const encryption::Keyring& keyring, const RequestContext& ctx,
+                                                          const Release& previous_release, ConfigFormat format,
+                                                          std::string content,
+                                                          encryption::PlaintextPolicy plaintext_policy,
+                                                          const Deadline& deadline);
+// Calls reencrypt_previously_encrypted_values() with `published`, unless that is null, and validates the encrypted
+// values in the result. Blocks.
+Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                              const ReleasePtr& published, const ConfigAddress& address,
+                                              ConfigFormat format, std::string content,
+                                              encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline);
+// Checks `content`, then updates it with preserve_encrypted_values() on a worker. The returned checksums describe the
+// updated content. `display_name` prefixes error messages.
+Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx,
+                                                           const ContentPolicy& policy, std::string_view display_name,
+                                                           ConfigFormat format, std::string& content,
+                                                           encryption::PlaintextPolicy plaintext_policy);
 
-// Drafts, proposed contents and comments on secrets are encrypted until the functions below open them. They are to
-// these what open_content() and open_for_check() are to a release. An author may always see the own text.
+// Drafts, proposed contents and comments on secrets are stored encrypted. The functions below are their equivalents of
+// reveal_content() and read_content_for_validation(). Authors may always see their own text.
 
-// Sets Draft::secret also if the config is secret. Masks a draft that is hidden from the caller.
-Result<Draft> open_draft(const sealing::Keyring* keyring, const Call& call, Draft stored, bool is_config_secret);
-Result<Draft> open_draft_for_check(const sealing::Keyring* keyring, const Call& call, Draft stored,
-                                   bool is_config_secret);
+// Decrypts the draft, or masks it if it is hidden from the caller. Also sets Draft::secret if the config is secret.
+Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,
+                           bool is_config_secret);
+// Decrypts the draft even if it is hidden from the caller. Call end_secret_validation() afterwards.
+Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                           Draft stored_draft, bool is_config_secret);
 
-struct StoredText {
-  std::string_view config, content;
+struct MaybeEncryptedText {
+  std::string_view address, content;
   bool is_secret;
   std::string_view author{};
-  Version version = 0;
+  ReleaseNumber release_number = 0;
 };
-// nullopt if it is hidden from the caller. Also if it cannot be decrypted, and then the request fails.
-std::optional<std::string> open_text(const sealing::Keyring* keyring, const Call& call, const StoredText& stored);
-// False at an observer without the key for this config. For lists, which go on without such contents.
-bool can_decrypt(const sealing::Keyring* keyring, std::string_view config);
-// Without a check and a note; nullopt if that fails. script/check_layers.py lists the files that may call it.
-std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view config,
-                                             std::string_view content);
+// Returns nullopt if the text is hidden from the caller or cannot be decrypted. The latter also fails the request.
+std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                       const MaybeEncryptedText& stored);
+// Returns false on an observer that has no data key for this config. Lists use it to skip such contents instead of
+// failing.
+bool can_decrypt(const encryption::Keyring* keyring, std::string_view address);
+// Decrypts without a permission check or an audit record. Returns nullopt on failure. script/check_layers.py lists the
+// files that may call it.
+std::optional<std::string> decrypt_without_access_check(const encryption::Keyring* keyring, std::string_view address,
+                                                        std::string_view content);
 
 // Decrypts the hashes of passwords and the access keys. Those that the keyring cannot decrypt become empty.
-void open_credentials(const sealing::Keyring& keyring, state::Identity& identity);
+void decrypt_credentials(const encryption::Keyring& keyring, state::IdentityData& identity_data);
 
 }  // namespace cc::service

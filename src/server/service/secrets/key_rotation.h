@@ -12,17 +12,20 @@
 
 namespace cc::service {
 
-// unavailable. After a restore with another encryption key, there is no keyring until the leader has created one.
-Error no_encryption_yet();
+// Returns the unavailable error for a missing keyring. After a restore with another encryption key, there is none until
+// the leader creates one.
+Error encryption_not_ready_error();
 
 // Both require the permission `operate`.
-Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, const Call& call);
+Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& services, const RequestContext& ctx);
 // Adds a new key for encryption. Afterwards only this node's security.encryption_key decrypts the keyring. The leader
-// then encrypts everything again, and retires the older keys: server/node/leader/maintain_keyring.h.
-Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& context, const Call& call);
+// then encrypts everything again, and retires the older keys: server/node/leader/keyring_job.h.
+Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services,
+                                                                          const RequestContext& ctx);
 
-// The hash of a password or the text of an access key, as it is stored. `place`: see model/sealed.h. Without a keyring
-// it stays as it is, and the log refuses it.
-std::string seal_credential(const Context& context, std::string_view place, std::string_view text);
+// Encrypts a password hash or an access key for storage. See model/encrypted_content.h for `encryption_context`.
+// Without a keyring it returns the plaintext, which the state rejects if the cluster has one.
+std::string encrypt_credential(const ServiceContext& services, std::string_view encryption_context,
+                               std::string_view plaintext);
 
 }  // namespace cc::service

@@ -1,5 +1,5 @@
-// What callers get in place of secrets. A secret content requires the permission `reveal` (open_secrets.h). Other
-// callers get kMask, without checksums and size, since these reveal short secrets. Anonymous callers get nothing.
+// Masks secrets. Seeing secret content requires the permission `reveal` (see secret_access.h). Other callers get
+// kSecretMask, without checksums and size, since these give away short secrets. Anonymous callers get nothing.
 #pragma once
 
 #include <optional>
@@ -9,55 +9,62 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "server/service/context.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::service {
 
 // Suffix of the entity tag of a masked response: a caller who later gets the permission must not receive 304.
-inline constexpr std::string_view kMaskedTag = "-masked";
+inline constexpr std::string_view kMaskedEtagSuffix = "-masked";
 
-// Only selects the form of an answer: it opens nothing.
-bool may_reveal(const identity::Caller& caller, const ConfigKey& key);
-// Whether lists and events tell the checksums, sizes and changed keys of secrets. Never to a user: each look at a list
-// would need a record. If so, the answer is neither cached nor compressed.
-bool lists_secrets_for(const Call& call, const ConfigKey& key);
-// The release for an event, without its content. An answer with one that tells_secret() needs note_private().
-ReleasePtr listed_for(const identity::Caller& caller, ReleasePtr release);
-bool tells_secret(const ReleasePtr& listed);
+// Only checks the permission, to choose the form of a response. Does not record a reveal.
+bool can_reveal_secret(const identity::Caller& caller, const ConfigAddress& address);
+// Returns true if lists and events may include the checksums, sizes and changed keys of a secret, and then marks the
+// response private. Always false for users, because each view of a list would need an audit record.
+bool authorize_metadata_reveal(const RequestContext& ctx, const ConfigAddress& address);
+// Returns the release to describe in an event that carries no content. If exposes_secret() holds for the result, call
+// mark_response_private().
+ReleasePtr redact_for_listing(const identity::Caller& caller, ReleasePtr release);
+bool exposes_secret(const ReleasePtr& release);
 
-// The release, or a masked copy if the caller may not see it. Null and tombstones are returned unchanged.
-ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release);
+// Returns the release, or a masked copy if the caller may not see it. Null and tombstones are returned unchanged.
+ReleasePtr mask_secrets_unless_permitted(const identity::Caller& caller, ReleasePtr release);
 
 // Decrypts encrypted values, if the caller may see them.
-ReleasePtr with_values_for(const identity::Caller& caller, ReleasePtr release);
-// Keeps encrypted values encrypted.
-ReleasePtr with_sealed_values(ReleasePtr release);
+ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePtr release);
+// Returns the release without its decrypted copy, so that later steps leave its values encrypted.
+ReleasePtr without_decrypted_values(ReleasePtr release);
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
-ReleasePtr as_secret_as_now(const Context& context, ReleasePtr release);
+ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release);
 
-// masked_for() and with_values_for(), for responses with content. Opens it. unauthenticated for an anonymous caller.
-Result<ReleasePtr> show(Context& context, const Call& call, ReleasePtr release);
-// For protocols whose clients would use kMask as the content: refuses callers without the permission. Opens it.
-Result<ReleasePtr> reveal(Context& context, const Call& call, ReleasePtr release);
+// Combines mask_secrets_unless_permitted() and decrypt_values_if_permitted() for a response with content, and records
+// the reveal. Fails with unauthenticated if an anonymous caller reads a secret config.
+Result<ReleasePtr> reveal_or_mask_secrets(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
+// Like reveal_or_mask_secrets(), but fails instead of masking. Used for protocols whose clients would take kSecretMask
+// for the content.
+Result<ReleasePtr> reveal_secrets_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
 
-// Whether the config is secret, or was secret when it was deleted.
-bool is_secret(const Context& context, const ConfigKey& key);
-// secret=false makes the content of drafts visible: it requires the permission `reveal`.
-Result<> authorize_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret);
-// Whether publishing unchanged content may be skipped. Not allowed for a caller who may not see it, because the result
-// would confirm a guess.
-bool may_skip_unchanged(const Context& context, const Call& call, const ConfigKey& key);
-// Whether the draft belongs to a secret config, or makes its config secret.
-bool is_secret(const Context& context, const ConfigKey& key, const Draft& draft);
-// Whether the content of a draft is hidden from the caller. Its author can always see it.
-bool hides_draft(const Context& context, const Call& call, const ConfigKey& key, const Draft& draft);
-void mask(Draft& draft);
+// Returns true if the config is secret, or was secret when it was deleted.
+bool is_secret(const ServiceContext& services, const ConfigAddress& address);
+// Requires the permission `reveal` to clear a config's secret flag, because that makes its drafts visible.
+Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                      std::optional<bool> new_secret_flag);
+// Returns true if publishing unchanged content may be skipped. It must not be for a caller who may not see the content,
+// because the result would confirm a guess.
+bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx,
+                                const ConfigAddress& address);
+// Returns true if the draft belongs to a secret config, or makes its config secret.
+bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft);
+// A draft is never hidden from its author.
+bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                     const Draft& draft);
+void mask_draft(Draft& draft);
 
-// Removes size and checksums of secret releases from a list. With lists_secrets_for(), those of the published
-// release stay.
-void hide_checksums(const Context& context, const Call& call, ReleaseInfo& info);
+// Clears the size and checksums of a secret release in a list. Keeps those of the published release if
+// authorize_metadata_reveal() allows it.
+void redact_secret_checksums(const ServiceContext& services, const RequestContext& ctx, ReleaseInfo& info);
 
-// invalid_argument when the content of a secret config has a line with kMask: a masked response was edited.
-Result<> check_not_masked(std::string_view content, std::string_view name);
+// Fails with invalid_argument if a line of secret content is kSecretMask, which means that someone edited a masked
+// response.
+Result<> check_not_masked(std::string_view content, std::string_view config_name);
 
 }  // namespace cc::service

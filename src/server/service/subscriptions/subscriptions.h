@@ -17,25 +17,32 @@
 
 namespace cc::service {
 
-// Sorted by name; only those that the caller may manage.
-Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
-                                                                   PageRequest page);
-Task<Result<contract::ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name);
+// Lists the subscriptions that the caller may manage, sorted by name.
+Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services,
+                                                                      const RequestContext& ctx, PageRequest page);
+Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                               std::string name);
 
-// With Call::dry_run the result is empty.
-Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
-                                                                        contract::SubscriptionChange change);
-Task<Result<CommitResult>> delete_subscription(Context& context, const Call& call, std::string name);
+// Creates or updates a subscription. The signing secret is only returned on creation. A dry run returns an empty
+// result.
+Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services,
+                                                                            const RequestContext& ctx,
+                                                                            contract::PutSubscriptionRequest request);
+Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
-// Sends a test message immediately, from this node. If the receiver accepts it, a message that it has not accepted
-// before is sent again at once.
-Task<Result<contract::TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name);
+// Sends a test message from this node. If the receiver accepts it, the delivery that is currently failing is retried
+// immediately.
+Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                                   std::string name);
 
-// Latest first.
-Task<Result<Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
-                                             std::optional<Delivery::State> state, PageRequest page);
-// Schedules a retry of these deliveries; without any, of all failed ones and of the one that is failing now.
-Task<Result<CommitResult>> repeat_deliveries(Context& context, const Call& call, std::string name,
-                                             std::vector<std::uint64_t> deliveries);
+// Lists a subscription's deliveries, latest first.
+Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx,
+                                                         std::string subscription_name,
+                                                         std::optional<NotificationDelivery::State> state,
+                                                         PageRequest page);
+// Schedules a retry of `delivery_ids`. If that is empty, retries all failed deliveries and the one that is currently
+// failing.
+Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx,
+                                            std::string subscription_name, std::vector<std::uint64_t> delivery_ids);
 
 }  // namespace cc::service

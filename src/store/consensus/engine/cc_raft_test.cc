@@ -33,14 +33,14 @@ std::string take(cc_bytes bytes) {
   return out;
 }
 
-std::string members_of(const std::vector<std::uint64_t>& voters, const std::vector<std::uint64_t>& learners = {}) {
-  return take(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
+std::string encode_members(const std::vector<std::uint64_t>& voters, const std::vector<std::uint64_t>& learners = {}) {
+  return take(cc_encode_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
 // "1 2 (3)": voters 1 and 2, learner 3. "1 2 old 1": the voters change from 1 to 1 and 2.
 std::string describe(std::string_view members) {
   std::string out;
-  cc_members_each(view(members), &out, [](void* text, std::uint64_t id, bool voter, bool old) {
+  cc_for_each_member(view(members), &out, [](void* text, std::uint64_t id, bool voter, bool old) {
     std::string& described = *static_cast<std::string*>(text);
     const std::string number = std::to_string(id);
     described += (described.empty() ? "" : " ") + (old ? "old " + number : voter ? number : "(" + number + ")");
@@ -57,7 +57,7 @@ struct Entry {
 struct Start {
   std::uint64_t id = 1;
   std::uint64_t commit = 0;
-  std::string members = members_of({1});
+  std::string members = encode_members({1});
   std::uint64_t snapshot_index = 1;
   std::vector<Entry> log = {};
 };
@@ -78,9 +78,9 @@ class Member {
     const cc_raft_options options{.id = id,
                                   .election_ticks = 10,
                                   .heartbeat_ticks = 2,
-                                  .message_bytes = 1 << 20,
-                                  .messages_on_the_way = 16,
-                                  .proposed_bytes = 1 << 20,
+                                  .max_message_bytes = 1 << 20,
+                                  .max_inflight_messages = 16,
+                                  .max_uncommitted_bytes = 1 << 20,
                                   .seed = id};
     raft.reset(cc_raft_new(&options, 1, 0, start.commit, &snapshot, entries.data(), entries.size()));
     if (raft) work();
@@ -91,21 +91,22 @@ class Member {
     cc_raft_announce_commit(raft.get());
     take_work();
   }
-  // Does the work that cc_raft_take() returns.
+  // Does the work that cc_raft_take_ready() returns.
   void take_work() {
-    while (const std::unique_ptr<cc_ready, decltype(&cc_ready_free)> ready{cc_raft_take(raft.get()), cc_ready_free}) {
-      for (std::size_t i = 0; i < ready->now_n; ++i)
-        send(ready->now[i]);
-      for (std::size_t i = 0; i < ready->committed_n; ++i) {
+    while (const std::unique_ptr<cc_ready, decltype(&cc_ready_free)> ready{cc_raft_take_ready(raft.get()),
+                                                                           cc_ready_free}) {
+      for (std::size_t i = 0; i < ready->message_count; ++i)
+        send(ready->messages[i]);
+      for (std::size_t i = 0; i < ready->committed_count; ++i) {
         const cc_entry& entry = ready->committed[i];
         applied.push_back({entry.index, entry.term, copy(entry.data), entry.kind});
         if (entry.kind == CC_MEMBERS) members = copy(entry.members);
       }
       writes_snapshot = writes_snapshot || (snapshots_take_forever && ready->snapshot.index > 0);
       if (writes_snapshot) continue;
-      for (std::size_t i = 0; i < ready->after_n; ++i)
-        send(ready->after[i]);
-      cc_raft_written(raft.get(), ready->number);
+      for (std::size_t i = 0; i < ready->persisted_message_count; ++i)
+        send(ready->persisted_messages[i]);
+      cc_raft_on_persisted(raft.get(), ready->number);
     }
   }
   void send(const cc_message& message) { sent.push_back({id, message.to, message.kind, copy(message.bytes)}); }
@@ -136,7 +137,7 @@ class Member {
     cc_raft_status(raft.get(), &out);
     return out;
   }
-  bool leads() const { return status().role == 2; }
+  bool is_leader() const { return status().role == 2; }
 
   std::uint64_t id;
   std::unique_ptr<cc_raft, decltype(&cc_raft_free)> raft{nullptr, cc_raft_free};
@@ -163,15 +164,15 @@ std::optional<Member::Message> last_to(Member& member, std::uint64_t to) {
 }
 
 TEST(RaftInterface, ListsMembers) {
-  EXPECT_EQ(describe(members_of({1, 2}, {3})), "1 2 (3)");
-  EXPECT_EQ(describe(members_of({})), "");
+  EXPECT_EQ(describe(encode_members({1, 2}, {3})), "1 2 (3)");
+  EXPECT_EQ(describe(encode_members({})), "");
   EXPECT_EQ(describe("no list of members"), "");
 }
 
 TEST(RaftInterface, SingleVoterCommitsItsProposals) {
   Member member({});
   member.campaign();
-  ASSERT_TRUE(member.leads());
+  ASSERT_TRUE(member.is_leader());
   EXPECT_EQ(member.propose("first"), 3);  // the new leader's empty entry is 2
   ASSERT_EQ(member.applied.size(), 2);
   EXPECT_EQ(member.applied[0].data, "");
@@ -193,7 +194,7 @@ class RaftCommit : public testing::Test {
     }
   }
 
-  const std::string members = members_of({1, 2});
+  const std::string members = encode_members({1, 2});
   Member leader{{.members = members}}, follower{{.id = 2, .members = members}};
   std::uint64_t index = 0;
 };
@@ -218,8 +219,8 @@ TEST_F(RaftCommit, IndexIsSentAloneIfNoEntriesFollow) {
 }
 
 TEST(RaftInterface, AppliesMembershipChangesOfALogFromAnotherEngine) {
-  const std::vector<cc_change> changes{{CC_ADD_VOTER, 2}, {CC_ADD_LEARNER, 3}};
-  const std::string change = take(cc_change_data(changes.data(), changes.size(), view("the addresses")));
+  const std::vector<cc_conf_change> changes{{CC_ADD_VOTER, 2}, {CC_ADD_LEARNER, 3}};
+  const std::string change = take(cc_encode_conf_change(changes.data(), changes.size(), view("the addresses")));
   const Member member({.commit = 3, .log = {{2, 1, "a command"}, {3, 1, change, CC_MEMBERS}}});
   ASSERT_EQ(member.applied.size(), 2);
   EXPECT_EQ(member.applied[0].data, "a command");
@@ -230,11 +231,11 @@ TEST(RaftInterface, AppliesMembershipChangesOfALogFromAnotherEngine) {
 TEST(RaftInterface, RejectsAChangeDuringAnotherOne) {
   Member member({});
   member.campaign();
-  const std::vector<cc_change> changes{{CC_ADD_VOTER, 2}};
-  EXPECT_TRUE(member.status().may_change);
-  EXPECT_EQ(cc_raft_change(member.raft.get(), changes.data(), changes.size(), {}), 3);
-  EXPECT_FALSE(member.status().may_change);
-  EXPECT_EQ(cc_raft_change(member.raft.get(), changes.data(), changes.size(), {}), 0);
+  const std::vector<cc_conf_change> changes{{CC_ADD_VOTER, 2}};
+  EXPECT_TRUE(member.status().can_change_membership);
+  EXPECT_EQ(cc_raft_propose_conf_change(member.raft.get(), changes.data(), changes.size(), {}), 3);
+  EXPECT_FALSE(member.status().can_change_membership);
+  EXPECT_EQ(cc_raft_propose_conf_change(member.raft.get(), changes.data(), changes.size(), {}), 0);
 }
 
 TEST(RaftInterface, StartsWithALogThatOverlapsTheSnapshot) {
@@ -255,7 +256,7 @@ TEST(RaftInterface, DoesNotStartWithAGapAfterTheSnapshotOrWithoutMembers) {
 }
 
 TEST(RaftInterface, NamesTheOfferedSnapshotInItsMessage) {
-  const std::string members = members_of({1, 2});
+  const std::string members = encode_members({1, 2});
   Member leader({.members = members, .snapshot_index = 5});
   Member follower({.id = 2, .members = members});
   // The follower's log ends at 1 and the leader's starts at 6.
@@ -298,7 +299,7 @@ class RaftPanic : public testing::Test {
     return texts;
   }
 
-  const std::string members = members_of({1, 2});
+  const std::string members = encode_members({1, 2});
   Member leader{{.members = members}};
   Member::Message heartbeat;
 };
@@ -310,7 +311,7 @@ TEST_F(RaftPanic, StopsTheEngineWithAReason) {
   EXPECT_THAT(cc_raft_error(empty.raft.get()), HasSubstr("out of range"));
 
   EXPECT_FALSE(cc_raft_tick(empty.raft.get()));
-  EXPECT_EQ(cc_raft_take(empty.raft.get()), nullptr);
+  EXPECT_EQ(cc_raft_take_ready(empty.raft.get()), nullptr);
   EXPECT_EQ(empty.propose("another"), 0);
   EXPECT_EQ(empty.status().role, 0);
   EXPECT_TRUE(cc_raft_tick(leader.raft.get())) << "other engines of the process work on";
@@ -353,18 +354,18 @@ class RaftLeaderLost : public testing::Test {
     member.work();
   }
 
-  const std::string members = members_of({1, 2, 3});
+  const std::string members = encode_members({1, 2, 3});
   Member leader{{.members = members}}, second{{.id = 2, .members = members}}, third{{.id = 3, .members = members}};
 };
 
 TEST_F(RaftLeaderLost, MajorityElectsAnotherLeaderWithoutATimeout) {
-  ASSERT_TRUE(leader.leads());
+  ASSERT_TRUE(leader.is_leader());
   ASSERT_EQ(third.status().leader, 1);
   lose_leader(second);
   lose_leader(third);
   second.campaign();
   exchange(second, third);
-  EXPECT_TRUE(second.leads());
+  EXPECT_TRUE(second.is_leader());
   EXPECT_EQ(third.status().leader, 2);
 }
 
@@ -377,8 +378,8 @@ TEST_F(RaftLeaderLost, LeaderRemainsWhileAMajorityHearsFromIt) {
     (message.to == 1 ? leader : third).receive(message);
   exchange(second, leader);
   exchange(second, third);
-  EXPECT_FALSE(second.leads());
-  EXPECT_TRUE(leader.leads());
+  EXPECT_FALSE(second.is_leader());
+  EXPECT_TRUE(leader.is_leader());
   EXPECT_EQ(third.status().leader, 1);
   leader.tick(2);
   exchange(leader, second);
@@ -389,31 +390,31 @@ TEST_F(RaftLeaderLost, LeaderRemainsWhileAMajorityHearsFromIt) {
 
 TEST_F(RaftLeaderLost, SignsOfLifeTakeThePlaceOfHeartbeats) {
   for (int i = 0; i < 100; ++i) {
-    cc_raft_alive(leader.raft.get(), 2);
-    cc_raft_alive(second.raft.get(), 1);
-    cc_raft_alive(third.raft.get(), 2);
+    cc_raft_report_alive(leader.raft.get(), 2);
+    cc_raft_report_alive(second.raft.get(), 1);
+    cc_raft_report_alive(third.raft.get(), 2);
     for (Member* const member : {&leader, &second, &third})
       member->tick(1);
   }
-  EXPECT_TRUE(leader.leads());
+  EXPECT_TRUE(leader.is_leader());
   EXPECT_EQ(second.status().leader, 1);
   EXPECT_EQ(third.status().leader, 0) << "only those of the leader count";
   leader.tick(100);
-  EXPECT_FALSE(leader.leads());
+  EXPECT_FALSE(leader.is_leader());
 }
 
 // findings/raft-rs-idle-probe.sh
 TEST_F(RaftLeaderLost, EntryIsSentOnceToAFollowerThatHasReconnected) {
   leader.tick(2);
   exchange(leader, second);
-  cc_raft_unreachable(leader.raft.get(), 2);
+  cc_raft_report_unreachable(leader.raft.get(), 2);
   leader.tick(2);
   second.receive(last_to(leader, 2).value());
   const Member::Message late_response = last_to(second, 1).value();
   leader.propose("a large import");
   leader.receive(late_response);
-  const auto has_the_entry = [](const Member::Message& each) {
-    return each.to == 2 && each.bytes.contains("a large import");
+  const auto has_the_entry = [](const Member::Message& message) {
+    return message.to == 2 && message.bytes.contains("a large import");
   };
   EXPECT_EQ(std::ranges::count_if(leader.sent, has_the_entry), 1);
 }
@@ -422,11 +423,11 @@ TEST_F(RaftLeaderLost, ForgetsOnlyTheNamedLeader) {
   cc_raft_forget_leader(second.raft.get(), 3);
   EXPECT_EQ(second.status().leader, 1);
   cc_raft_forget_leader(leader.raft.get(), 1);
-  EXPECT_TRUE(leader.leads());
+  EXPECT_TRUE(leader.is_leader());
 }
 
 TEST(RaftInterface, NodeWithoutAVoteDoesNotCampaign) {
-  Member learner({.id = 2, .members = members_of({1}, {2})});
+  Member learner({.id = 2, .members = encode_members({1}, {2})});
   learner.campaign();
   EXPECT_EQ(learner.status().role, 0);
   EXPECT_THAT(learner.sent, IsEmpty());
@@ -434,14 +435,14 @@ TEST(RaftInterface, NodeWithoutAVoteDoesNotCampaign) {
 
 // The leader transfers its leadership to a follower. The message is late: the follower writes a snapshot by now.
 TEST(RaftInterface, IgnoresALateTransferWhileASnapshotIsWritten) {
-  const std::string members = members_of({1, 2, 3});
+  const std::string members = encode_members({1, 2, 3});
   Member leader({.members = members});
   Member follower({.id = 2, .members = members});
   Member third({.id = 3, .members = members});
   leader.tick(20);
   exchange(leader, follower);
-  ASSERT_TRUE(leader.leads());
-  cc_raft_transfer(leader.raft.get(), 2);
+  ASSERT_TRUE(leader.is_leader());
+  cc_raft_transfer_leader(leader.raft.get(), 2);
   leader.work();
   const Member::Message late = last_to(leader, 2).value();
   leader.sent.clear();
@@ -451,7 +452,7 @@ TEST(RaftInterface, IgnoresALateTransferWhileASnapshotIsWritten) {
     leader.tick(1);
     exchange(leader, third);
   }
-  ASSERT_TRUE(leader.leads());
+  ASSERT_TRUE(leader.is_leader());
   const std::uint64_t index = leader.propose("a command");
   exchange(leader, third);
   ASSERT_EQ(leader.status().commit, index);

@@ -1,4 +1,4 @@
-// The list of members, as in one entry of the log.
+// The cluster's member list, as stored in a log entry.
 #pragma once
 
 #include <string>
@@ -10,42 +10,43 @@
 
 namespace cc::consensus {
 
-// The id of a node whose data folder is not known yet, because it was added or the group was restored. The id of its
-// folder replaces it at the first connection. The same for the same `from`.
-MemberId placeholder(std::uint64_t from);
-bool is_placeholder(MemberId id);
+// Derives an ID from `seed` for an added or restored node whose data directory is not known yet. The directory's ID
+// replaces it when the node first connects.
+MemberId make_placeholder_member_id(std::uint64_t seed);
+bool is_placeholder_member_id(MemberId id);
 
 struct Member {
-  MemberId id = 0;
+  MemberId member_id = 0;
   std::string address;
-  Membership membership = Membership::voter;
-  NodeId node;
-  std::string site{};  // as the node has last reported it to a leader
+  MemberType type = MemberType::voter;
+  NodeId node_id;
+  std::string site{};  // The site that the node last reported to a leader.
   friend bool operator==(const Member&, const Member&) = default;
 };
 
-struct Members {
-  std::vector<Member> all;
+struct MemberList {
+  std::vector<Member> items;
 
+  // Both return null if there is no such member.
   const Member* find(MemberId id) const;
-  const Member* find_node(const NodeId& node) const;
-  bool votes(MemberId id) const;
-  std::size_t voters() const;
-  std::size_t majority() const { return voters() / 2 + 1; }
-  bool empty() const { return all.empty(); }
-  friend bool operator==(const Members&, const Members&) = default;
+  const Member* find_by_node_id(const NodeId& node) const;
+  bool is_voter(MemberId id) const;
+  std::size_t voter_count() const;
+  std::size_t quorum_size() const { return voter_count() / 2 + 1; }
+  bool empty() const { return items.empty(); }
+  friend bool operator==(const MemberList&, const MemberList&) = default;
 
-  // The list after a change. `id`: that of the data folder of an added node. Errors for impossible changes:
-  // invalid_argument, not_found, already_exists.
-  Result<Members> changed(const Change& change, MemberId id) const;
-  // The list after a node came back with a new data folder: it becomes a voter again when it has caught up.
-  // invalid_argument if no voter would be left, or if the id is 0 or in use.
-  Result<Members> with_new_folder(const NodeId& node, MemberId id) const;
+  // Returns a copy with `change` applied. `new_member_id` is the member ID for an added node. An impossible change
+  // fails with `invalid_argument`, `not_found` or `already_exists`.
+  Result<MemberList> with_change(const MembershipChange& change, MemberId new_member_id) const;
+  // Returns a copy for a node that came back with a new data directory. A voter loses its vote until it has caught up.
+  // Fails with `invalid_argument` if no voter would remain, or if `id` is 0 or in use.
+  Result<MemberList> with_new_member_id(const NodeId& node, MemberId id) const;
 
-  // A multiple of eight bytes, so that it can be an entry of the log.
+  // The result is padded to a multiple of eight bytes, as log entries require.
   std::string encode() const;
-  // corruption when it is not what encode() made.
-  static Result<Members> decode(std::string_view bytes);
+  // Fails with `corruption` if `bytes` is malformed.
+  static Result<MemberList> decode(std::string_view bytes);
 };
 
 }  // namespace cc::consensus

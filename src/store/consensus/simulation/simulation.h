@@ -11,19 +11,20 @@
 namespace cc::consensus::simulation {
 
 struct Scenario {
-  std::uint64_t nodes = 3;     // at the start
-  bool minority_down = false;  // a minority stays down after the last fault
-  bool members_change = false;
-  bool folders_are_lost = false;  // nodes lose their data folder, and come back with the same node id
-  bool only_observers = false;    // nodes that join get no vote
-  bool states_are_lost = false;   // of all nodes but one at once, and there are no copies
-  bool late_transfers = false;    // a node is asked to lead, and gets that message while it installs a snapshot
-  bool half_failures = false;     // instead of all other faults, one at a time: see half_failures.h
+  std::uint64_t node_count = 3;  // at the start
+  bool minority_down = false;    // a minority stays down after the last fault
+  bool inject_membership_changes = false;
+  bool inject_data_dir_loss = false;    // nodes lose their data directory, and come back with the same node id
+  bool join_as_observers = false;       // nodes that join get no vote
+  bool inject_state_file_loss = false;  // All nodes but one lose their state at once, with no snapshot copies.
+  // A node receives the request to take over leadership while it is installing a snapshot.
+  bool delay_leadership_transfers = false;
+  bool inject_partial_failures = false;  // Runs only the faults of partial_failures.h, one at a time.
 };
 
-// Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.
-// Adds to `counters`.
-std::optional<std::string> simulate(const Scenario& scenario, std::uint64_t seed, const StorageRules& rules,
-                                    Counters& counters);
+// Returns a description of the violated invariant, or nullopt if the nodes always agreed and made progress after the
+// faults ended. Adds the run's events to `event_counts`.
+std::optional<std::string> find_invariant_violation(const Scenario& scenario, std::uint64_t seed,
+                                                    const DurabilityOptions& durability, EventCounts& event_counts);
 
 }  // namespace cc::consensus::simulation

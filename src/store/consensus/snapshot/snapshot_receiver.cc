@@ -7,60 +7,64 @@
 
 namespace cc::consensus {
 
-void SnapshotReceiver::begin_without_file(Offer offer, const SnapshotReference& reference) {
-  CHECK(!busy());
-  current_ = InProgress{.offer = std::move(offer), .reference = reference, .verified = true};
+void SnapshotReceiver::accept_metadata_only_offer(Offer offer, const SnapshotReference& reference) {
+  CHECK(!is_busy());
+  transfer_ = Transfer{.offer = std::move(offer), .reference = reference, .verified = true};
 }
 
-Result<Path> SnapshotReceiver::begin_fetch(Offer offer, const SnapshotReference& reference) {
-  CHECK(!busy());
-  TRYV(store_.check_free_space(reference.bytes));
-  current_ = InProgress{.offer = std::move(offer), .reference = reference, .file = store_.file_to_fetch()};
-  return current_->file;
+Result<Path> SnapshotReceiver::start_fetch(Offer offer, const SnapshotReference& reference) {
+  CHECK(!is_busy());
+  TRYV(store_.check_free_space(reference.size_bytes));
+  transfer_ = Transfer{.offer = std::move(offer), .reference = reference, .file = store_.make_download_path()};
+  return transfer_->file;
 }
 
-void SnapshotReceiver::fetched(const Path& into, Result<> how) {
-  if (closing_ || !current_ || current_->file != into) return store_.remove_fetched(into);  // not needed any more
-  if (!how) {
-    log.warn("fetching a snapshot failed; the leader will offer it again", {{"reason", how.error()}});
-    return current_.reset();
+void SnapshotReceiver::on_fetched(const Path& destination, Result<> result) {
+  if (closing_ || !transfer_ || transfer_->file != destination)
+    return store_.remove_download(destination);  // not needed any more
+  if (!result) {
+    kLog.warn("fetching a snapshot failed; the leader will offer it again", {{"reason", result.error()}});
+    return transfer_.reset();
   }
-  storage_.run([this] { current_->verdict = store_.verify(current_->file, current_->reference); },
-               [this] { verification_ended(); });
+  storage_.run_in_background(
+      [this] { transfer_->verify_result = store_.verify(transfer_->file, transfer_->reference); },
+      [this] { on_verified(); });
 }
 
-void SnapshotReceiver::verification_ended() {
+void SnapshotReceiver::on_verified() {
   if (closing_) return;
-  current_->verified = current_->verdict.has_value();
-  if (current_->verified) return;
-  log.error("the fetched snapshot is damaged; it will be fetched again", {{"reason", current_->verdict.error()}});
-  drop();
+  transfer_->verified = transfer_->verify_result.has_value();
+  if (transfer_->verified) return;
+  kLog.error("the fetched snapshot is corrupt; it will be fetched again",
+             {{"reason", transfer_->verify_result.error()}});
+  abort_transfer();
 }
 
-std::optional<SnapshotReceiver::Offer> SnapshotReceiver::take_verified() {
-  if (!current_ || !current_->verified) return std::nullopt;
-  return std::exchange(current_->offer, std::nullopt);
+std::optional<SnapshotReceiver::Offer> SnapshotReceiver::take_verified_offer() {
+  if (!transfer_ || !transfer_->verified) return std::nullopt;
+  return std::exchange(transfer_->offer, std::nullopt);
 }
 
-void SnapshotReceiver::drop() {
-  if (current_ && !current_->file.empty()) store_.remove_fetched(current_->file);
-  current_.reset();
+void SnapshotReceiver::abort_transfer() {
+  if (transfer_ && !transfer_->file.empty()) store_.remove_download(transfer_->file);
+  transfer_.reset();
 }
 
-Result<> SnapshotReceiver::install(SnapshotPoint point, const SnapshotReference& reference) {
-  CHECK(!storage_.putting());
-  if (!current_ || current_->reference.applied.index != reference.applied.index)
+Result<> SnapshotReceiver::install(SnapshotMetadata metadata, const SnapshotReference& reference) {
+  CHECK(!storage_.is_saving_snapshot());
+  if (!transfer_ || transfer_->reference.last_applied.index != reference.last_applied.index)
     return fail(Code::internal, "raft-rs wants a snapshot that was not fetched");
-  if (!current_->file.empty()) TRYV(store_.keep_fetched(current_->file, current_->reference));
-  current_->point = std::move(point);
-  storage_.put_snapshot(*current_->point, current_->reference.encode(), 0);
+  if (!transfer_->file.empty()) TRYV(store_.commit_download(transfer_->file, transfer_->reference));
+  transfer_->metadata = std::move(metadata);
+  storage_.save_snapshot(*transfer_->metadata, transfer_->reference.encode(), 0);
   return {};
 }
 
-SnapshotReceiver::Installed SnapshotReceiver::finish() {
-  CHECK(installing());
-  Installed installed{.point = *std::move(current_->point), .reference = std::move(current_->reference)};
-  current_.reset();
+SnapshotReceiver::InstalledSnapshot SnapshotReceiver::finish_install() {
+  CHECK(is_installing());
+  InstalledSnapshot installed{.metadata = *std::move(transfer_->metadata),
+                              .reference = std::move(transfer_->reference)};
+  transfer_.reset();
   return installed;
 }
 

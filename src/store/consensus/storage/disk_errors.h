@@ -1,4 +1,4 @@
-// Errors of the files in this folder.
+// Builds the errors that the log storage reports.
 #pragma once
 
 #include <system_error>
@@ -9,14 +9,14 @@
 
 namespace cc::consensus {
 
-// `error`: the errno of a system call.
-inline std::unexpected<Error> disk_failure(const Phrase& doing, const Path& path, int error) {
+// `error_number` is the errno of the failed system call.
+inline std::unexpected<Error> disk_error(const LocalizedMessage& operation, const Path& path, int error_number) {
   return fail(errors::RaftFileOperationFailed{
-      .operation = doing, .path = path.string(), .cause = std::system_category().message(error)});
+      .operation = operation, .path = path.string(), .cause = std::system_category().message(error_number)});
 }
 
-inline std::unexpected<Error> damaged_log(const Phrase& what) {
-  return fail(errors::RaftLogDamaged{.damage = what});
+inline std::unexpected<Error> corrupt_log_error(const LocalizedMessage& detail) {
+  return fail(errors::RaftLogCorrupt{.cause = detail});
 }
 
 }  // namespace cc::consensus

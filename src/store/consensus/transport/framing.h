@@ -1,8 +1,8 @@
-// Records: the data that authenticated nodes send to each other, one stream in each direction.
+// The framing between authenticated nodes. Each direction is a stream of records:
 //
 //   type (1 byte)  length (4 bytes, little-endian)  content
 //
-// A record of an unknown type is from a later release, and is ignored.
+// Records of an unknown type come from a later version, and are ignored.
 #pragma once
 
 #include <cstdint>
@@ -19,63 +19,66 @@ namespace cc::consensus {
 enum class RecordType : std::uint8_t {
   // These five contain messages of proto/peer.proto:
   hello = 1,
-  refusal = 2,  // an Error; the connection ends
+  rejection = 2,  // an Error; the connection ends
   message = 3,
-  ping = 4,  // is answered by pong. Their contents compare the clocks (GroupClock)
-  pong = 5,  // also without a ping: the sender is receiving data, behind which pings may wait
+  ping = 4,  // Requests a pong. The pair samples the peer's clock (SynchronizedClock).
+  pong = 5,  // Also sent unprompted while receiving data, because pings may be queued behind it.
   // For file transfers:
-  name = 6,   // of the requested file
-  chunk = 7,  // the next bytes of the file
-  end = 8,    // size of the file: 8 bytes, little-endian
+  file_request = 6,  // requests this file
+  file_chunk = 7,    // the next bytes of the file
+  file_end = 8,      // size of the file: 8 bytes, little-endian
 };
-inline bool is_of_later_release(RecordType type) {
-  return type > RecordType::end;
+inline bool is_unknown_record_type(RecordType type) {
+  return type > RecordType::file_end;
 }
 
-inline constexpr std::size_t kLargestMessage = 160u << 20;
-inline constexpr std::size_t kLargestChunk = 512u << 10;
-inline constexpr std::size_t kLargestControl = 8u << 10;  // maximum size of all other records
-inline constexpr std::size_t kRecordHeader = 5;
+inline constexpr std::size_t kMaxMessageBytes = 160u << 20;
+inline constexpr std::size_t kMaxFileChunkBytes = 512u << 10;
+inline constexpr std::size_t kMaxControlRecordBytes = 8u << 10;  // maximum size of all other records
+inline constexpr std::size_t kRecordHeaderBytes = 5;
 
 struct Record {
   RecordType type = RecordType::ping;
   std::string content;
 };
 
-void append_record_header(RecordType type, std::size_t size, std::string& to);
-void append_record(RecordType type, std::string_view content, std::string& to);
+void append_record_header(RecordType type, std::size_t content_bytes, std::string& out);
+void append_record(RecordType type, std::string_view content, std::string& out);
 
+// Splits a byte stream into records. Not thread-safe.
 class RecordReader {
  public:
   // Append received data here.
-  std::string& input() { return input_; }
-  // The next complete record; corruption when the stream is invalid or a record is too long.
+  std::string& input_buffer() { return input_; }
+  // Returns the next record, or nullopt if more input is needed. Fails with `corruption` if the stream is invalid or a
+  // record is too long.
   Result<std::optional<Record>> next();
-  // After next() has returned no record: whether a part of a message has arrived.
-  bool is_within_message() const { return record_ && record_->type == RecordType::message; }
+  // Returns true if part of a message has arrived. Meaningful after next() has returned nullopt.
+  bool has_partial_message() const { return record_ && record_->type == RecordType::message; }
 
  private:
   std::string input_;
-  std::size_t at_ = 0;            // position in input_
-  std::optional<Record> record_;  // an incomplete record
-  std::size_t missing_ = 0;       // number of missing bytes of its content
+  std::size_t offset_ = 0;           // position in input_
+  std::optional<Record> record_;     // an incomplete record
+  std::size_t remaining_bytes_ = 0;  // number of missing bytes of its content
 };
 
 // The first record of each side, repeated when its content changes.
 struct Hello {
-  NodeInfo info;
-  std::string instance;          // random id of this process: distinguishes two processes with one node id
-  bool wanted = false;           // this node was configured to connect to the other one
-  std::optional<Error> refusal;  // this node has read the other's hello, and rejects it
-  NodeId to{};                   // the node for which the connection is meant; empty: unknown
-  // The IP addresses at which this node is connected to nodes that have host names; kMaxReportedAddresses at most.
-  std::map<NodeId, std::string> addresses{};
+  NodeInfo node_info;
+  std::string incarnation_id;                // random id of this process: distinguishes two processes with one node id
+  bool receiver_is_configured_peer = false;  // The sender has the receiver in its Network::set_peers() list.
+  std::optional<Error> rejection;            // Set if the sender rejects the receiver's hello.
+  NodeId target_node{};                      // The intended receiver, or empty if unknown.
+  // The IP addresses at which this node is connected to nodes that have host names; kMaxPeerIpsPerHello at most.
+  std::map<NodeId, std::string> peer_ips{};
 };
-inline constexpr std::size_t kMaxReportedAddresses = 32;  // so that a hello fits into a record
+inline constexpr std::size_t kMaxPeerIpsPerHello = 32;  // so that a hello fits into a record
 
 std::string encode(const Hello& hello);
 Result<Hello> decode_hello(std::string_view bytes);
 
+// Encodes a rejection, shortening it to fit in a control record.
 std::string encode(const Error& error);
 Result<Error> decode_error(std::string_view bytes);
 

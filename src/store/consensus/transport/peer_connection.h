@@ -1,5 +1,5 @@
-// One authenticated connection for messages. The dialer sends messages; both sides send records about the connection
-// itself. Network thread only.
+// One authenticated connection for messages. Only the dialer sends messages; both sides send control records, such as
+// hellos. Network thread only.
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "base/async/task.h"
-#include "store/consensus/group_clock.h"
+#include "store/consensus/synchronized_clock.h"
 #include "store/consensus/transport/secure_channel.h"
 #include "store/consensus/transport/send_queues.h"
 
@@ -18,69 +18,72 @@ namespace cc::consensus {
 
 class PeerConnection {
  public:
-  class Owner {
+  class Delegate {
    public:
-    virtual void received(PeerConnection& connection, std::string message) = 0;
-    virtual void receiving(PeerConnection& connection) = 0;  // as Network::Receiver::receiving()
-    // The other node has sent a new hello. After an error the connection is closed, and the node gets the error.
-    virtual Result<> hello_changed(PeerConnection& connection) = 0;
+    virtual void on_message(PeerConnection& connection, std::string message) = 0;
+    virtual void on_partial_message(PeerConnection& connection) = 0;  // as Network::Receiver::on_partial_message()
+    // Called when the peer's hello has changed. A returned error is sent to the peer, and closes the connection.
+    virtual Result<> on_hello_changed(PeerConnection& connection) = 0;
     // The other node closes the connection, with this reason.
-    virtual void refused(PeerConnection& connection, const Error& why) = 0;
+    virtual void on_rejected(PeerConnection& connection, const Error& error) = 0;
 
    protected:
-    ~Owner() = default;
+    ~Delegate() = default;
   };
 
-  // `queue` is null for an acceptor. `said`: the hello that this node has sent. `timeout`, `clock`: see NetworkOptions.
-  PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello said, Owner& owner,
-                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds timeout,
-                 GroupClock* clock);
+  // `queue` is null on the accepting side. For `connection_timeout` and `clock`, see NetworkOptions. The references
+  // must outlive the connection.
+  PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
+                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue,
+                 std::chrono::milliseconds connection_timeout, SynchronizedClock* clock);
 
-  // Both run concurrently until the connection ends.
-  static Task<> run_receive(std::shared_ptr<PeerConnection> self);
-  static Task<> run_send(std::shared_ptr<PeerConnection> self);
+  // The caller must run both loops concurrently. They end when the connection does.
+  static Task<> run_receive_loop(std::shared_ptr<PeerConnection> self);
+  static Task<> run_send_loop(std::shared_ptr<PeerConnection> self);
 
-  void wake();                         // the queue is not empty any more
-  void send_hello(const Hello& self);  // only if it has changed
+  void wake_sender();                   // Call after queuing messages.
+  void send_hello(const Hello& hello);  // Does nothing if the hello is unchanged.
   void ping();
-  void refuse(const Error& why);  // sends the reason, then closes
-  void end();                     // nothing is received afterwards
-  // Requires two checks in a row: after a pause of this process, data that has arrived is not read yet.
-  void end_if_silent_for(std::chrono::milliseconds longest, Mono now);
+  void reject(const Error& error);  // sends the reason, then closes
+  void close();                     // nothing is received afterwards
+  // Closes the connection if two consecutive calls find it silent for `timeout`. One is not enough, because after a
+  // pause of this process, data may have arrived but not been read.
+  void close_if_idle(std::chrono::milliseconds timeout, SteadyTime now);
 
-  const Hello& other() { return channel_->other(); }
-  NodeId node() { return other().info.node; }
-  std::optional<asio::ip::address> peer_address() { return channel_->node_socket().peer_address(); }
-  Mono heard() const { return channel_->heard(); }
-  bool ended() const { return ended_; }
-  bool was_refused() const { return was_refused_; }  // by either side
-  const std::string& why() const { return why_; }    // why it ended, as half a sentence
+  const Hello& peer_hello() { return channel_->peer_hello(); }
+  NodeId peer_id() { return peer_hello().node_info.node_id; }
+  std::optional<asio::ip::address> peer_ip() { return channel_->node_socket().peer_ip(); }
+  SteadyTime last_contact() const { return channel_->last_contact(); }
+  bool is_closed() const { return closed_; }
+  bool was_rejected() const { return was_rejected_; }                // by either side
+  const std::string& close_reason() const { return close_reason_; }  // A clause for log messages.
 
  private:
-  Result<> take_arrived();
-  Result<> take(Record record);
-  void report_arrival();
+  Result<> process_input();
+  Result<> handle_record(Record record);
+  void report_partial_message();
   Task<Result<>> send(std::vector<std::string>& messages);
-  Task<Result<>> write();
-  void say(RecordType type, std::string_view content);
-  void end(const Error& why);
+  Task<Result<>> flush_send_buffer();
+  void enqueue_record(RecordType type, std::string_view content);
+  void close(const Error& error);
 
   std::unique_ptr<SecureChannel> channel_;
-  std::string said_;
-  Owner& owner_;
+  std::string sent_hello_;
+  Delegate& delegate_;
   SendQueues& queues_;
   const std::shared_ptr<SendQueues::SendQueue> queue_;
-  const std::chrono::milliseconds timeout_;
-  GroupClock* const clock_;
-  asio::steady_timer something_to_say_;  // cancelled when there is data to send
-  std::string to_say_;                   // records that are sent before the next message
-  std::string unsent_;                   // data being sent
-  SendQueues::Load unsent_load_;         // the messages of the queue that end in unsent_
-  Mono said_at_ = mono_now();            // the last record about the connection
-  std::optional<Mono> within_message_;   // since the incomplete message began to arrive, or was last reported
-  std::string why_;
-  bool silent_ = false;
-  bool refusing_ = false, was_refused_ = false, ended_ = false;
+  const std::chrono::milliseconds connection_timeout_;
+  SynchronizedClock* const clock_;
+  asio::steady_timer send_signal_;                // cancelled when there is data to send
+  std::string control_buffer_;                    // records that are sent before the next message
+  std::string send_buffer_;                       // data being sent
+  SendQueues::MessageTotals send_buffer_totals_;  // the messages of the queue that end in send_buffer_
+  SteadyTime last_control_sent_at_ = steady_now();
+  // When the incomplete message started to arrive, or was last reported.
+  std::optional<SteadyTime> partial_message_since_;
+  std::string close_reason_;
+  bool was_idle_at_last_check_ = false;
+  bool rejecting_ = false, was_rejected_ = false, closed_ = false;
 };
 
 }  // namespace cc::consensus

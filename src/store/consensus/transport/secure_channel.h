@@ -1,4 +1,5 @@
-// An authenticated connection between two nodes: records inside TLS.
+// An authenticated connection between two nodes, which carries records over TLS. Network thread only, except
+// pop_record().
 #pragma once
 
 #include <memory>
@@ -14,44 +15,46 @@ namespace cc::consensus {
 
 class SecureChannel {
  public:
-  // The hello of the other side may contain a refusal. Errors are half a sentence about the other node:
-  //   permission_denied     it has another secret, or one node does not trust the certificate of the other
-  //   invalid_argument      it uses another version of the protocol
-  //   unavailable, timeout  there was no answer, or not that of a node
+  // Authenticates a connected socket and exchanges hellos. The caller must check peer_hello() for a rejection. Error
+  // messages are clauses about the peer:
+  //   permission_denied     the secrets differ, or a certificate is not trusted
+  //   invalid_argument      the protocol versions differ
+  //   unavailable, timeout  there was no response, or it did not come from a node
   static Task<Result<std::unique_ptr<SecureChannel>>> dial(std::unique_ptr<NodeSocket> node_socket, std::string secret,
-                                                           Purpose purpose, Hello self);
-  // Stores no data of the other side until it is authenticated. permission_denied: it has neither secret, or is not a
-  // node. invalid_argument: it uses another version of the protocol. After success the caller must call answer().
+                                                           ConnectionPurpose purpose, Hello hello);
+  // Authenticates an incoming connection and reads its hello; the caller must then call send_hello(). No records are
+  // buffered before authentication. Fails with `permission_denied` if the peer knows neither secret or is not a node,
+  // and with `invalid_argument` if the protocol versions differ.
   static Task<Result<std::unique_ptr<SecureChannel>>> accept(std::unique_ptr<NodeSocket> node_socket,
                                                              std::string secret, std::string previous_secret);
-  // Sends this node's hello; after a refusal the channel cannot be used.
-  Task<Result<>> answer(const Hello& self);
+  // If `hello` contains a rejection, the channel must not be used afterwards.
+  Task<Result<>> send_hello(const Hello& hello);
 
-  Purpose purpose() const { return node_socket_->purpose(); }
-  Hello& other() { return other_; }
+  ConnectionPurpose purpose() const { return node_socket_->purpose(); }
+  Hello& peer_hello() { return peer_hello_; }
   NodeSocket& node_socket() { return *node_socket_; }
-  Mono heard() const { return heard_; }  // when data last arrived
+  SteadyTime last_contact() const { return last_contact_; }  // when data last arrived
 
-  Task<Result<Record>> next();
-  Task<Result<>> say(RecordType type, std::string_view content);  // requires: content.size() <= kLargestControl
+  Task<Result<Record>> read_record();  // Skips records of unknown types.
+  // Requires: content.size() <= kMaxControlRecordBytes.
+  Task<Result<>> write_record(RecordType type, std::string_view content);
 
-  // next() in steps, for callers that handle the records on another thread. One at a time.
-  Task<Result<>> receive();  // waits for bytes
-  Result<std::optional<Record>> received() {
-    return records_.next();
-  }  // a complete record, if there is one. Any thread
-  bool is_within_message() const { return records_.is_within_message(); }
+  // The two halves of read_record(), for callers that handle records on another thread. They must not run concurrently.
+  // pop_record() returns nullopt until a record is complete.
+  Task<Result<>> fill_read_buffer();
+  Result<std::optional<Record>> pop_record() { return record_reader_.next(); }
+  bool has_partial_message() const { return record_reader_.has_partial_message(); }
 
  private:
   SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::string proof);
-  Task<Result<>> take_hello();
+  Task<Result<>> read_hello();
 
   std::unique_ptr<NodeSocket> node_socket_;
-  std::string proof_;  // authentication of this node, until it is sent
-  Hello other_;
-  Mono heard_;
+  std::string auth_proof_;  // This node's proof of the secret, until it is sent.
+  Hello peer_hello_;
+  SteadyTime last_contact_;
   std::unique_ptr<char[]> buffer_;
-  RecordReader records_;
+  RecordReader record_reader_;
 };
 
 }  // namespace cc::consensus

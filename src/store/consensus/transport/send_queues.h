@@ -1,53 +1,56 @@
-// Queues of messages for each connected node, filled by any thread.
+// Bounded queues of outgoing messages, one per connected peer. Thread-safe.
 #pragma once
 
 #include <cstddef>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "store/consensus/log.h"
 
 namespace cc::consensus {
 
 class SendQueues {
  public:
-  // Limits for each node. A message is accepted below them, whatever its size. Large messages have a limit of their
-  // own: on a thin link one takes minutes, and the heartbeats and entries behind it must not be dropped for that.
-  static constexpr std::size_t kLargeFrom = 4u << 20;
-  static constexpr std::size_t kMaxSmallBytes = 64u << 20, kMaxLargeBytes = 128u << 20, kMaxMessages = 65536;
+  // Limits per peer. A queue that is below them accepts a message of any size. Large messages are counted separately,
+  // because one can take minutes on a slow link and must not cause the heartbeats and entries behind it to be dropped.
+  static constexpr std::size_t kLargeMessageThresholdBytes = 4u << 20;
+  static constexpr std::size_t kMaxQueuedSmallMessageBytes = 64u << 20, kMaxQueuedLargeMessageBytes = 128u << 20,
+                               kMaxQueuedMessages = 65536;
 
-  // Messages, as the limits count them.
-  struct Load {
-    std::size_t small_bytes = 0, large_bytes = 0, messages = 0;
-    void add(std::size_t size);
-    bool has_room_for(std::size_t size) const;
+  // The amounts that count against the limits.
+  struct MessageTotals {
+    std::size_t small_message_bytes = 0, large_message_bytes = 0, message_count = 0;
+    void add(std::size_t message_bytes);
+    bool has_capacity_for(std::size_t message_bytes) const;
   };
 
   // The queue of one connection.
   class SendQueue {
     friend class SendQueues;
-    std::vector<std::string> waiting;
-    Load unsent;
+    std::vector<std::string> messages;
+    MessageTotals unsent_totals;
   };
 
-  // Any thread. Drops the message if there is no queue for the node, or if it is full. True: the caller must wake the
-  // network thread, because it has not checked the queues since the last message.
-  bool put(const NodeId& to, std::string message);
+  // Drops the message if the peer has no queue or it is full. Returns true if the caller must wake the network thread,
+  // which happens once per clear_pending_wakeup().
+  bool enqueue(const NodeId& to, std::string message);
 
-  // For the network thread.
-  void looked();
-  std::shared_ptr<SendQueue> open(const NodeId& node);  // replaces the previous one
-  void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);
-  void take(SendQueue& queue, std::vector<std::string>& to);  // requires: `to` is empty
-  void sent(SendQueue& queue, const Load& load);
+  // --- for the network thread ---
+  // Call before draining the queues, so that no wakeup is missed.
+  void clear_pending_wakeup();
+  std::shared_ptr<SendQueue> open(const NodeId& node);                      // replaces the previous one
+  void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);  // No effect if it was replaced.
+  // Moves the messages to `out`, which must be empty. They count against the limits until mark_sent().
+  void drain(SendQueue& queue, std::vector<std::string>& out);
+  void mark_sent(SendQueue& queue, const MessageTotals& sent_totals);
 
  private:
-  std::mutex mutex_;
-  bool something_new_ = false;  // guarded by mutex_, like the following members and the queues
-  std::map<NodeId, std::shared_ptr<SendQueue>> queues_;
+  Mutex mutex_;  // also guards the members of each SendQueue
+  bool wakeup_pending_ GUARDED_BY(mutex_) = false;
+  std::map<NodeId, std::shared_ptr<SendQueue>> queues_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::consensus

@@ -1,5 +1,5 @@
-// The context of one command while it is applied. The functions apply() validate everything before their first write,
-// so that a refusal, returned as an Error, changes nothing. Errors of SQLite are thrown and end the transaction.
+// The command handlers and their shared context. A handler validates everything before its first write, so a rejection,
+// returned as an Error, changes nothing. SQLite errors are thrown and abort the transaction.
 #pragma once
 
 #include <cstdint>
@@ -13,180 +13,195 @@
 #include "model/audit_action.h"
 #include "model/types.h"
 #include "store/proto/command.pb.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
 
-// The change request by which configs are published.
-struct ReviewedChange {
-  std::uint64_t number = 0;
-  Revision contents = 0;                         // StoredChangeRequest::revision
-  bool hidden = false;                           // some contents are hidden from users without the permission reveal
-  std::map<std::string, std::string> authors;    // authors of the contents, by key
-  std::map<std::string, std::string> sources{};  // ReleaseInfo::source of the contents, by key
-  // The users whose approvals count, by key.
-  std::map<std::string, std::vector<std::string>> approvers{};
+// Describes the change request whose configs a command publishes.
+struct ChangeRequestReview {
+  std::uint64_t change_request_number = 0;
+  Revision content_revision = 0;    // StoredChangeRequest::revision
+  bool has_hidden_content = false;  // some contents are hidden from users without the permission reveal
+  std::map<std::string, std::string> author_by_address;        // who wrote each content
+  std::map<std::string, std::string> provenance_by_address{};  // ReleaseInfo::provenance_json of each content
+  // The users whose approvals count for each config.
+  std::map<std::string, std::vector<std::string>> approvers_by_address{};
 };
 
-// A row of the table change_log, without the values of its command.
-struct ChangedPart {
+// A row of the table `change_log`, without the columns that come from the command.
+struct ChangeLogEntry {
   std::string environment, application;
   AuditAction action;
   std::string comment;
-  std::uint64_t change_request = 0, first_id = 0, configs = 1;
-  std::string gray_key{}, gray_name{};
-  std::uint32_t gray_share = 0;
-  std::string failure{};  // why the leader has stopped the gray release
+  std::uint64_t change_request_number = 0, first_release_id = 0, config_count = 1;
+  std::string gray_config_address{}, gray_name{};
+  std::uint32_t gray_basis_points = 0;
+  std::string failure_reason{};  // why the leader has stopped the gray release
 };
 
+// Holds the inputs and the outcome of one command while it is applied. Not thread-safe. The constructor's arguments
+// must outlive it.
 class ApplyContext {
  public:
-  ApplyContext(Database& database, ApplyCursor& cursor, const Options& options, const log::Command& what);
+  ApplyContext(Database& database, ApplyState& apply_state, const StateOptions& options,
+               const log::Command& log_command);
 
   Database& db;
-  ApplyCursor& cursor;
-  const Options& options;
+  ApplyState& apply_state;
+  const StateOptions& options;
   const log::Command& command;
   log::Outcome outcome;
-  // The command depends on data that has changed since it was created. The proposer may create it again for the same
-  // request, so this refusal is neither stored nor audited.
-  bool outdated = false;
-  // Sets `outdated`, and returns the conflict that service::ProposalRetry recognises.
-  [[nodiscard]] std::unexpected<Error> refuse_outdated(const Phrase& change);
-  std::optional<ReviewedChange> reviewed;
-  std::vector<ChangedPart> changed_parts;  // change_log.h
-  std::string on_behalf_of;                // the user whose change the leader completes
+  // Set if the command was rejected because data that it depends on changed after it was built. The proposer may
+  // rebuild it with the same idempotency key, so such a rejection is neither stored nor audited.
+  bool is_command_outdated = false;
+  // Sets `is_command_outdated`, and returns the conflict that service::ProposalRetryPolicy recognises.
+  [[nodiscard]] std::unexpected<Error> reject_as_outdated(const LocalizedMessage& reason);
+  std::optional<ChangeRequestReview> review;
+  std::vector<ChangeLogEntry> change_log_entries;  // see change_log.h
+  std::string on_behalf_of;                        // the user whose change the leader completes
 
-  // Who the history names for the releases of this command.
+  // Returns the author to record in this command's releases.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
-  // Whose quotas and shares the command uses.
-  const std::string& owner() const { return command.owner().empty() ? command.actor() : command.owner(); }
-  // ReleaseInfo::source for a content of this command.
-  const std::string& source_of(const std::string& key) const {
-    return reviewed && reviewed->sources.contains(key) ? reviewed->sources.at(key) : command.source();
+  // Returns the owner whose quotas the command counts against.
+  const std::string& quota_owner() const {
+    return command.quota_owner().empty() ? command.actor() : command.quota_owner();
+  }
+  // Returns the ReleaseInfo::provenance_json for the config's new content.
+  const std::string& release_provenance(const std::string& address) const {
+    return review && review->provenance_by_address.contains(address) ? review->provenance_by_address.at(address)
+                                                                     : command.source();
   }
 
-  Wall now() const { return wall(command.time_ms()); }
-  // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands
-  // must be applied as the previous release did.
-  bool has_version(std::uint32_t version) const { return cursor.position.version >= version; }
-  // The revision of this command; the first call assigns it.
-  Revision revision();
-  bool changed() const { return revision_ != 0; }
+  // Returns the command's time. Handlers must not read a clock, which would differ between nodes.
+  Timestamp now() const { return from_unix_ms(command.time_ms()); }
+  // Returns true if the cluster has reached this command version (command_version.h). Until then, handlers must behave
+  // like the previous version of the program.
+  bool supports_command_version(std::uint32_t version) const { return apply_state.position.command_version >= version; }
+  // Returns this command's revision, allocating it on the first call. Call it only after all checks have passed: a
+  // rejection does not take the revision back.
+  Revision get_or_assign_revision();
+  bool has_changes() const { return revision_ != 0; }
 
-  // The action and the target of the command, for its audit records, including that of a refusal.
-  void set_action(AuditAction action, std::string target);
-  AuditAction action() const { return action_; }
-  const std::string& target() const { return target_; }
+  // Sets the action and target of the command's audit records. Call it before any check, so that a rejection has them
+  // too.
+  void set_audit_action(AuditAction action, std::string target);
+  AuditAction audit_action() const { return action_; }
+  const std::string& audit_target() const { return target_; }
 
-  // Write audit records. `before` and `after` are JSON objects without secrets and contents, or "". `after` also shows
-  // whether the change belongs to an emergency or a change request, and who has approved it.
-  void audit_change(const std::string& before, const std::string& after);  // with the action and target of set_action()
-  void audit_change(AuditAction action, const std::string& target, const std::string& before, const std::string& after);
-  void audit_unchanged();  // the command was successful, but changed nothing
-  void audit_refusal(const Error& error);
-  // Of something that changed nothing; assigns its id. `share`: see audit_shares.h.
-  void audit_attempt(const AuditRecord& record, const std::string& share);
-  AuditRecord record() const;  // of this command, with the action and the target of set_action()
+  // Audits a change and allocates the revision. `before_json` and `after_json` are "" or JSON objects without secrets
+  // or contents. The emergency reason, change request and approvers are appended to `after_json`. The first overload
+  // uses the action and target from set_audit_action().
+  void audit_change(const std::string& before_json, const std::string& after_json);
+  void audit_change(AuditAction action, const std::string& target, const std::string& before_json,
+                    const std::string& after_json);
+  // Audits a command that succeeded without changing anything.
+  void audit_no_op();
+  void audit_rejection(const Error& error);
+  // Audits an event that changed nothing, under a new ID. See audit_quotas.h for `quota_bucket`.
+  void audit_non_change(const AuditRecord& record, const std::string& quota_bucket);
+  // Returns a record for this command, with the action and target from set_audit_action().
+  AuditRecord make_audit_record() const;
 
  private:
-  void count_record(const std::string& share);
+  void charge_audit_quota(const std::string& quota_bucket);
 
   AuditAction action_ = AuditAction::request;
   std::string target_;
   Revision revision_ = 0;
 };
 
-// Handlers, one per command; in apply_*.cc.
-Result<> apply(ApplyContext& context, const log::InitializeCluster& what);
-Result<> apply(ApplyContext& context, const log::PutEnvironment& what);
-Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what);
-Result<> apply(ApplyContext& context, const log::PutApplication& what);
-Result<> apply(ApplyContext& context, const log::DeleteApplication& what);
-Result<> apply(ApplyContext& context, const log::PutCluster& what);
-Result<> apply(ApplyContext& context, const log::DeleteCluster& what);
-Result<> apply(ApplyContext& context, const log::SaveDraft& what);
-Result<> apply(ApplyContext& context, const log::DiscardDraft& what);
-Result<> apply(ApplyContext& context, const log::PublishConfigs& what);
-Result<> apply(ApplyContext& context, const log::DeleteConfig& what);
-Result<> apply(ApplyContext& context, const log::RollBackConfig& what);
-Result<> apply(ApplyContext& context, const log::PutUser& what);
-Result<> apply(ApplyContext& context, const log::DeleteUser& what);
-Result<> apply(ApplyContext& context, const log::SetPassword& what);
-Result<> apply(ApplyContext& context, const log::ChangeGrant& what);
-Result<> apply(ApplyContext& context, const log::CreateAccessKey& what);
-Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what);
-Result<> apply(ApplyContext& context, const log::RecordKeyUses& what);
-Result<> apply(ApplyContext& context, const log::WarnOfKeyExpiry& what);
-Result<> apply(ApplyContext& context, const log::RevokeToken& what);
-Result<> apply(ApplyContext& context, const log::RecordAudit& what);
-Result<> apply(ApplyContext& context, const log::ForgetHistory& what);
-Result<> apply(ApplyContext& context, const log::RaiseVersion& what);
-Result<> apply(ApplyContext& context, const log::PutTokenKeys& what);
-Result<> apply(ApplyContext& context, const log::PutKeyring& what);
-Result<> apply(ApplyContext& context, const log::Reencrypt& what);
-Result<> apply(ApplyContext& context, const log::PutChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what);
-Result<> apply(ApplyContext& context, const log::PutGrayRelease& what);
-Result<> apply(ApplyContext& context, const log::EndGrayRelease& what);
-Result<> apply(ApplyContext& context, const log::StepGrayRelease& what);
-Result<> apply(ApplyContext& context, const log::RecordFailure& what);
-Result<> apply(ApplyContext& context, const log::PutSubscription& what);
-Result<> apply(ApplyContext& context, const log::DeleteSubscription& what);
-Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what);
-Result<> apply(ApplyContext& context, const log::RecordDeliveries& what);
-Result<> apply(ApplyContext& context, const log::PutSchema& what);
-Result<> apply(ApplyContext& context, const log::DeleteSchema& what);
-Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what);
-Result<> apply(ApplyContext& context, const log::PromoteConfigs& what);
-Result<> apply(ApplyContext& context, const log::PutMapping& what);
-Result<> apply(ApplyContext& context, const log::DeleteMapping& what);
-Result<> apply(ApplyContext& context, const log::PutTeam& what);
-Result<> apply(ApplyContext& context, const log::DeleteTeam& what);
-Result<> apply(ApplyContext& context, const log::ChangeTeamMember& what);
-Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& what);
-Result<> apply(ApplyContext& context, const log::PutTeamRules& what);
-Result<> apply(ApplyContext& context, const log::PutImportMarks& what);
+// The handlers, one per command, mostly in apply_*.cc. proto/command.proto documents the commands.
+Result<> apply(ApplyContext& context, const log::InitializeCluster& op);
+Result<> apply(ApplyContext& context, const log::PutEnvironment& op);
+Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op);
+Result<> apply(ApplyContext& context, const log::PutApplication& op);
+Result<> apply(ApplyContext& context, const log::DeleteApplication& op);
+Result<> apply(ApplyContext& context, const log::PutCluster& op);
+Result<> apply(ApplyContext& context, const log::DeleteCluster& op);
+Result<> apply(ApplyContext& context, const log::SaveDraft& op);
+Result<> apply(ApplyContext& context, const log::DiscardDraft& op);
+Result<> apply(ApplyContext& context, const log::PublishConfigs& op);
+Result<> apply(ApplyContext& context, const log::DeleteConfig& op);
+Result<> apply(ApplyContext& context, const log::RollBackConfig& op);
+Result<> apply(ApplyContext& context, const log::PutUser& op);
+Result<> apply(ApplyContext& context, const log::DeleteUser& op);
+Result<> apply(ApplyContext& context, const log::SetPassword& op);
+Result<> apply(ApplyContext& context, const log::ChangeGrant& op);
+Result<> apply(ApplyContext& context, const log::CreateAccessKey& op);
+Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op);
+Result<> apply(ApplyContext& context, const log::RecordKeyUses& op);
+Result<> apply(ApplyContext& context, const log::WarnKeyExpiry& op);
+Result<> apply(ApplyContext& context, const log::RevokeToken& op);
+Result<> apply(ApplyContext& context, const log::RecordAudit& op);
+Result<> apply(ApplyContext& context, const log::PurgeHistory& op);
+Result<> apply(ApplyContext& context, const log::RaiseVersion& op);
+Result<> apply(ApplyContext& context, const log::PutTokenKeys& op);
+Result<> apply(ApplyContext& context, const log::PutKeyring& op);
+Result<> apply(ApplyContext& context, const log::Reencrypt& op);
+Result<> apply(ApplyContext& context, const log::PutChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::PublishChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& op);
+Result<> apply(ApplyContext& context, const log::PutGrayRelease& op);
+Result<> apply(ApplyContext& context, const log::EndGrayRelease& op);
+Result<> apply(ApplyContext& context, const log::StepGrayRelease& op);
+Result<> apply(ApplyContext& context, const log::RecordFailure& op);
+Result<> apply(ApplyContext& context, const log::PutSubscription& op);
+Result<> apply(ApplyContext& context, const log::DeleteSubscription& op);
+Result<> apply(ApplyContext& context, const log::RetryDeliveries& op);
+Result<> apply(ApplyContext& context, const log::RecordDeliveries& op);
+Result<> apply(ApplyContext& context, const log::PutSchema& op);
+Result<> apply(ApplyContext& context, const log::DeleteSchema& op);
+Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op);
+Result<> apply(ApplyContext& context, const log::PromoteConfigs& op);
+Result<> apply(ApplyContext& context, const log::PutMapping& op);
+Result<> apply(ApplyContext& context, const log::DeleteMapping& op);
+Result<> apply(ApplyContext& context, const log::PutTeam& op);
+Result<> apply(ApplyContext& context, const log::DeleteTeam& op);
+Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op);
+Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op);
+Result<> apply(ApplyContext& context, const log::PutTeamRules& op);
+Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 
-// Writes those of its records that the state does not have yet.
-void store_sent_records(ApplyContext& context, const log::RecordAudit& what);
+// Stores the records of `op`, skipping those already stored from the same journal.
+void store_audit_records(ApplyContext& context, const log::RecordAudit& op);
 
 // Adds or replaces a mapping, without checks and without an audit record.
-void store_mapping(ApplyContext& context, const log::PutMapping& what);
+void store_name_mapping(ApplyContext& context, const log::PutMapping& op);
 
-// Replaces the keyring.
-void put_keyring(ApplyContext& context, const std::string& wrapped);
-// unavailable if the command may have bytes that a retired key has encrypted.
-Result<> check_key_of_command(ApplyContext& context);
-// After a command was applied: one that may have used an older key prevents the retirement that is in preparation.
-void note_key_of_command(ApplyContext& context);
-// If there is a keyring: unavailable for a hash of a password or an access key that is not encrypted.
-Result<> check_credential_is_sealed(ApplyContext& context, std::string_view bytes);
-// If there is a keyring: conflict if the content must be encrypted and is not, or the reverse. The proposer then
-// creates a new command with the current setting of the config.
-Result<> check_sealed(ApplyContext& context, const std::string& key, std::string_view content, bool wanted);
+// Replaces the keyring and increments its generation.
+void put_keyring(ApplyContext& context, const std::string& wrapped_keyring);
+// Fails with unavailable if the command may contain data encrypted with a key that has since been retired.
+Result<> check_encryption_key_active(ApplyContext& context);
+// Call after a command succeeds. If it may have used an older key, this increments the keyring's generation, so a
+// PutKeyring that is about to retire that key fails instead of making the new data unreadable.
+void record_encryption_key_use(ApplyContext& context);
+// Fails with unavailable if there is a keyring and the password hash or access key is not encrypted.
+Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view credential);
+// Rejects the command as outdated if there is a keyring and `content` does not match `expect_encrypted`. The proposer
+// then rebuilds the command with the config's current secret flag.
+Result<> check_content_encryption(ApplyContext& context, const std::string& address, std::string_view content,
+                                  bool expect_encrypted);
 
-// Ends the subscriptions of a deleted environment or application after their last message. "": any. Must be called
-// after the audit record of the deletion was written.
+// Ends the subscriptions to a deleted environment or application; pass "" for the other one. Call it after auditing the
+// deletion, which becomes their last message.
 void end_subscriptions(ApplyContext& context, const std::string& environment, const std::string& application);
 
-// conflict if there is a schema for the config that is newer than `checked`, which is the newest schema when the
-// content was checked. The proposer then checks the content again.
-Result<> check_schemas(ApplyContext& context, const std::string& key, Revision checked);
-ConfigKey key_of(const log::Key& key);
+// Rejects the command as outdated if the config has a schema newer than `checked_revision`, the latest schema revision
+// when the content was validated. The proposer then validates the content again.
+Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision);
+ConfigAddress to_config_address(const log::ConfigAddress& address);
 
-// not_found, with the names of the existing environments.
-Result<> require_environment(ApplyContext& context, const std::string& name);
-// not_found, without other names: the actor may not be allowed to know them.
-Result<> require_team(ApplyContext& context, const std::string& name);
-// After a change of its members, grants or rules.
-void touch_team(ApplyContext& context, const std::string& name);
+// Fails with not_found if the environment does not exist. The error lists those that do.
+Result<> check_environment_exists(ApplyContext& context, const std::string& name);
+// Fails with not_found if the team does not exist. The error lists no teams, which the actor may not be allowed to see.
+Result<> check_team_exists(ApplyContext& context, const std::string& name);
+// Updates the team's revision and makes the node reload it. Call it after changing its members, grants or rules.
+void bump_team_revision(ApplyContext& context, const std::string& name);
 // Creates the application if needed.
 void ensure_application(ApplyContext& context, const std::string& name);
-// Creates the application and the cluster of a key if needed. requires: the environment exists.
+// Creates the application and the cluster if needed. The environment must exist.
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
                                     const std::string& application, const std::string& cluster);
 

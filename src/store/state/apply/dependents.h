@@ -24,23 +24,25 @@
 
 namespace cc::state {
 
-enum class UserEnd { disabled, deleted };
+enum class DeactivationReason { disabled, deleted };
 
-// These add the dependents to the outcome. Call them before the first write, so that a dry run lists them, too.
-void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
-void list_dependents_of_key(ApplyContext& context, const std::string& id);
-void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked);
-// For all users who lose roles by this change of a team. Of those who leave it or no longer run it, it also lists their
-// own roles for its applications.
-void list_dependents_of_team(ApplyContext& context, const Team& before, const Team& after);
-// Returns the revision of the newest change of those that end with the application.
-Revision list_dependents_of_application(ApplyContext& context, const std::string& application);
+// The report functions add the dependents to the outcome. Call them before the first write, so a dry run lists them
+// too.
+void add_user_dependents_to_outcome(ApplyContext& context, const std::string& user,
+                                    DeactivationReason deactivation_reason);
+void add_access_key_dependents_to_outcome(ApplyContext& context, const std::string& access_key_id);
+void add_grant_dependents_to_outcome(ApplyContext& context, const std::string& user, const Grant& revoked_grant);
+// Covers all users who lose roles through this change. For users who leave the team or stop administering it, also
+// lists their direct roles for its applications.
+void add_team_dependents_to_outcome(ApplyContext& context, const Team& before, const Team& after);
+// Returns the latest revision among the dependents that end with the application.
+Revision add_application_dependents_to_outcome(ApplyContext& context, const std::string& application);
 
-// Call these after the audit record of the change was written.
-void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
-void end_dependents_of_key(ApplyContext& context, const std::string& id);
+// These end or pause the dependents as in the table above. Call them after auditing the change.
+void deactivate_user_dependents(ApplyContext& context, const std::string& user, DeactivationReason deactivation_reason);
+void deactivate_access_key_dependents(ApplyContext& context, const std::string& access_key_id);
 
-// Makes the leader read the user's subscriptions again. For each change that can pause or resume them.
-void touch_owned_subscriptions(ApplyContext& context, const std::string& user);
+// Makes the leader reload the user's subscriptions. Call it for every change that can pause or resume them.
+void bump_owned_subscription_revisions(ApplyContext& context, const std::string& user);
 
 }  // namespace cc::state

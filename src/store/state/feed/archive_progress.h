@@ -7,15 +7,15 @@
 namespace cc::state {
 
 struct ArchiveProgress {
-  bool used = false;
-  std::uint64_t release = 0, audit = 0;
-  // Rows up to these ids may be removed.
-  std::uint64_t forgettable_release() const { return used ? release : kAll; }
-  std::uint64_t forgettable_audit() const { return used ? audit : kAll; }
+  bool enabled = false;
+  std::uint64_t last_release_id = 0, last_audit_id = 0;
+  // These return the highest ID that may be purged. Without an archive there is no limit.
+  std::uint64_t max_purgeable_release_id() const { return enabled ? last_release_id : kMaxRowId; }
+  std::uint64_t max_purgeable_audit_id() const { return enabled ? last_audit_id : kMaxRowId; }
 
   bool operator==(const ArchiveProgress&) const = default;
 
-  static constexpr std::uint64_t kAll = std::numeric_limits<std::int64_t>::max();
+  static constexpr std::uint64_t kMaxRowId = std::numeric_limits<std::int64_t>::max();
 };
 
 }  // namespace cc::state

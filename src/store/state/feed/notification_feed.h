@@ -1,5 +1,4 @@
-// Reads the state for notifications: audit records in the order of the changes, and details of these changes. It reads
-// the state file, so commits appear after they are written there. Thread-safe.
+// Reads what notifications need: the audit records of changes in commit order, and the details of those changes.
 #pragma once
 
 #include <chrono>
@@ -18,50 +17,53 @@
 
 namespace cc::state {
 
+// Sees only what has been committed to the state file. Thread-safe. All calls block, and fail with timeout at the
+// deadline.
 class NotificationFeed {
  public:
-  // `connections`: maximum number of concurrent queries; others wait.
-  NotificationFeed(Path file, std::size_t connections);
+  // At most `max_connections` queries run at a time; the others wait.
+  NotificationFeed(Path state_file, std::size_t max_connections);
   ~NotificationFeed();
 
   // Changes when a subscription is created, changed or deleted, or when a retry is requested.
-  struct Generation {
-    std::uint64_t count = 0;
+  struct SubscriptionsFingerprint {
+    std::uint64_t subscription_count = 0;
     Revision revision = 0;
-    bool operator==(const Generation&) const = default;
+    bool operator==(const SubscriptionsFingerprint&) const = default;
   };
-  Result<Generation> generation(const Deadline& until) const;
-  // Sorted by name. Includes subscriptions of deleted scopes that have not sent their last message.
-  Result<std::vector<Subscription>> subscriptions(const Deadline& until) const;
-  // Deliveries for which a retry was requested, and, after the position of the subscription, the one that its receiver
-  // does not accept at the moment. In the order of the changes.
-  Result<std::vector<Delivery>> waiting(const std::string& subscription, const Deadline& until) const;
+  Result<SubscriptionsFingerprint> read_subscriptions_fingerprint(const Deadline& deadline) const;
+  // Returns the subscriptions by name, including those of deleted scopes that have yet to send their last message.
+  Result<std::vector<Subscription>> list_subscriptions(const Deadline& deadline) const;
+  // Returns, in commit order, the deliveries for which a retry was requested and the one that is currently failing.
+  // Only the latter is past the subscription's position.
+  Result<std::vector<NotificationDelivery>> list_pending_deliveries(const std::string& subscription_name,
+                                                                    const Deadline& deadline) const;
 
-  struct Changes {
+  struct AuditBatch {
     std::vector<AuditRecord> records{};
-    std::uint64_t until = 0;  // all records up to this id have been read
-    bool all = true;          // there are no further records
+    std::uint64_t last_id = 0;  // all records up to this id have been read
+    bool caught_up = true;      // there are no further records
   };
-  Result<Changes> changes(std::uint64_t after, std::size_t limit, const Deadline& until) const;
-  Result<std::uint64_t> newest(const Deadline& until) const;  // id of an audit record
+  Result<AuditBatch> read_audit_batch(std::uint64_t after_id, std::size_t limit, const Deadline& deadline) const;
+  Result<std::uint64_t> read_latest_audit_id(const Deadline& deadline) const;
 
-  // The highest id of audit records that are older than `age`, by the clock of the cluster
-  // (store/state/cluster_clock.h).
-  Result<std::uint64_t> older_than(std::chrono::milliseconds age, const Deadline& until) const;
+  // See ClusterClock::last_audit_id_older_than().
+  Result<std::uint64_t> last_audit_id_older_than(std::chrono::milliseconds age, const Deadline& deadline) const;
 
   // A config after and before a commit. `after` is null if the node no longer has this release, `before` if the config
   // did not exist.
   struct ConfigChange {
     ReleasePtr after{}, before{};
-    bool secret = false;  // the config is secret now
+    bool is_secret = false;  // the config is secret now, or was in either release
   };
-  Result<ConfigChange> config_change(const std::string& key, Revision revision, const Deadline& until) const;
+  Result<ConfigChange> get_config_change(const std::string& address, Revision revision, const Deadline& deadline) const;
 
-  // Without contents and events; nothing if the node no longer has it.
-  Result<std::optional<ChangeRequest>> change_request(std::uint64_t number, const Deadline& until) const;
-  // As it is stored. Empty if it has more than `largest` bytes, or the request is closed or has other contents by now.
-  Result<std::string> proposed_content(const ChangeRequest& request, const std::string& key, std::size_t largest,
-                                       const Deadline& until) const;
+  // Returns the change request without contents and events, or nullopt if it was purged.
+  Result<std::optional<ChangeRequest>> find_change_request(std::uint64_t number, const Deadline& deadline) const;
+  // Returns the content in its stored form. Returns "" if it exceeds `max_bytes`, or if the request has since been
+  // closed or given other contents.
+  Result<std::string> get_proposed_content(const ChangeRequest& request, const std::string& address,
+                                           std::size_t max_bytes, const Deadline& deadline) const;
 
  private:
   struct Impl;

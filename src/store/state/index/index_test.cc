@@ -6,8 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "store/state/index/index_reader.h"
-#include "store/state/index/index_writer.h"
+#include "store/state/index/search_index_reader.h"
+#include "store/state/index/search_index_writer.h"
 #include "store/state/queries/recent_changes.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
@@ -22,8 +22,8 @@ class SearchIndex : public StateTest {
  protected:
   void catch_up() {
     for (int steps = 0; steps < 1000; ++steps) {
-      const IndexWriter::Progress progress = writer.step().value();
-      if (progress.lag == 0 && !progress.is_rebuilding) return;
+      const SearchIndexWriter::Progress progress = writer.index_next_batch().value();
+      if (progress.pending_entry_count == 0 && !progress.is_rebuilding) return;
     }
     FAIL() << "it does not catch up";
   }
@@ -32,36 +32,41 @@ class SearchIndex : public StateTest {
   Queries without_index() {
     const Path copy = other_directory_.path() / "state.db";
     std::filesystem::remove(copy);
-    EXPECT_TRUE(state->begin_snapshot().value()->write(copy));
+    EXPECT_TRUE(state->begin_snapshot().value()->write_to(copy));
     return Queries(copy);
   }
 
-  // Of all pages. `looked_at` counts the configs that were candidates.
+  // Of all pages. `scanned` counts the configs that were candidates.
   std::vector<std::string> search(const Queries& in, const ConfigFilter& filter) {
     std::vector<std::string> keys;
-    looked_at = 0;
-    const auto count = [&](const ConfigKey&) { return ++looked_at != 0; };
+    scanned = 0;
+    const auto count = [&](const ConfigAddress&) { return ++scanned != 0; };
     for (PageRequest page{.limit = 1000, .cursor = {}};;) {
-      const auto found = in.configs(filter, page, count).value();
-      for (const FoundConfig& config : found.items)
-        keys.push_back(config.key_text);
-      if (page.cursor = found.next; page.cursor.empty()) return keys;
+      const auto found = in.list_configs(filter, page, count).value();
+      for (const ConfigSearchResult& config : found.items)
+        keys.push_back(config.address_text);
+      if (page.cursor = found.next_cursor; page.cursor.empty()) return keys;
     }
   }
   std::vector<std::string> search(std::string text) {
-    return search(queries, text_filter(std::move(text), ConfigFilter::In::all));
+    return search(queries, text_filter(std::move(text), ConfigFilter::SearchTarget::all));
   }
-  static ConfigFilter text_filter(std::string text, ConfigFilter::In in) {
-    return {.environment = {}, .application = {}, .cluster = {}, .prefix = {}, .text = std::move(text), .in = in};
+  static ConfigFilter text_filter(std::string text, ConfigFilter::SearchTarget in) {
+    return {.environment = {},
+            .application = {},
+            .cluster = {},
+            .name_prefix = {},
+            .search_text = std::move(text),
+            .search_target = in};
   }
 
-  std::size_t candidates(const IndexReader::Selection& selection) {
-    Database index(index_file_of(file), Database::Access::read), database(file, Database::Access::read);
-    const IndexReader reader(index, database);
-    const std::uint64_t newest = reader.indexed_until(selection.list);
+  std::size_t candidates(const SearchIndexReader::CandidateFilter& selection) {
+    Database index(search_index_path(file), Database::OpenMode::read), database(file, Database::OpenMode::read);
+    const SearchIndexReader reader(index, database);
+    const std::uint64_t latest = reader.last_indexed_id(selection.table);
     std::size_t count = 0;
-    reader.find(selection, [&](std::uint64_t first, std::uint64_t last) {
-      count += std::min(last, newest) + 1 - std::min(first, newest + 1);
+    reader.for_each_candidate_range(selection, [&](std::uint64_t first, std::uint64_t last) {
+      count += std::min(last, latest) + 1 - std::min(first, latest + 1);
       return true;
     });
     return count;
@@ -73,8 +78,8 @@ class SearchIndex : public StateTest {
     commit();
   }
 
-  IndexWriter writer{file, 0};
-  std::size_t looked_at = 0;
+  SearchIndexWriter writer{file, 0};
+  std::size_t scanned = 0;
 
  private:
   TempDirectory other_directory_;
@@ -91,16 +96,16 @@ TEST_F(SearchIndex, FindsWhatASearchOfAllContentsFinds) {
     const std::string outer = word(), inner = word(), value = word(), name = word();
     const std::string content = fmt::format("{}:\n  {}: [{}, {}]\n  k: {}\n", outer, inner, word(), word(), value);
     const std::string config = fmt::format("{}/app{}/default/{}.yaml", i % 2 == 0 ? "dev" : "prod", i % 7, name);
-    done(commands.publish(config, content));
-    if (i % 9 == 0) done(commands.remove(config));
-    if (i == 30 || i == 50) catch_up();  // the newest ones are not in it
+    run_ok(commands.publish(config, content));
+    if (i % 9 == 0) run_ok(commands.delete_config(config));
+    if (i == 30 || i == 50) catch_up();  // the latest ones are not in it
     texts.insert(texts.end(), {outer + "." + inner + "[1]", outer + ".k=" + value.substr(0, 6), name + ".ya",
                                content.substr(random() % content.size(), 1 + random() % 12)});
   }
   const Queries plain = without_index();
   std::size_t found = 0;
   for (const std::string& text : texts) {
-    using In = ConfigFilter::In;
+    using In = ConfigFilter::SearchTarget;
     for (const In in : {In::names, In::content, In::keys, In::all}) {
       const auto expected = search(plain, text_filter(text, in));
       EXPECT_EQ(search(queries, text_filter(text, in)), expected) << text;
@@ -114,29 +119,29 @@ TEST_F(SearchIndex, LooksOnlyAtConfigsWithTheWords) {
   publish_many(2100, 10'000);
   catch_up();
   EXPECT_THAT(search("timeout=11999"), ElementsAre("prod/app1999/default/a.yaml"));
-  EXPECT_EQ(looked_at, 1u);
+  EXPECT_EQ(scanned, 1u);
   EXPECT_THAT(search("nowhere"), IsEmpty());
-  EXPECT_EQ(looked_at, 0u);
+  EXPECT_EQ(scanned, 0u);
   EXPECT_EQ(search("IMEOU").size(), 2100u);
 
-  ConfigFilter of_one = text_filter("timeout", ConfigFilter::In::all);
-  of_one.scopes = {{"", "app7"}, {"dev", ""}};
-  EXPECT_THAT(search(queries, of_one), ElementsAre("prod/app7/default/a.yaml"));
+  ConfigFilter single_filter = text_filter("timeout", ConfigFilter::SearchTarget::all);
+  single_filter.visible_scopes = {{"", "app7"}, {"dev", ""}};
+  EXPECT_THAT(search(queries, single_filter), ElementsAre("prod/app7/default/a.yaml"));
 }
 
 TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
-  done(commands.publish(kKey, "password: swordfish\n"));
+  run_ok(commands.publish(kTestConfigAddress, "password: swordfish\n"));
   catch_up();
-  const IndexReader::Selection password{.list = IndexedList::releases, .query = "swordf"};
+  const SearchIndexReader::CandidateFilter password{.table = IndexedTable::releases, .fts_query = "swordf"};
   EXPECT_EQ(candidates(password), 1u);
 
-  done(commands.publish_uncompressed(kKey, "password: swordfish\n"));
+  run_ok(commands.publish_uncompressed(kTestConfigAddress, "password: swordfish\n"));
   catch_up();
   EXPECT_EQ(candidates(password), 0u);
-  EXPECT_THAT(search("application.yaml"), ElementsAre(kKey));
-  EXPECT_THAT(search("swordfish"), ElementsAre(kKey)) << "it is opened";
+  EXPECT_THAT(search("application.yaml"), ElementsAre(kTestConfigAddress));
+  EXPECT_THAT(search("swordfish"), ElementsAre(kTestConfigAddress)) << "it is opened";
   for (const char* suffix : {"", "-wal"})
-    EXPECT_FALSE(read_file(index_file_of(file).string() + suffix).value().contains("ordfi")) << suffix;
+    EXPECT_FALSE(read_file(search_index_path(file).string() + suffix).value().contains("ordfi")) << suffix;
 }
 
 TEST_F(SearchIndex, DropsReplacedReleases) {
@@ -144,40 +149,41 @@ TEST_F(SearchIndex, DropsReplacedReleases) {
     publish_many(10, 100 * round);
     catch_up();
     // Their audit records are indexed too, and would soon be the larger part.
-    log::Command forget = commands.make();
-    forget.mutable_forget_history()->set_audit_until(audit().at(1).id);
-    done(forget);
+    log::Command purge = commands.make_command();
+    purge.mutable_purge_history()->set_max_audit_id(audit_records().at(1).id);
+    run_ok(purge);
   }
-  EXPECT_LT(candidates({.list = IndexedList::releases, .query = "timeou"}), 150u);
+  EXPECT_LT(candidates({.table = IndexedTable::releases, .fts_query = "timeou"}), 150u);
   EXPECT_EQ(search("timeout").size(), 10u);
 }
 
 TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
   const Path before = directory.path() / "before.db";
-  ASSERT_TRUE(state->begin_snapshot().value()->write(before));
-  done(commands.publish(kKey, "color: green\n"));
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(before));
+  run_ok(commands.publish(kTestConfigAddress, "color: green\n"));
   catch_up();
   ASSERT_TRUE(state->restore(before));
-  done(commands.publish(kKey, "color: yellow\n"));  // with the same id
-  EXPECT_THAT(search("yellow"), ElementsAre(kKey));
+  run_ok(commands.publish(kTestConfigAddress, "color: yellow\n"));  // with the same id
+  EXPECT_THAT(search("yellow"), ElementsAre(kTestConfigAddress));
   catch_up();
-  EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "yellow"}), 1u);
+  EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "yellow"}), 1u);
 }
 
-TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
-  done(commands.publish(kKey, "color: green\n"));
+TEST_F(SearchIndex, IsBuiltAgainIfItIsCorruptOrLost) {
+  run_ok(commands.publish(kTestConfigAddress, "color: green\n"));
   for (const bool is_lost : {false, true}) {
-    ASSERT_TRUE(IndexWriter(file).step());  // and closed
+    ASSERT_TRUE(SearchIndexWriter(file).index_next_batch());  // and closed
     if (is_lost) {
-      std::filesystem::remove(index_file_of(file));
+      std::filesystem::remove(search_index_path(file));
     } else {
-      const std::string garbage(std::filesystem::file_size(index_file_of(file)) - 5000, 'x');
-      std::fstream(index_file_of(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
+      const std::string garbage(std::filesystem::file_size(search_index_path(file)) - 5000, 'x');
+      std::fstream(search_index_path(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
     }
-    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::In::all)), ElementsAre(kKey));
-    IndexWriter next(file);
-    EXPECT_TRUE(next.step() || next.step());
-    EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "green"}), 1u);
+    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::SearchTarget::all)),
+                ElementsAre(kTestConfigAddress));
+    SearchIndexWriter next(file);
+    EXPECT_TRUE(next.index_next_batch() || next.index_next_batch());
+    EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "green"}), 1u);
   }
 }
 
@@ -185,7 +191,7 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
   for (int i = 0; i < 700; ++i) {
     log::Command command =
         i % 50 == 7
-            ? commands.remove("dev/none/default/a")
+            ? commands.delete_config("dev/none/default/a")
             : commands.publish(fmt::format("{}/app{}/default/a{}.yaml", i % 3 == 0 ? "dev" : "prod", i % 20, i % 2),
                                fmt::format("a: {}\n", i));
     command.set_actor(i % 100 == 5 ? "rare" : "usual");
@@ -194,37 +200,39 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
   }
   commit();
   const Queries plain = without_index();
-  const Wall early = wall(kStart + 100'000), late = wall(kStart + 600'000);
+  const Timestamp early = from_unix_ms(kTestClockStartMs + 100'000), late = from_unix_ms(kTestClockStartMs + 600'000);
   const auto records = [](const Queries& in, const AuditFilter& filter) {
     std::vector<std::uint64_t> ids;
     for (PageRequest page{.limit = 40, .cursor = {}};;) {
-      const auto found = in.audit(filter, page).value();
+      const auto found = in.list_audit_records(filter, page).value();
       for (const AuditRecord& record : found.items)
         ids.push_back(record.id);
-      if (page.cursor = found.next; page.cursor.empty()) return ids;
+      if (page.cursor = found.next_cursor; page.cursor.empty()) return ids;
     }
   };
   const auto with = [](auto member, auto value, AuditFilter filter = {}) { return filter.*member = value, filter; };
-  const AuditFilter of_rare = with(&AuditFilter::actor, "rare"), since_late = with(&AuditFilter::from, late);
+  const AuditFilter rare_filter = with(&AuditFilter::actor, "rare"), since_late = with(&AuditFilter::start_time, late);
   for (const AuditFilter& filter :
-       {of_rare, since_late, with(&AuditFilter::to, early), with(&AuditFilter::to, late, of_rare),
+       {rare_filter, since_late, with(&AuditFilter::end_time, early), with(&AuditFilter::end_time, late, rare_filter),
         with(&AuditFilter::outcome, "not_found"), with(&AuditFilter::action, "cluster.create"),
         with(&AuditFilter::target, "dev"), with(&AuditFilter::target, "app3"), with(&AuditFilter::target, "prod/app1"),
-        with(&AuditFilter::target, "prod/app1/default/a"), with(&AuditFilter::config_changes, true, of_rare)}) {
+        with(&AuditFilter::target, "prod/app1/default/a"),
+        with(&AuditFilter::config_changes_only, true, rare_filter)}) {
     EXPECT_FALSE(records(plain, filter).empty());
     EXPECT_EQ(records(queries, filter), records(plain, filter));
   }
-  EXPECT_LT(candidates({.list = IndexedList::audit, .query = query_of_records(of_rare)}), 20u);
-  EXPECT_LE(candidates({.list = IndexedList::audit, .from = late}), kEntriesOfSpan);
+  EXPECT_LT(candidates({.table = IndexedTable::audit, .fts_query = build_audit_index_query(rare_filter)}), 20u);
+  EXPECT_LE(candidates({.table = IndexedTable::audit, .since = late}), kEntriesPerTimeIndexBlock);
 
-  const auto revisions = [](const Queries& in, const ChangeFilter& filter) {
+  const auto revisions = [](const Queries& in, const RecentChangeFilter& filter) {
     std::vector<Revision> all;
-    for (const auto& change : in.recent_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
+    for (const auto& change : in.list_recent_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
       all.push_back(change.revision);
     return all;
   };
-  for (const ChangeFilter& filter : {ChangeFilter{.author = "rare"}, ChangeFilter{.until = early},
-                                     ChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
+  for (const RecentChangeFilter& filter :
+       {RecentChangeFilter{.author = "rare"}, RecentChangeFilter{.until = early},
+        RecentChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
     EXPECT_FALSE(revisions(plain, filter).empty());
     EXPECT_EQ(revisions(queries, filter), revisions(plain, filter));
   }

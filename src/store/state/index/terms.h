@@ -1,5 +1,5 @@
-// The terms under which the index has an entry, and the queries that find it. A query finds each entry that its filter
-// selects, and can find others.
+// Builds the terms under which entries are indexed, and the queries that find them. A query may have false positives,
+// but never misses an entry that its filter selects.
 #pragma once
 
 #include <array>
@@ -18,37 +18,39 @@
 
 namespace cc::state {
 
-// Raise it with each change of the terms or of the tables: nodes then build their index again.
-inline constexpr std::uint64_t kIndexFormat = 1;
+// Increment this whenever the terms or the tables change. Nodes then rebuild their index.
+inline constexpr std::uint64_t kSearchIndexFormatVersion = 1;
 
-// The entries of a list have numbers that only grow.
-enum class IndexedList : unsigned char {
-  releases,  // by release.id; only those that were published when they were indexed
-  audit,     // by id
-  changes,   // by revision
+// The kinds of indexed entries. IDs only increase within each kind.
+enum class IndexedTable : unsigned char {
+  releases,    // by release.id; only those that were published when they were indexed
+  audit,       // by id
+  change_log,  // by revision
 };
-inline constexpr std::size_t kIndexedLists = 3;
-using ListPositions = std::array<std::uint64_t, kIndexedLists>;  // by list
+inline constexpr std::size_t kIndexedTableCount = 3;
+using LastIdsByTable = std::array<std::uint64_t, kIndexedTableCount>;  // indexed by IndexedTable
 
-// The row of an entry in the table of terms.
-constexpr std::uint64_t row_of_entry(IndexedList list, std::uint64_t number) {
-  return std::uint64_t{std::to_underlying(list)} << 56 | number;
+// Returns the entry's rowid in the table `terms`.
+constexpr std::uint64_t index_row_id(IndexedTable table, std::uint64_t entry_id) {
+  return std::uint64_t{std::to_underlying(table)} << 56 | entry_id;
 }
-// The index knows the oldest and the newest time of so many consecutive numbers.
-inline constexpr std::uint64_t kEntriesOfSpan = 256;
+// The index stores the oldest and the latest time for each span of this many consecutive IDs.
+inline constexpr std::uint64_t kEntriesPerTimeIndexBlock = 256;
 
-// Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
+// Terms are separated by spaces. Queries are SQLite FTS5 expressions, and "" matches everything.
 
-// `content`: nothing for a secret config.
-std::string terms_of_config(std::string_view key, std::optional<std::string_view> content);
-std::string query_of_secrets(const Scopes& scopes);
-// For the configs that have each of `texts` in their key or content, in upper or lower case.
-std::string query_of_configs(const Scopes& scopes, std::span<const std::string> texts);
+// Pass nullopt as the `content` of a secret config.
+std::string build_config_index_terms(std::string_view address, std::optional<std::string_view> content);
+// Matches the secret configs in `scopes`.
+std::string build_secret_config_index_query(const ScopeSet& scopes);
+// Matches the configs whose address or content contains all `search_texts`, ignoring case.
+std::string build_config_index_query(const ScopeSet& scopes, std::span<const std::string> search_texts);
 
-std::string terms_of_record(const AuditRecord& record);
-std::string query_of_records(const AuditFilter& filter);
+std::string build_audit_index_terms(const AuditRecord& record);
+std::string build_audit_index_query(const AuditFilter& filter);
 
-std::string terms_of_change(std::string_view environment, std::string_view application, std::string_view author);
-std::string query_of_changes(const Scopes& scopes, std::string_view author);
+std::string build_change_index_terms(std::string_view environment, std::string_view application,
+                                     std::string_view author);
+std::string build_change_index_query(const ScopeSet& scopes, std::string_view author);
 
 }  // namespace cc::state

@@ -1,31 +1,34 @@
-// Queries for audit records, newest first.
+// Queries for audit records, latest first.
 #include <limits>
 
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
-#include "store/state/queries/read_audit.h"
+#include "store/state/tables/audit_columns.h"
 
 namespace cc::state {
 
-Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRequest& page,
-                                         std::uint64_t newer_than) const {
-  TRY(const std::uint64_t before, decode_numbered_cursor(page, kByRecord, std::numeric_limits<std::int64_t>::max()));
-  const IndexReader::Selection selection{.list = IndexedList::audit,
-                                         .query = query_of_records(filter),
-                                         .from = filter.from,
-                                         .to = filter.to,
-                                         .after = newer_than,
-                                         .before = before};
-  return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<AuditRecord>> {
+Result<Page<AuditRecord>> Queries::list_audit_records(const AuditFilter& filter, const PageRequest& page,
+                                                      std::uint64_t after_id) const {
+  TRY(const std::uint64_t before,
+      decode_numeric_cursor(page, kAuditPageCursorTag, std::numeric_limits<std::int64_t>::max()));
+  const SearchIndexReader::CandidateFilter selection{.table = IndexedTable::audit,
+                                                     .fts_query = build_audit_index_query(filter),
+                                                     .since = filter.start_time,
+                                                     .until = filter.end_time,
+                                                     .after_id = after_id,
+                                                     .before_id = before};
+  return query_indexed([&](Database& db, const SearchIndexReader& index) -> Result<Page<AuditRecord>> {
     Page<AuditRecord> found;
     const auto name = [](const AuditRecord& record) { return std::to_string(record.id); };
     AuditRecord record;
-    index.find(selection, [&](std::uint64_t first, std::uint64_t last) {
-      // The tables are merged, newest first. With the filter in SQL, SQLite would first search each table for its
-      // newest match, and read all of a table without a match.
-      for (Rows rows = db.query(CC_ALL_AUDITS("id BETWEEN ?1 AND ?2") " ORDER BY id DESC", first, last); rows.next();) {
+    index.for_each_candidate_range(selection, [&](std::uint64_t first, std::uint64_t last) {
+      // The tables are merged, latest first. With the filter in SQL, SQLite would first search each table for its
+      // latest match, and read all of a table without a match.
+      for (RowCursor rows = db.query(CC_ALL_AUDITS("id BETWEEN ?1 AND ?2") " ORDER BY id DESC", first, last);
+           rows.next();) {
         kAuditTable.read(rows, record);
-        if (filter.selects(record) && !add_to_page(found, page.limit, kByRecord, record, name)) return false;
+        if (filter.matches(record) && !try_add_to_page(found, page.limit, kAuditPageCursorTag, record, name))
+          return false;
       }
       return true;
     });
@@ -33,17 +36,17 @@ Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRe
   });
 }
 
-Result<std::vector<LoginAddress>> Queries::recent_logins(std::size_t limit) const {
-  return query_committed([&](Database& db) -> Result<std::vector<LoginAddress>> {
-    std::vector<LoginAddress> logins;
-    // Only from the newest rows: the table has no limit, and the start of the node waits for this.
-    Rows rows = db.query(
+Result<std::vector<LoginRecord>> Queries::list_recent_logins(std::size_t limit) const {
+  return query_committed([&](Database& db) -> Result<std::vector<LoginRecord>> {
+    std::vector<LoginRecord> logins;
+    // Only from the latest rows: the table has no limit, and the start of the node waits for this.
+    RowCursor rows = db.query(
         "SELECT actor, address FROM (SELECT id, actor, address, action, outcome FROM attempt ORDER BY id DESC "
         "LIMIT 250000) WHERE action = 'login' AND outcome = 'done' GROUP BY actor, address "
         "ORDER BY max(id) DESC LIMIT ?",
         limit);
     while (rows.next())
-      logins.push_back({.user = rows.text(0), .address = rows.text(1)});
+      logins.push_back({.user = rows.get_string(0), .client_ip = rows.get_string(1)});
     return logins;
   });
 }

@@ -1,5 +1,5 @@
-// The revisions that have changed what instances read, newest first. The work for a page depends on its revisions and
-// on the applications that the scopes name: not on the number of releases, nor on the changes of other applications.
+// Lists the revisions that changed what instances read. The cost of a page depends on its revisions and on the
+// applications in scope, not on the number of releases or on changes to other applications.
 #pragma once
 
 #include <cstddef>
@@ -17,62 +17,66 @@
 namespace cc::state {
 
 class Database;
-class IndexReader;
+class SearchIndexReader;
 
-struct ChangeFilter {
-  Scopes scopes{{"", ""}};
-  std::optional<Wall> since{}, until{};  // since <= time < until
-  std::string author{};                  // "": any
-  bool emergency = false;                // only emergencies
+struct RecentChangeFilter {
+  ScopeSet scopes{{"", ""}};
+  std::optional<Timestamp> since{}, until{};  // since <= time < until
+  std::string author{};                       // "" matches any
+  bool emergency_only = false;
 };
 
 struct ChangedConfig {
-  std::string key{};
-  Version version_before = 0, version_after = 0;  // 0: it does not exist. For a gray release both are 0, or its base
-  // As stored. Null if there is none, if it is no longer kept, or if the page has too many bytes of contents.
+  std::string address{};
+  // A number is 0 if the config did not exist at that point. For a gray release, both are 0 or its base release.
+  ReleaseNumber old_release_number = 0, new_release_number = 0;
+  // The releases in their stored form. Null if there is none, if it was purged, or if the page's content budget is
+  // spent.
   ReleasePtr before{}, after{};
-  bool secret = false;  // before, after or now
-  bool changed_since = false;
+  bool is_secret = false;   // the config was secret before or after the change, or is now
+  bool superseded = false;  // the config has changed again since
 };
 
-// See log::RecordFailure. For a gray release: why the leader has abandoned or paused it.
-struct FailureOfChange {
-  std::string key{}, reason{};
-  bool inconclusive = false;
-  bool changed_since = false;  // the config, or the paused gray release
+// A failure from log::RecordFailure, or the reason why the leader abandoned or paused a gray release.
+struct ChangeFailure {
+  std::string address{}, reason{};
+  bool is_inconclusive = false;
+  bool superseded = false;  // the config, or the paused gray release, has changed since
 };
 
 // The published release of a config, for the job that watches its instances.
-struct PublishedContent {
-  enum class Mark : unsigned char { none, inconclusive, conclusive };
+struct PublishedConfigStatus {
+  enum class FailureVerdict : unsigned char { none, inconclusive, conclusive };
 
-  std::string key{};
+  std::string address{};
   Revision revision = 0;
-  Revision content = 0;  // content_id()
-  Wall time{};
-  bool has_newer_gray = false;  // a gray release has changed since
-  Mark mark = Mark::none;       // by log::RecordFailure, also for another config of its application and revision
+  Revision content_revision = 0;  // content_revision()
+  Timestamp published_at{};
+  bool has_newer_gray_release = false;  // a gray release has changed since
+  // Set by a log::RecordFailure for any config of the same application and revision.
+  FailureVerdict failure_verdict = FailureVerdict::none;
 };
 
-// One revision, as far as it is within the scopes.
-struct ChangeOfRevision {
-  static constexpr std::size_t kListedConfigs = 5;
+// The part of one revision that is within the filter's scopes.
+struct RevisionSummary {
+  static constexpr std::size_t kMaxListedConfigs = 5;
 
   Revision revision = 0;
-  Wall time{};
-  std::string author{}, action{}, comment{}, emergency{}, gray_name{};
-  std::uint64_t change_request = 0;
-  std::uint32_t gray_share = 0;
-  bool has_releases = false;       // false: it has only changed gray releases
-  bool gray_runs = false;          // that gray release has not ended
-  std::set<std::string> places{};  // "prod/shop"
+  Timestamp time{};
+  std::string author{}, action{}, comment{}, emergency_reason{}, gray_name{};
+  std::uint64_t change_request_number = 0;
+  std::uint32_t gray_basis_points = 0;
+  bool has_releases = false;       // false if the revision changed only gray releases
+  bool gray_active = false;        // that gray release has not ended
+  std::set<std::string> scopes{};  // "prod/shop"
   std::uint64_t config_count = 0;
-  std::vector<ChangedConfig> configs{};      // the first ones
-  std::optional<FailureOfChange> failure{};  // of several applications: the first one, or the first conclusive one
+  std::vector<ChangedConfig> configs{};    // the first kMaxListedConfigs
+  std::optional<ChangeFailure> failure{};  // the first conclusive failure, or else the first one
 };
 
-// At most `limit` revisions that are older than `before`.
-std::vector<ChangeOfRevision> read_recent_changes(Database& db, const IndexReader& index, const ChangeFilter& filter,
-                                                  Revision before, std::size_t limit);
+// Returns at most `limit` revisions older than `before_revision`, latest first.
+std::vector<RevisionSummary> read_recent_changes(Database& db, const SearchIndexReader& index,
+                                                 const RecentChangeFilter& filter, Revision before_revision,
+                                                 std::size_t limit);
 
 }  // namespace cc::state

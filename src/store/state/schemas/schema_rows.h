@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/shared_list.h"
+#include "base/shared_sorted_list.h"
 #include "model/types.h"
 
 namespace cc::state {
@@ -15,27 +15,29 @@ namespace cc::state {
 class Database;
 
 struct Schema {
-  std::string pattern;  // pattern of config addresses: documents/keys/config_name_pattern.h
+  std::string address_pattern;  // pattern of config addresses: documents/search/address_pattern.h
   std::string content, author;
   Revision revision = 0;
-  Wall time{};
+  Timestamp updated_at{};
 };
 
-struct Schemas {
-  SharedList<Schema, &Schema::pattern> all{};
-  Revision newest = 0;                                              // the highest revision; 0: no schemas
-  std::multimap<std::string_view, const Schema*> by_application{};  // "*" for each pattern with a * there
+struct SchemaSet {
+  SharedSortedList<Schema, &Schema::address_pattern> items{};
+  Revision latest_revision = 0;  // 0 if there are no schemas
+  // Points into `items`. Patterns with a wildcard in their application part are stored under "*".
+  std::multimap<std::string_view, const Schema*> schemas_by_application{};
 
-  // Those whose pattern matches the key, by pattern.
-  std::vector<const Schema*> matching(const ConfigKey& key) const;
+  // Returns the schemas that apply to `address`, sorted by pattern. The pointers are valid as long as this set.
+  std::vector<const Schema*> find_matching(const ConfigAddress& address) const;
 };
 
-// Limits for each application, because each node has all schemas in memory. The patterns for several count as one more.
-inline constexpr std::uint64_t kMaxSchemas = 1000;
-inline constexpr std::uint64_t kLargestSchemas = 16u << 20;  // total size in bytes
+// Schemas are limited because every node keeps all of them in memory. Patterns that span applications share one extra
+// quota.
+inline constexpr std::uint64_t kMaxSchemasPerApplication = 1000;
+inline constexpr std::uint64_t kMaxSchemaBytesPerApplication = 16u << 20;
 
-// Reads only those that `before` does not have.
-Schemas load_schemas(Database& database, const Schemas& before);
-Revision newest_schema_revision(Database& database);
+// Returns all schemas, reading only those that are new or changed since `previous`.
+SchemaSet load_schemas(Database& database, const SchemaSet& previous);
+Revision read_latest_schema_revision(Database& database);
 
 }  // namespace cc::state

@@ -1,5 +1,5 @@
-// One connection to a state file, with its prepared statements. Not thread-safe. Inside src/store/state, errors of
-// SQLite are thrown as SQLite::Exception; guarded() converts them to Errors at the border of the folder.
+// A thin wrapper around SQLite. Within src/store/state, SQLite errors are thrown as SQLite::Exception. The public entry
+// points convert them to Errors with catch_sqlite_errors().
 #pragma once
 
 #include <concepts>
@@ -22,92 +22,95 @@
 
 namespace cc::state {
 
-inline std::int64_t milliseconds(Wall time) {
+inline std::int64_t to_unix_ms(Timestamp time) {
   return time.time_since_epoch().count();
 }
-inline Wall wall(std::int64_t milliseconds) {
-  return Wall(std::chrono::milliseconds(milliseconds));
+inline Timestamp from_unix_ms(std::int64_t milliseconds) {
+  return Timestamp(std::chrono::milliseconds(milliseconds));
 }
 
-// The rows of a cached statement. The destructor resets the statement for its next use.
-class Rows {
+// Iterates over the rows of a statement, which must outlive the cursor. The destructor resets the statement for reuse.
+class RowCursor {
  public:
-  explicit Rows(SQLite::Statement& statement) : statement_(&statement) {}
-  Rows(Rows&& other) noexcept : statement_(std::exchange(other.statement_, nullptr)) {}
-  Rows& operator=(Rows&&) = delete;
-  ~Rows() {
+  explicit RowCursor(SQLite::Statement& statement) : statement_(&statement) {}
+  RowCursor(RowCursor&& other) noexcept : statement_(std::exchange(other.statement_, nullptr)) {}
+  RowCursor& operator=(RowCursor&&) = delete;
+  ~RowCursor() {
     if (statement_ != nullptr) statement_->tryReset();
   }
 
+  // Advances to the next row, or to the first on the first call. Returns false at the end.
   bool next() { return statement_->executeStep(); }
 
-  std::int64_t integer(int column) const { return statement_->getColumn(column).getInt64(); }
-  std::uint64_t number(int column) const { return static_cast<std::uint64_t>(integer(column)); }
-  bool flag(int column) const { return integer(column) != 0; }
-  Wall time(int column) const { return wall(integer(column)); }
-  bool null(int column) const { return statement_->getColumn(column).isNull(); }
-  std::string_view view(int column) const {  // valid until next(); text or bytes
+  std::int64_t get_int(int column) const { return statement_->getColumn(column).getInt64(); }
+  std::uint64_t get_uint(int column) const { return static_cast<std::uint64_t>(get_int(column)); }
+  bool get_bool(int column) const { return get_int(column) != 0; }
+  Timestamp get_timestamp(int column) const { return from_unix_ms(get_int(column)); }
+  bool is_null(int column) const { return statement_->getColumn(column).isNull(); }
+  // Returns a TEXT or BLOB value, or "" for NULL. The view is valid until next() or the cursor's destruction.
+  std::string_view get_string_view(int column) const {
     const SQLite::Column value = statement_->getColumn(column);
     const auto* bytes = static_cast<const char*>(value.getBlob());
     return bytes == nullptr ? std::string_view() : std::string_view(bytes, static_cast<std::size_t>(value.getBytes()));
   }
-  std::string text(int column) const { return std::string(view(column)); }
-  int columns() const { return statement_->getColumnCount(); }
+  std::string get_string(int column) const { return std::string(get_string_view(column)); }
+  int column_count() const { return statement_->getColumnCount(); }
 
  private:
   SQLite::Statement* statement_;
 };
 
+// One connection with its cache of prepared statements. Not thread-safe. Calls block on disk I/O.
 class Database {
  public:
-  enum class Access {
+  enum class OpenMode {
     write,       // creates the file when there is none
-    checkpoint,  // only copies the write-ahead log, and does not wait for the writer's transaction when it is opened
+    checkpoint,  // only for checkpoints; opening does not wait for the writer's transaction
     read,
   };
-  Database(const Path& file, Access access);
+  Database(const Path& file, OpenMode open_mode);
 
-  // Runs a query. `sql` must be a literal, because its address identifies the prepared statement. Each literal can only
-  // be used once at a time.
+  // Runs a query with copies of `values` as its parameters. `sql` must be a literal, because its address is the key of
+  // the statement cache. For the same reason, only one cursor per literal may be open at a time.
   template <std::size_t N, class... Values>
-  [[nodiscard]] Rows query(const char (&sql)[N], const Values&... values) {
-    SQLite::Statement& statement = prepared(sql);
-    Rows rows(statement);
-    int at = 0;
-    (bind_copy(statement, ++at, values), ...);
+  [[nodiscard]] RowCursor query(const char (&sql)[N], const Values&... values) {
+    SQLite::Statement& statement = cached_statement(sql);
+    RowCursor rows(statement);
+    int index = 0;
+    (bind_copy(statement, ++index, values), ...);
     return rows;
   }
-  // The number in the first row; 0 if there is no row.
+  // Returns the first column of the first row, or 0 if there is no row.
   template <std::size_t N>
-  [[nodiscard]] std::uint64_t number(const char (&sql)[N]) {
-    Rows rows = query(sql);
-    return rows.next() ? rows.number(0) : 0;
+  [[nodiscard]] std::uint64_t query_uint(const char (&sql)[N]) {
+    RowCursor rows = query(sql);
+    return rows.next() ? rows.get_uint(0) : 0;
   }
-  // Runs a change, and returns the number of changed rows.
+  // Runs a write and returns the number of changed rows. `sql` must be a literal, as for query().
   template <std::size_t N, class... Values>
-  int run(const char (&sql)[N], const Values&... values) {
-    SQLite::Statement& statement = prepared(sql);
-    const Rows reset_after(statement);
-    int at = 0;
-    (bind_in_place(statement, ++at, values), ...);
+  int execute(const char (&sql)[N], const Values&... values) {
+    SQLite::Statement& statement = cached_statement(sql);
+    const RowCursor reset_after(statement);
+    int index = 0;
+    (bind_no_copy(statement, ++index, values), ...);
     return statement.exec();
   }
-  // A statement whose text is not a literal.
+  // Prepares an uncached statement, for SQL that is built at run time.
   [[nodiscard]] SQLite::Statement prepare(const std::string& sql) {
-    deferred_.write_before(sql);
+    deferred_writes_.flush_referenced_tables(sql);
     return {database_, sql};
   }
-  // Runs any number of statements without values.
-  void execute(const std::string& sql) {
-    deferred_.write_all();
+  // Runs any number of statements that have no parameters.
+  void execute_script(const std::string& sql) {
+    deferred_writes_.flush_all();
     database_.exec(sql);
   }
 
-  // In a transaction, these two writes are deferred until a statement names the table, or until execute(), which
-  // includes COMMIT. Then their errors are thrown. The parameters are those of DeferredWrites.
-  void insert_later(std::string_view table, std::initializer_list<ColumnValue> row);
-  void update_later(std::string_view table, std::string_view sql, const std::string& key,
-                    std::initializer_list<std::uint64_t> numbers);
+  // In a write transaction, these two are buffered until a statement names the table or execute_script() runs, which
+  // includes COMMIT. That later call may throw their errors. See DeferredWrites for the parameters.
+  void defer_insert(std::string_view table, std::initializer_list<ColumnValue> row);
+  void defer_update(std::string_view table, std::string_view sql, const std::string& row_key,
+                    std::initializer_list<std::uint64_t> values);
   // Undoes the transaction, if there is one, including its deferred writes.
   void roll_back();
 
@@ -115,48 +118,50 @@ class Database {
   sqlite3* handle() const { return database_.getHandle(); }
 
  private:
-  SQLite::Statement& prepared(const char* sql);
+  SQLite::Statement& cached_statement(const char* sql);
   bool is_writing() const;
 
   template <std::integral Number>
-  static void bind_copy(SQLite::Statement& statement, int at, Number value) {
-    statement.bind(at, static_cast<std::int64_t>(value));
+  static void bind_copy(SQLite::Statement& statement, int index, Number value) {
+    statement.bind(index, static_cast<std::int64_t>(value));
   }
-  static void bind_copy(SQLite::Statement& statement, int at, const std::string& value) { statement.bind(at, value); }
+  static void bind_copy(SQLite::Statement& statement, int index, const std::string& value) {
+    statement.bind(index, value);
+  }
   template <std::integral Number>
-  static void bind_in_place(SQLite::Statement& statement, int at, Number value) {
-    statement.bind(at, static_cast<std::int64_t>(value));
+  static void bind_no_copy(SQLite::Statement& statement, int index, Number value) {
+    statement.bind(index, static_cast<std::int64_t>(value));
   }
-  static void bind_in_place(SQLite::Statement& statement, int at, const std::string& value) {
-    statement.bindNoCopy(at, value);
+  static void bind_no_copy(SQLite::Statement& statement, int index, const std::string& value) {
+    statement.bindNoCopy(index, value);
   }
-  static void bind_in_place(SQLite::Statement& statement, int at, const Blob& value) {
-    statement.bindNoCopy(at, value.bytes.empty() ? "" : value.bytes.data(), static_cast<int>(value.bytes.size()));
+  static void bind_no_copy(SQLite::Statement& statement, int index, const Blob& value) {
+    statement.bindNoCopy(index, value.bytes.empty() ? "" : value.bytes.data(), static_cast<int>(value.bytes.size()));
   }
   template <class Number>
-  static void bind_in_place(SQLite::Statement& statement, int at, const std::optional<Number>& value) {
+  static void bind_no_copy(SQLite::Statement& statement, int index, const std::optional<Number>& value) {
     if (value) {
-      bind_in_place(statement, at, *value);
+      bind_no_copy(statement, index, *value);
     } else {
-      statement.bind(at);
+      statement.bind(index);
     }
   }
 
   SQLite::Database database_;
-  std::unordered_map<const char*, SQLite::Statement> prepared_;
-  DeferredWrites deferred_{handle()};
+  std::unordered_map<const char*, SQLite::Statement> statement_cache_;
+  DeferredWrites deferred_writes_{handle()};
 };
 
-// Converts an error of SQLite to one of our codes, with advice.
-Error error_of(const SQLite::Exception& exception, const Path& file);
+// Converts an SQLite exception to an Error that includes advice for the operator.
+Error sqlite_exception_to_error(const SQLite::Exception& exception, const Path& file);
 
-// Runs `body`, which returns a Result, and converts exceptions of SQLite to Errors.
-template <class Body>
-auto guarded(const Path& file, Body&& body) -> decltype(body()) {
+// Runs `operation`, which returns a Result, and converts SQLite exceptions and std::bad_alloc to Errors.
+template <class Operation>
+auto catch_sqlite_errors(const Path& file, Operation&& operation) -> decltype(operation()) {
   try {
-    return body();
+    return operation();
   } catch (const SQLite::Exception& exception) {
-    return fail(error_of(exception, file));
+    return fail(sqlite_exception_to_error(exception, file));
   } catch (const std::bad_alloc&) {
     return fail(errors::StateOutOfMemory{.file = file.string()});
   }

@@ -4,116 +4,121 @@
 
 #include "base/async/check_stop.h"
 #include "base/system/thread_priority.h"
-#include "model/sealed.h"
-#include "store/state/apply/apply_cursor.h"
-#include "store/state/apply/encrypted_items.h"
-#include "store/state/apply/release_rows.h"
+#include "model/encrypted_content.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/tables/encrypted_items.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
 
-StateSummary count(Database& database) {
-  return {.schema = static_cast<std::int64_t>(database.number("PRAGMA user_version")),
-          .position = read_position(database),
+StateSummary read_summary(Database& database) {
+  return {.schema_version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version")),
+          .position = read_applied_position(database),
           .timeline = read_timeline(database),
-          .configs = database.number("SELECT count(*) FROM config WHERE deleted = 0"),
-          .releases = database.number("SELECT count(*) FROM release"),
-          .environments = database.number("SELECT count(*) FROM environment"),
-          .applications = database.number("SELECT count(*) FROM application"),
-          .drafts = database.number("SELECT count(*) FROM draft"),
-          .users = database.number("SELECT count(*) FROM user"),
-          .audit_records = database.number("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
+          .config_count = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0"),
+          .release_count = database.query_uint("SELECT count(*) FROM release"),
+          .environment_count = database.query_uint("SELECT count(*) FROM environment"),
+          .application_count = database.query_uint("SELECT count(*) FROM application"),
+          .draft_count = database.query_uint("SELECT count(*) FROM draft"),
+          .user_count = database.query_uint("SELECT count(*) FROM user"),
+          .audit_record_count =
+              database.query_uint("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
 }
 
 }  // namespace
 
 bool operator==(const StateSummary& a, const StateSummary& b) {
   return a.position.revision == b.position.revision && a.position.cluster_id == b.position.cluster_id &&
-         a.configs == b.configs && a.releases == b.releases && a.environments == b.environments &&
-         a.applications == b.applications && a.drafts == b.drafts && a.users == b.users &&
-         a.audit_records == b.audit_records;
+         a.config_count == b.config_count && a.release_count == b.release_count &&
+         a.environment_count == b.environment_count && a.application_count == b.application_count &&
+         a.draft_count == b.draft_count && a.user_count == b.user_count && a.audit_record_count == b.audit_record_count;
 }
 
-Result<StateSummary> summarize_state(const Path& file) {
-  return guarded(file, [&]() -> Result<StateSummary> {
-    const auto database = open_reader(file);
-    database->execute("BEGIN");  // all queries see one state; ended by closing the connection
-    TRYV(check_schema(*database, file));
-    return count(*database);
+Result<StateSummary> summarize_state(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<StateSummary> {
+    const auto database = open_read_connection(state_file);
+    database->execute_script("BEGIN");  // all queries see one state; ended by closing the connection
+    TRYV(check_schema_supported(*database, state_file));
+    return read_summary(*database);
   });
 }
 
-Result<Position> position_in(const Path& file) {
-  return guarded(file, [&]() -> Result<Position> { return read_position(*open_reader(file)); });
-}
-
-Result<Timeline> timeline_in(const Path& file) {
-  return guarded(file, [&]() -> Result<Timeline> { return read_timeline(*open_reader(file)); });
-}
-
-Result<std::string> keyring_in(const Path& file) {
-  return guarded(file, [&]() -> Result<std::string> {
-    Database database(file, Database::Access::write);
-    TRYV(migrate(database, file));
-    Rows rows = database.query("SELECT wrapped FROM keyring");
-    return rows.next() ? rows.text(0) : std::string();
+Result<AppliedPosition> read_position_from_file(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<AppliedPosition> {
+    return read_applied_position(*open_read_connection(state_file));
   });
 }
 
-Result<bool> drop_unused_keyring(const Path& file) {
-  return guarded(file, [&]() -> Result<bool> {
-    Database database(file, Database::Access::write);
+Result<Timeline> read_timeline_from_file(const Path& state_file) {
+  return catch_sqlite_errors(state_file,
+                             [&]() -> Result<Timeline> { return read_timeline(*open_read_connection(state_file)); });
+}
+
+Result<std::string> read_wrapped_keyring_from_file(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<std::string> {
+    Database database(state_file, Database::OpenMode::write);
+    TRYV(migrate_schema(database, state_file));
+    RowCursor rows = database.query("SELECT wrapped FROM keyring");
+    return rows.next() ? rows.get_string(0) : std::string();
+  });
+}
+
+Result<bool> drop_unused_keyring(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<bool> {
+    Database database(state_file, Database::OpenMode::write);
     bool used = false;
-    TRYV(read_encrypted_items(database, [&](const EncryptedItem& item) {
+    TRYV(visit_encrypted_items(database, [&](const EncryptedItem& item) {
       used = used || (item.kind != EncryptedItem::Kind::password && item.kind != EncryptedItem::Kind::access_key);
       return Result<>();
     }));
     if (used) return false;
-    database.execute(
+    database.execute_script(
         "UPDATE keyring SET wrapped = x''; UPDATE user SET password_hash = x''; UPDATE access_key SET sealed = x''");
     return true;
   });
 }
 
-Result<std::vector<ReleasePtr>> configs_in(const Path& file, const std::string& prefix) {
-  return guarded(file, [&]() -> Result<std::vector<ReleasePtr>> {
-    Database database(file, Database::Access::write);
-    TRYV(migrate(database, file));
+Result<std::vector<ReleasePtr>> read_configs_from_file(const Path& state_file, const std::string& address_prefix) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<std::vector<ReleasePtr>> {
+    Database database(state_file, Database::OpenMode::write);
+    TRYV(migrate_schema(database, state_file));
     std::vector<ReleasePtr> found;
-    for (Rows rows = select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
-                                     "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, prefix);
+    for (RowCursor rows =
+             select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
+                             "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, address_prefix);
          rows.next();) {
-      found.push_back(read_release(database, rows, rows.view(kReleaseColumns)));
+      found.push_back(read_release(database, rows, rows.get_string_view(kReleaseColumnCount)));
     }
     return found;
   });
 }
 
-Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop) {
-  auto verified = guarded(file, [&]() -> Result<StateSummary> {
-    Database database(file, Database::Access::write);
+Result<StateSummary> verify_state(const Path& state_file, const std::stop_token& stop) {
+  auto verified = catch_sqlite_errors(state_file, [&]() -> Result<StateSummary> {
+    Database database(state_file, Database::OpenMode::write);
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
-    TRYV(migrate(database, file));
-    TRYV(check_stop(stop));
-    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.view(0) != "ok")
-      return fail(errors::StateCheckFailed{.finding = rows.text(0)});
+    TRYV(migrate_schema(database, state_file));
+    TRYV(check_not_stopped(stop));
+    if (RowCursor rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_string_view(0) != "ok")
+      return fail(errors::StateCheckFailed{.finding = rows.get_string(0)});
     std::uint64_t read = 0;
-    read_all_releases(database, [&](const Release&) {  // verifies the checksums of the contents
+    for_each_release(database, [&](const Release&) {  // verifies the checksums of the contents
       ++read;
       throttle_background_work();
       return true;
     });
-    StateSummary contents = count(database);
-    if (read != contents.releases) {
-      return fail(errors::ReleasesWithoutConfig{.count = contents.releases - read, .all = contents.releases});
+    StateSummary contents = read_summary(database);
+    if (read != contents.release_count) {
+      return fail(errors::ReleasesWithoutConfig{.count = contents.release_count - read, .all = contents.release_count});
     }
     return contents;
   });
-  if (!verified) TRYV(check_stop(stop));  // instead of the error of the interrupted query
+  if (!verified) TRYV(check_not_stopped(stop));  // instead of the error of the interrupted query
   return verified;
 }
 

@@ -13,30 +13,31 @@
 namespace cc::state {
 namespace {
 
-constexpr Migration kAddsMotto{"9001_motto.sql", "ALTER TABLE environment ADD COLUMN motto TEXT NOT NULL DEFAULT 'a'"};
-constexpr Migration kExtendsMotto{"9002_longer.sql", "UPDATE environment SET motto = motto || 'b'"};
-constexpr Migration kFailsHalfway{"9002_broken.sql", "DELETE FROM environment; DELETE FROM no_such_table"};
+constexpr SchemaMigration kAddsMotto{"9001_motto.sql",
+                                     "ALTER TABLE environment ADD COLUMN motto TEXT NOT NULL DEFAULT 'a'"};
+constexpr SchemaMigration kExtendsMotto{"9002_longer.sql", "UPDATE environment SET motto = motto || 'b'"};
+constexpr SchemaMigration kFailsHalfway{"9002_broken.sql", "DELETE FROM environment; DELETE FROM no_such_table"};
 
 class Migrations : public testing::Test {
  protected:
   // Opens the file as a version that has the steps of this one, and `more`.
-  Result<> open_with(const std::vector<Migration>& more) {
-    std::vector<Migration> steps(migrations().begin(), migrations().end());
+  Result<> open_with(const std::vector<SchemaMigration>& more) {
+    std::vector<SchemaMigration> steps(schema_migrations().begin(), schema_migrations().end());
     steps.insert(steps.end(), more.begin(), more.end());
-    return guarded(file, [&] {
-      Database database(file, Database::Access::write);
-      return migrate(database, file, kNewestVersion, steps);
+    return catch_sqlite_errors(file, [&] {
+      Database database(file, Database::OpenMode::write);
+      return migrate_schema(database, file, kLatestCommandVersion, steps);
     });
   }
   void create_with_one_environment() {
     ASSERT_TRUE(open_with({}));
     execute("INSERT INTO environment (name, description, revision, created) VALUES ('prod', '', 1, 0)");
   }
-  void execute(const std::string& sql) { Database(file, Database::Access::write).execute(sql); }
+  void execute(const std::string& sql) { Database(file, Database::OpenMode::write).execute_script(sql); }
   std::string motto() {
-    Database database(file, Database::Access::write);
-    Rows rows = database.query("SELECT motto FROM environment");
-    return rows.next() ? rows.text(0) : "no row";
+    Database database(file, Database::OpenMode::write);
+    RowCursor rows = database.query("SELECT motto FROM environment");
+    return rows.next() ? rows.get_string(0) : "no row";
   }
 
   TempDirectory directory;

@@ -1,57 +1,56 @@
-// Read-only connections to a state file. They work while the log thread writes it, and across restore(), which replaces
-// the file.
+// Read-only connections to a state file. They work while the log thread writes it, and the pool reopens them after
+// State::restore() has replaced the file.
 #pragma once
 
-#include <condition_variable>
 #include <memory>
-#include <mutex>
-#include <shared_mutex>
 #include <vector>
 
 #include "base/async/deadline.h"
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
 
-// Locked shared while a connection is opened, and exclusively while a restored file is moved into place: in between,
-// the old file exists without its -wal, and must not be opened. One lock for all state files of the process.
-std::shared_mutex& state_file_mutex();
+// Held shared while opening a connection, and exclusively while replacing a file, when the old file briefly exists
+// without its -wal and must not be opened. One mutex covers all state files in the process.
+SharedMutex& state_file_replacement_mutex();
 
-// Throws SQLite::Exception.
-std::unique_ptr<Database> open_reader(const Path& file);
+// Opens a connection outside any pool. Throws SQLite::Exception on failure.
+std::unique_ptr<Database> open_read_connection(const Path& file);
 
 // A small pool of read-only connections. Thread-safe.
 class ReaderPool {
  public:
-  ReaderPool(Path file, std::size_t limit);
+  ReaderPool(Path file, std::size_t max_connections);
   ~ReaderPool();
 
   const Path& file() const { return file_; }
 
-  // Takes one connection, in a read transaction that sees one committed state; waits until one is free. The destructor
-  // of the lease ends the transaction and returns the connection. Throws SQLITE_INTERRUPT when the deadline passes
-  // while waiting or during a query.
   class Lease;
-  Lease take(const Deadline& until);
+  // Blocks until a connection is free, and starts a read transaction that sees one committed state. If the deadline
+  // passes, the wait or the running query throws an SQLite::Exception with SQLITE_INTERRUPT.
+  Lease acquire(const Deadline& deadline);
 
  private:
   struct Connection;
 
   std::unique_ptr<Connection> open() const;
-  void give_back(std::unique_ptr<Connection> connection);
+  void release(std::unique_ptr<Connection> connection);
 
   Path file_;
-  std::size_t limit_;
-  std::mutex mutex_;
-  std::condition_variable given_back_;
-  std::vector<std::unique_ptr<Connection>> idle_;  // guarded by mutex_
-  std::size_t taken_ = 0;                          // guarded by mutex_
+  std::size_t max_connections_;
+  Mutex mutex_;
+  CondVar released_;
+  std::vector<std::unique_ptr<Connection>> idle_connections_ GUARDED_BY(mutex_);
+  std::size_t in_use_count_ GUARDED_BY(mutex_) = 0;
 };
 
+// Grants exclusive use of a connection. The destructor ends the transaction and returns the connection to the pool,
+// which must outlive the lease.
 class ReaderPool::Lease {
  public:
-  Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& until);
+  Lease(ReaderPool& pool, std::unique_ptr<Connection> connection, const Deadline& deadline);
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
   ~Lease();
@@ -59,9 +58,9 @@ class ReaderPool::Lease {
   Database* operator->() const { return &**this; }
 
  private:
-  ReaderPool& owner_;
+  ReaderPool& pool_;
   std::unique_ptr<Connection> connection_;
-  Deadline until_;
+  Deadline deadline_;
 };
 
 }  // namespace cc::state

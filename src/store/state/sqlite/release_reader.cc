@@ -2,26 +2,27 @@
 
 #include <utility>
 
-#include "store/state/apply/release_rows.h"
+#include "base/mutex.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
 
-Result<> read_part(Database& database, const std::string& first_key, const ReleaseReader::EachRelease& each) {
+Result<> read_shard_rows(Database& database, const std::string& start, const ReleaseReader::ReleaseVisitor& visitor) {
   const bool any_gray = database.query("SELECT 1 FROM gray_history LIMIT 1").next();
   Release release;
-  CompressedContents contents(database);
-  Rows rows = select_releases<
+  CompressedContentReader contents(database);
+  RowCursor rows = select_releases<
       ", c.key, c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key >= ? ORDER BY "
-      "c.key LIMIT ?">(database, first_key, ReleaseReader::kConfigsOfPart);
+      "c.key LIMIT ?">(database, start, ReleaseReader::kConfigsPerShard);
   while (rows.next()) {
-    read_release(contents, rows, rows.view(kReleaseColumns), release);
-    release.created = rows.number(kReleaseColumns + 1);
-    release.flags = rows.number(kReleaseColumns + 2);
-    release.gray = any_gray ? load_gray_releases(database, release) : nullptr;
-    TRYV(each(release, contents.frame_of(rows.number(kReleaseIdColumn))));
+    read_release(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
+    release.create_revision = rows.get_uint(kReleaseColumnCount + 1);
+    release.consul_flags = rows.get_uint(kReleaseColumnCount + 2);
+    release.gray_releases = any_gray ? load_gray_releases(database, release) : nullptr;
+    TRYV(visitor(release, contents.cached_zstd_frame(rows.get_uint(kReleaseIdColumn))));
   }
   return {};
 }
@@ -31,43 +32,46 @@ Result<> read_part(Database& database, const std::string& first_key, const Relea
 ReleaseReader::ReleaseReader(Path file) : file_(std::move(file)) {}
 ReleaseReader::~ReleaseReader() = default;
 
-Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std::size_t connections) {
-  return guarded(file, [&]() -> Result<std::unique_ptr<ReleaseReader>> {
+Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std::size_t connection_count) {
+  return catch_sqlite_errors(file, [&]() -> Result<std::unique_ptr<ReleaseReader>> {
     std::unique_ptr<ReleaseReader> reader(new ReleaseReader(file));
+    const MutexLock lock(reader->mutex_);
     do {
-      Database& database = *reader->idle_.emplace_back(open_reader(file));
-      database.execute("BEGIN");
-      static_cast<void>(database.number("SELECT revision FROM position"));  // the first read chooses the state
-    } while (reader->idle_.size() < connections);
-    Database& database = *reader->idle_.front();
-    reader->configs_ = database.number("SELECT count(*) FROM config WHERE deleted = 0");
+      Database& database = *reader->idle_connections_.emplace_back(open_read_connection(file));
+      database.execute_script("BEGIN");
+      static_cast<void>(database.query_uint("SELECT revision FROM position"));  // pins the snapshot
+    } while (reader->idle_connections_.size() < connection_count);
+    Database& database = *reader->idle_connections_.front();
+    reader->config_count_ = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0");
     for (;;) {
-      const std::string from = reader->first_keys_.back();
-      Rows rows =
-          database.query("SELECT key FROM config WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ?", from, kConfigsOfPart);
+      const std::string from = reader->shard_start_addresses_.back();
+      RowCursor rows =
+          database.query("SELECT key FROM config WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ?", from, kConfigsPerShard);
       if (!rows.next()) return reader;
-      reader->first_keys_.push_back(rows.text(0));
+      reader->shard_start_addresses_.push_back(rows.get_string(0));
     }
   });
 }
 
-Result<> ReleaseReader::read(std::size_t part, const EachRelease& each) {
-  std::unique_lock lock(mutex_);
-  given_back_.wait(lock, [this] { return !idle_.empty(); });
-  const auto give_back = [this](Database* database) {
-    const std::lock_guard again(mutex_);
-    idle_.emplace_back(database);
-    given_back_.notify_one();
+Result<> ReleaseReader::read_shard(std::size_t shard_index, const ReleaseVisitor& visitor) {
+  MutexLock lock(mutex_);
+  released_.wait(lock, [this]() REQUIRES(mutex_) { return !idle_connections_.empty(); });
+  const auto return_to_pool = [this](Database* database) {
+    const MutexLock return_lock(mutex_);
+    idle_connections_.emplace_back(database);
+    released_.notify_one();
   };
-  const std::unique_ptr<Database, decltype(give_back)> database(idle_.back().release(), give_back);
-  idle_.pop_back();
+  const std::unique_ptr<Database, decltype(return_to_pool)> database(idle_connections_.back().release(),
+                                                                     return_to_pool);
+  idle_connections_.pop_back();
   lock.unlock();
-  return guarded(file_, [&] { return read_part(*database, first_keys_.at(part), each); });
+  return catch_sqlite_errors(
+      file_, [&] { return read_shard_rows(*database, shard_start_addresses_.at(shard_index), visitor); });
 }
 
-Result<> ReleaseReader::read_all(const EachRelease& each) {
-  for (std::size_t part = 0; part < first_keys_.size(); ++part)
-    TRYV(read(part, each));
+Result<> ReleaseReader::read_all(const ReleaseVisitor& visitor) {
+  for (std::size_t shard_index = 0; shard_index < shard_start_addresses_.size(); ++shard_index)
+    TRYV(read_shard(shard_index, visitor));
   return {};
 }
 

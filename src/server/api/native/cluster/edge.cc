@@ -1,14 +1,14 @@
-#include "server/service/cluster/edge.h"
-
 #include "contract/cluster/projections.h"
 #include "server/api/native/routes.h"
+#include "server/service/storage/edge_copy.h"
 
 namespace cc::api::native {
 
-void add_edge_routes(Routes& routes) {
-  routes.serve(contract::kReadEdge, [](service::Context& context, const service::Call& call, contract::Nothing) {
-    return service::edge_status(context, call);
-  });
+void add_edge_copy_routes(RouteRegistry& routes) {
+  routes.add_route(contract::kReadEdgeCopyStatus,
+                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                     return service::read_edge_copy_status(services, ctx);
+                   });
 }
 
 }  // namespace cc::api::native

@@ -5,14 +5,15 @@
 
 namespace cc::api::native {
 
-void add_encryption_routes(Routes& routes) {
-  routes.serve(contract::kReadEncryption, [](service::Context& context, const service::Call& call, contract::Nothing) {
-    return service::encryption_status(context, call);
-  });
-  routes.serve(contract::kRotateEncryption,
-               [](service::Context& context, const service::Call& call, contract::Nothing) {
-                 return service::rotate_encryption(context, call);
-               });
+void add_encryption_routes(RouteRegistry& routes) {
+  routes.add_route(contract::kReadEncryptionStatus,
+                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                     return service::read_encryption_status(services, ctx);
+                   });
+  routes.add_route(contract::kRotateEncryptionKey,
+                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                     return service::rotate_encryption_key(services, ctx);
+                   });
 }
 
 }  // namespace cc::api::native

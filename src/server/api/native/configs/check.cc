@@ -1,11 +1,11 @@
 #include "server/api/native/routes.h"
-#include "server/service/checks/validate_only.h"
+#include "server/service/checks/check_config.h"
 
 namespace cc::api::native {
 
-void add_check_routes(Routes& routes) {
-  routes.serve(contract::kCheckConfig, service::check_config,
-               {.limits = {.bytes = routes.context().limits.transfer, .values = 10}});
+void add_config_check_routes(RouteRegistry& routes) {
+  routes.add_route(contract::kCheckConfig, service::check_config,
+                   {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = 10}});
 }
 
 }  // namespace cc::api::native

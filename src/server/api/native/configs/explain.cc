@@ -1,26 +1,27 @@
 // Where a value comes from, and who changed it.
-#include "server/service/configs/explain.h"
+#include "server/service/history/explain.h"
 
 #include "contract/configs/explain.h"
 #include "server/api/apollo/inspect.h"
 #include "server/api/native/routes.h"
-#include "server/service/configs/blame.h"
+#include "server/service/history/blame.h"
 
 namespace cc::api::native {
 namespace {
 
-Task<Result<contract::Explanation>> explain_for_client(service::Context& context, const service::Call& call,
-                                                       contract::KeyToExplain wanted) {
+Task<Result<contract::ExplainKeyResponse>> explain_for_client(service::ServiceContext& services,
+                                                              const service::RequestContext& ctx,
+                                                              contract::ExplainKeyRequest params) {
   co_return co_await service::explain_key(
-      context, call, wanted,
-      wanted.apollo_namespace.empty() ? service::select_merged_sources : apollo::select_namespace_sources);
+      services, ctx, params,
+      params.apollo_namespace.empty() ? service::select_spring_property_sources : apollo::select_namespace_sources);
 }
 
 }  // namespace
 
-void add_explain_routes(Routes& routes) {
-  routes.serve(contract::kExplainKey, explain_for_client);
-  routes.serve(contract::kBlameConfig, service::blame_config);
+void add_explain_routes(RouteRegistry& routes) {
+  routes.add_route(contract::kExplainKey, explain_for_client);
+  routes.add_route(contract::kBlameConfig, service::blame_config);
 }
 
 }  // namespace cc::api::native

@@ -7,11 +7,11 @@
 
 namespace cc::api::native {
 
-void add_rollout_routes(Routes& routes) {
-  routes.serve(contract::kReadRollout,
-               [](service::Context& context, const service::Call& call, contract::RolloutName which) {
-                 return service::read_rollout(context, call, std::move(which.name));
-               });
+void add_rollout_routes(RouteRegistry& routes) {
+  routes.add_route(contract::kReadRollout, [](service::ServiceContext& services, const service::RequestContext& ctx,
+                                              contract::ReadRolloutRequest target) {
+    return service::read_rollout(services, ctx, std::move(target.name));
+  });
 }
 
 }  // namespace cc::api::native

@@ -1,0 +1,61 @@
+import { defineMessages } from "../../../i18n";
+
+export const messages = defineMessages("changes", {
+  en: {
+    publish_title: "Publish drafts",
+    publish: "Publish",
+    publish_to_one: "Publish {{count}} config to {{environments}}",
+    publish_to_other: "Publish {{count}} configs to {{environments}}",
+    open_request: "Open a change request",
+    one_environment: "A change request can only cover one environment",
+    published_release: "Release {{version}}",
+    nothing_published: "Nothing published",
+    draft_of: "Draft by {{author}}",
+    old_base: "based on release {{version}}",
+    secret_hidden: "This config is secret. Open it to see its content.",
+    tick: "Publish {{name}} to {{environment}}",
+    comment: "Comment (optional)",
+
+    published_one: "{{count}} config published",
+    published_other: "{{count}} configs published",
+    deleted_one: "{{count}} config deleted",
+    deleted_other: "{{count}} configs deleted",
+    undo: "Undo",
+    undone: "Change undone",
+
+    delete_title: "Delete configs",
+    delete_environments: "Environments",
+    delete_help:
+      "Applications will no longer be able to read these configs. Their history is kept, so you can undo this.",
+    delete_one: "Delete {{count}} config from {{environments}}",
+    delete_other: "Delete {{count}} configs from {{environments}}",
+    remove: "Delete",
+    cancel: "Cancel",
+  },
+  zh: {
+    publish_title: "批量发布草稿",
+    publish: "发布",
+    publish_to_other: "发布 {{count}} 个配置到 {{environments}}",
+    open_request: "提交变更申请",
+    one_environment: "一个变更申请只能包含同一环境的配置",
+    published_release: "版本 {{version}}",
+    nothing_published: "尚未发布",
+    draft_of: "{{author}} 的草稿",
+    old_base: "基于版本 {{version}}",
+    secret_hidden: "机密配置的内容不在此处显示，请打开配置查看。",
+    tick: "发布 {{name}} 到 {{environment}}",
+    comment: "备注（选填）",
+
+    published_other: "已发布 {{count}} 个配置",
+    deleted_other: "已删除 {{count}} 个配置",
+    undo: "撤销",
+    undone: "已撤销此次变更",
+
+    delete_title: "删除配置",
+    delete_environments: "环境",
+    delete_help: "删除后，程序将读不到这些配置。发布历史会保留，删除可以撤销。",
+    delete_other: "从 {{environments}} 删除 {{count}} 个配置",
+    remove: "删除",
+    cancel: "取消",
+  },
+});

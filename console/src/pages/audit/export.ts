@@ -1,0 +1,36 @@
+import { api, unwrap } from "../../api/client";
+import { toCsv, saveFile } from "../../components/saveFile";
+import { toAuditQuery, type AuditRecord, type Filters } from "./records";
+
+const columns = [
+  "time",
+  "actor",
+  "address",
+  "action",
+  "target",
+  "outcome",
+  "message",
+  "before",
+  "after",
+  "count",
+  "revision",
+  "request_id",
+  "id",
+  "node",
+] as const;
+
+const csv = (records: AuditRecord[]) =>
+  toCsv([columns, ...records.map((record) => columns.map((column) => record[column]))]);
+
+// All records that match, not only those that are shown.
+export async function exportRecords(filters: Filters, format: "csv" | "json") {
+  const query = api.GET("/v1/audit", {
+    params: { query: toAuditQuery(filters) },
+    headers: { Accept: "application/x-ndjson" },
+    parseAs: "text",
+  });
+  const lines = ((await unwrap<unknown>(query)) as string).split("\n").filter(Boolean);
+  const name = `audit-${new Date().toISOString().slice(0, 10)}.${format}`;
+  if (format === "json") saveFile(name, "application/json", `[\n${lines.join(",\n")}\n]\n`);
+  else saveFile(name, "text/csv;charset=utf-8", csv(lines.map((line) => JSON.parse(line) as AuditRecord)));
+}

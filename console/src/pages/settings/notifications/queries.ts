@@ -1,0 +1,79 @@
+import { api, unwrap, fetchAllPages, type Schemas } from "../../../api/client";
+import { dependsOn, dependsOnAnyCommit } from "../../../api/dependencies";
+
+export type Subscription = Schemas["Subscription"];
+export type Delivery = Schemas["Delivery"];
+export type SubscriptionChange = Schemas["SubscriptionChange"];
+
+export const forms = [
+  "webhook",
+  "slack",
+  "teams",
+  "dingtalk",
+  "wecom",
+  "feishu",
+  "email",
+  "spring-refresh",
+  "spring-bus-refresh",
+] as const satisfies Subscription["form"][];
+
+// The first seven are what a subscription has unless told otherwise.
+export const events = [
+  "publish",
+  "delete",
+  "rollback",
+  "gray-release",
+  "change-request",
+  "emergency",
+  "key-expiry",
+  "draft",
+  "schema",
+  "environment",
+  "application",
+  "access",
+  "subscription",
+  "operation",
+  "all",
+] as const satisfies Subscription["events"];
+export const defaultEvents = events.slice(0, 7);
+
+export const subscriptionsQuery = {
+  queryKey: ["subscriptions"],
+  queryFn: () =>
+    fetchAllPages((cursor) =>
+      api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } }),
+    ),
+  meta: dependsOnAnyCommit, // a message about any change can fail
+};
+
+const pathParams = (subscription: string) => ({ params: { path: { subscription } } });
+
+export const deliveriesQuery = (name: string) => ({
+  queryKey: ["subscriptions", name, "deliveries"],
+  queryFn: ({ pageParam: cursor }: { pageParam: string | undefined }) => {
+    const params = { ...pathParams(name).params, query: { limit: 50, cursor } };
+    return unwrap(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }));
+  },
+  initialPageParam: undefined as string | undefined,
+  getNextPageParam: (last: { next?: string }) => last.next,
+  refetchInterval: 5000, // they are sent without a commit
+  meta: dependsOn(["subscription"]),
+});
+
+export const putSubscription = (name: string, body: SubscriptionChange) =>
+  unwrap(api.PUT("/v1/notifications/subscriptions/{subscription}", { ...pathParams(name), body }));
+
+export const deleteSubscription = (name: string) =>
+  unwrap(api.DELETE("/v1/notifications/subscriptions/{subscription}", pathParams(name)));
+
+export const testSubscription = (name: string) =>
+  unwrap(api.POST("/v1/notifications/subscriptions/{subscription}/test", pathParams(name)));
+
+// Retries the given deliveries, or all failed ones if none are given.
+export const retryDeliveries = (name: string, deliveries?: number[]) =>
+  unwrap(
+    api.POST("/v1/notifications/subscriptions/{subscription}/retry", {
+      ...pathParams(name),
+      body: deliveries ? { deliveries } : {},
+    }),
+  );

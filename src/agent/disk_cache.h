@@ -1,0 +1,46 @@
+// Caches the last fetched configs in a file that only its owner can read, so that a program can start without a server.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "agent/config_set.h"
+#include "base/result.h"
+#include "base/system/file.h"
+
+namespace cc::agent {
+
+// A cache entry is specific to a set of selectors and to the instance's name and labels, which select gray releases.
+// The object is an immutable handle; save() and load() block on file I/O.
+class DiskCache {
+ public:
+  DiskCache() = default;  // Creates a disabled cache, which stores nothing.
+  // `credential` is the access key or token, and may be empty. Only a hash derived from it is stored.
+  DiskCache(Path directory, std::span<const std::string> servers, std::string_view credential,
+            std::span<const std::string> selectors);
+
+  // Returns a separate cache for configs that a program has run with successfully. The main cache is unsuitable,
+  // because other commands save everything they fetch there.
+  DiskCache last_good_cache() const;
+
+  Result<> save(const ConfigSet& configs) const;
+  // Returns the latest entry whose server list overlaps ours. Failing that, returns the latest entry fetched with the
+  // same access key or workload identity, unless such entries span several timelines and so may belong to another
+  // cluster. Fails with not_found if no entry qualifies.
+  Result<ConfigSet> load() const;
+  const Path& directory() const { return directory_; }  // Empty if the cache is disabled.
+
+ private:
+  Path file_path() const;
+
+  Path directory_;
+  std::string file_prefix_;               // Shared by all cache files for these selectors and this instance.
+  std::vector<std::string> server_urls_;  // Sorted.
+  std::string identity_hash_;             // Hash of the access key or workload identity; empty for other credentials.
+};
+
+void save_or_warn(const DiskCache& cache, const ConfigSet& configs);
+
+}  // namespace cc::agent

@@ -1,0 +1,38 @@
+// The keys and values of several configs, selected and merged by the rules of the server.
+#pragma once
+
+#include <functional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "agent/config_set.h"
+#include "base/result.h"
+#include "documents/keys/env_keys.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/merge/merged_document.h"
+
+namespace cc::agent {
+
+// Refers to the ConfigSet that it was merged from, which must outlive it.
+struct MergedConfigs {
+  FlatKeyValues key_values;           // placeholders are not replaced
+  std::vector<MergeInput> documents;  // the first wins
+  std::vector<std::string> warnings;  // Messages about skipped configs.
+  KeyNames env_format_keys{};         // the keys whose values come from the format env
+};
+
+using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;
+// Returns the keys with their placeholders replaced by `resolve`. Values from configs in env format are left as is.
+Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, const PlaceholderResolver& resolve);
+
+// Merges the selected configs; later selectors win. Consecutive prefixes act like the applications of one server
+// request: select_property_sources() chooses their `application` configs, which take precedence over the other configs
+// of a prefix. NAME-PROFILE.yml is skipped if the profile is inactive and either NAME is `application`, or `profiles`
+// is not empty and another config has the same NAME.
+//
+// A config whose format has no keys is an error if selected by address, and is skipped if matched by a prefix.
+Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const std::string> selectors,
+                                    std::span<const std::string> profiles);
+
+}  // namespace cc::agent

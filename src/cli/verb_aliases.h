@@ -1,0 +1,13 @@
+// The verbs of commands. --help shows add, list, show, set and delete; the verbs of other tools are accepted, too.
+#pragma once
+
+namespace CLI {
+class App;
+}
+
+namespace cc::cli {
+
+// Adds synonyms, such as `ls` for `list`, to all commands below `root`. Skips names that a sibling command already has.
+void add_verb_aliases(CLI::App& root);
+
+}  // namespace cc::cli

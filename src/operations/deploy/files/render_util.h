@@ -1,0 +1,18 @@
+// Common text of rendered files.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "operations/deploy/topology/topology.h"
+
+namespace cc::deploy {
+
+// The comment at the beginning of a file: which program wrote it, and where to put custom settings (a sentence).
+std::string generated_file_header(std::string_view customization_hint);
+
+// "host:port" for each host name, separated by commas.
+std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port);
+
+}  // namespace cc::deploy

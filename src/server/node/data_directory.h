@@ -1,0 +1,37 @@
+// The data directory of a node. One process at a time holds its lock, and only that process may read, migrate, repair
+// or replace what is in the directory.
+#pragma once
+
+#include <chrono>
+#include <utility>
+
+#include "base/result.h"
+#include "base/system/file.h"
+
+namespace cc::node {
+
+// Returns conflict, with instructions, if a 1.x release wrote the data directory. Changes nothing and needs no lock.
+// Call it before any other access: even taking the lock or reading the state with SQLite writes to the directory.
+Result<> check_data_directory_version(const Path& path);
+
+// Holds the lock until destroyed. Must outlive everything that uses the directory.
+class DataDirectory {
+ public:
+  // Locks the directory, creating it with mode 0700 if necessary. Blocks for up to `lock_timeout` while another
+  // process, such as one that was just killed, holds the lock, and then fails with conflict, naming its PID. Fails with
+  // unavailable if the directory cannot be created or written.
+  static Result<DataDirectory> open(const Path& path, std::chrono::milliseconds lock_timeout = {});
+  ~DataDirectory();
+  DataDirectory(DataDirectory&& other) noexcept
+      : path_(std::move(other.path_)), lock_fd_(std::exchange(other.lock_fd_, -1)) {}
+  DataDirectory& operator=(DataDirectory&&) = delete;
+
+  const Path& path() const { return path_; }
+
+ private:
+  DataDirectory(Path path, int lock_fd) : path_(std::move(path)), lock_fd_(lock_fd) {}
+  Path path_;
+  int lock_fd_;
+};
+
+}  // namespace cc::node

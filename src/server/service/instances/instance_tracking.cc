@@ -1,0 +1,300 @@
+#include "server/service/instances/instance_tracking.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/container/small_vector.hpp>
+
+#include "base/system/ip_address.h"
+#include "base/text/text.h"
+#include "model/name_mappings.h"
+#include "server/identity/ip_address.h"
+#include "server/service/reads/readable_configs.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// Limits of the work for one request.
+constexpr std::size_t kMaxConfigsPerWait = 1000, kMaxDirectoriesPerWait = 100;
+
+std::string credential_application(const identity::Caller& caller) {
+  if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
+  // The grant for the shared application is the last one.
+  const std::string& application = caller.grants.front().scope.application;
+  const auto matches = [&](const identity::CallerPtr& key_caller) {
+    return key_caller->grants.front().scope.application == application;
+  };
+  return std::ranges::all_of(caller.access_key_callers, matches) ? application : std::string();
+}
+
+// Drops the names that the address already contains, so that an instance's records can share their traits.
+RequestedScopeNames keep_mapped_names(const NameMappings& mappings, RequestedScopeNames names) {
+  const auto clear_unmapped = [&](NameMappingKind kind, std::string& name) {
+    if (mappings.resolve(kind, name) == name) name = {};
+  };
+  if (names.nacos_group.empty()) return names;
+  if (names.nacos_tenant.empty()) names.nacos_tenant = kNacosPublicNamespace;
+  clear_unmapped(NameMappingKind::nacos_namespace, names.nacos_tenant);
+  if (!mappings.has_nacos_group_patterns(names.nacos_group))
+    clear_unmapped(NameMappingKind::nacos_group, names.nacos_group);
+  clear_unmapped(NameMappingKind::nacos_data_id, names.nacos_data_id);
+  return names;
+}
+
+InstanceDescriptor make_instance_descriptor(const ServiceContext& services, const Requester& requester) {
+  constexpr std::size_t kMaxName = 200;
+  const IpAddress& instance_ip = requester.instance.ip;
+  const bool is_named = !requester.instance_name.empty() && !parse_ip(requester.instance_name);
+  const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
+  InstanceDescriptor descriptor{
+      .instance_name = is_named                     ? std::string(requester.instance_name.substr(0, kMaxName))
+                       : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
+                                                    : std::string(requester.client_ip),
+      .credential_id =
+          is_anonymous ? "network " + identity::client_network_prefix(requester.client_ip) : requester.caller.name,
+      .quota_owner = requester.caller.quota_owner(requester.client_ip),
+      .has_explicit_name = !requester.instance_name.empty(),
+      .traits = {.protocol = std::string(requester.protocol),
+                 .user_agent = std::string(requester.user_agent.substr(0, kMaxName)),
+                 .is_anonymous = is_anonymous,
+                 .reads_consul_directories = requester.reads_consul_directories,
+                 .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
+      .instance = requester.instance};
+  descriptor.traits.application = requester.instance.application;
+  descriptor.traits.access_key_application = credential_application(requester.caller);
+  if (!requester.instance.application.empty() && requester.caller.access_key_application().empty())
+    descriptor.shared_application = services.user_directory->auth_policy().shared_application;
+  if (requester.polls_without_ip && requester.instance_name.empty()) {
+    if (const auto connection = parse_ip(requester.client_ip); connection && *connection != instance_ip)
+      descriptor.traits.poll_ip = cc::to_string(*connection);
+  }
+  return descriptor;
+}
+
+// Evidence counts only from a caller who gets the content.
+bool counts_as_instance(const Requester& requester, const view::PackedRelease& release, bool waits) {
+  if (!can_read_content(requester.caller, release)) return false;
+  if (!requester.is_possibly_admin_tool) return true;
+  const ConfigAddressParts parts = split_config_address(release.address());
+  return requester.caller.kind != identity::Caller::Kind::user &&
+         (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
+}
+
+TimeAndRevision request_stamp(const ServiceContext& services) {
+  return {.time = services.clock.wall_time(), .revision = services.view.revision()};
+}
+
+// Reasons are program output. Replaces line breaks with spaces, and escapes other control characters.
+std::string sanitize_reason(std::string_view reason) {
+  constexpr std::size_t kMax = contract::InstanceReport::kMaxReasonBytes;
+  std::string line(trim(reason).substr(0, 2 * kMax));
+  std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  return escape_unprintable(line, kMax);
+}
+
+}  // namespace
+
+void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller,
+                                 std::string_view requested_application) {
+  if (const std::string_view key_application = caller.access_key_application(); !key_application.empty()) {
+    instance.application = key_application;
+  } else if (!requested_application.empty() && requested_application != caller.shared_application &&
+             validate_name(requested_application, "application")) {
+    instance.application = requested_application;
+  }
+}
+
+bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
+  const ConfigAddressParts parts = split_config_address(release.address());
+  return caller.has_permission(Permission::read, parts.environment, parts.application) &&
+         (!release.is_secret() || (caller.kind != identity::Caller::Kind::anonymous &&
+                                   can_reveal_secret(caller, ConfigAddress::from_parts(parts))));
+}
+
+void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
+                          bool is_initial_read) {
+  const view::PackedRelease* const published = services.view.find_packed(release.address_text);
+  if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false))
+    return;
+  DeliveredContent content = resolve_delivered_content(*published, requester.instance);
+  if (content.revision != release.revision || published->is_deleted()) {  // it has changed since the request began
+    content = {.release_number = release.number,
+               .revision = release.revision,
+               .content_id = content_id(release),
+               .gray_name = release.gray_name,
+               .is_secret = release.is_secret || release.revealed_copy != nullptr || release.is_revealed};
+  }
+  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content,
+                                  is_initial_read, request_stamp(services));
+}
+
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
+                           bool is_initial_read) {
+  if (services.instances == nullptr || addresses.empty()) return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  for (const std::string& address : addresses) {
+    const view::PackedRelease* const published = services.view.find_packed(address);
+    if (published == nullptr || published->is_deleted() || !counts_as_instance(requester, *published, false)) continue;
+    services.instances->record_read(descriptor, address, resolve_delivered_content(*published, requester.instance),
+                                    is_initial_read, request_stamp(services));
+  }
+}
+
+std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
+                                              std::string_view prefix) {
+  const auto releases = list_readable_configs(services.view, caller, prefix, "", kMaxTrackedConfigsPerPrefix + 1,
+                                              view::TombstonePolicy::omit);
+  std::vector<std::string> addresses;
+  if (releases.size() > kMaxTrackedConfigsPerPrefix) return addresses;
+  addresses.reserve(releases.size());
+  for (const view::PackedReleasePtr& release : releases)
+    addresses.emplace_back(release->address());
+  return addresses;
+}
+
+// --- waits ---
+
+struct InstanceWaitGuard::State {
+  explicit State(ServiceContext& service_context)
+      : services(service_context), start_revision(service_context.view.revision()) {}
+  State(const State&) = delete;
+  State& operator=(const State&) = delete;
+  ~State() {
+    const Timestamp now = services.clock.wall_time();
+    const bool aborted = is_pending && !services.stopping;
+    // Avoid the view in these cases: at shutdown, the destructor may run on another thread.
+    const bool may_have_changed = !is_pending && !services.stopping && services.view.revision() != start_revision;
+    for (const InstanceRegistry::RecordHandle handle : handles) {
+      const view::PackedRelease* const release =
+          may_have_changed ? services.view.find_packed(InstanceRegistry::config_address(handle)) : nullptr;
+      services.instances->finish_poll(handle, aborted,
+                                      release != nullptr && release->last_change_revision() > start_revision, now);
+    }
+  }
+
+  ServiceContext& services;
+  const Revision start_revision;
+  boost::container::small_vector<InstanceRegistry::RecordHandle, 1> handles;
+  bool is_pending = false;
+};
+
+InstanceWaitGuard::InstanceWaitGuard() = default;
+InstanceWaitGuard::~InstanceWaitGuard() = default;
+InstanceWaitGuard::InstanceWaitGuard(InstanceWaitGuard&&) noexcept = default;
+InstanceWaitGuard& InstanceWaitGuard::operator=(InstanceWaitGuard&&) noexcept = default;
+
+void InstanceWaitGuard::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
+                                       const view::PackedRelease* release, PollRequest poll) {
+  if (!state_) state_ = std::make_unique<State>(services);
+  auto& handles = state_->handles;
+  if (handles.size() >= kMaxConfigsPerWait) return;
+  if (handles.size() == handles.capacity())
+    handles.reserve(2 * handles.size());  // so that a failed allocation cannot leak the handle
+  const InstanceRegistry::RecordHandle handle =
+      services.instances->record_poll(descriptor, release, poll, request_stamp(services));
+  if (handle.entry != nullptr) handles.push_back(handle);
+}
+
+void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester, std::string_view address,
+                              PollRequest poll) {
+  const view::PackedRelease* const release = services.view.find_packed(address);
+  if (services.instances != nullptr && release != nullptr &&
+      counts_as_instance(requester, *release, poll.kind != PollRequest::Kind::immediate))
+    acquire_handle(services, make_instance_descriptor(services, requester), release, poll);
+}
+
+void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester,
+                              std::span<const view::WatchKey> watch_keys, PollRequest::Kind kind) {
+  if (services.instances == nullptr ||
+      (requester.is_possibly_admin_tool && requester.caller.kind == identity::Caller::Kind::user))
+    return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  const auto add_config = [&](std::string_view address, Revision after) {
+    const view::PackedRelease* const release = services.view.find_packed(address);
+    if (release != nullptr && counts_as_instance(requester, *release, kind != PollRequest::Kind::immediate))
+      acquire_handle(services, descriptor, release, {.kind = kind, .known_revision = after});
+  };
+  if (requester.reads_consul_directories) acquire_handle(services, descriptor, nullptr, {.kind = kind});
+  std::size_t directories = 0;
+  for (const view::WatchKey& watch_key : watch_keys) {
+    if (state_ && state_->handles.size() >= kMaxConfigsPerWait) break;
+    if (!watch_key.is_prefix) {
+      add_config(watch_key.address, watch_key.after_revision);
+    } else if (++directories <= kMaxDirectoriesPerWait) {
+      for (const std::string& address : list_tracked_configs(services, requester.caller, watch_key.address))
+        add_config(address, watch_key.after_revision);
+    }
+  }
+}
+
+void InstanceWaitGuard::set_response_pending(bool is_pending) {
+  if (state_) state_->is_pending = is_pending;
+}
+
+void InstanceWaitGuard::record_event(std::string_view address,
+                                     void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle,
+                                                                      const view::PackedRelease&, Timestamp)) {
+  if (!state_) return;
+  ServiceContext& services = state_->services;
+  const view::PackedRelease* const release = services.view.find_packed(address);
+  const auto it = std::ranges::find(state_->handles, address, &InstanceRegistry::config_address);
+  if (release != nullptr && !release->is_deleted() && it != state_->handles.end())
+    (services.instances->*method)(*it, *release, services.clock.wall_time());
+}
+
+void InstanceWaitGuard::record_delivery(std::string_view address) {
+  record_event(address, &InstanceRegistry::record_delivery);
+}
+
+void InstanceWaitGuard::record_notification(std::string_view address) {
+  record_event(address, &InstanceRegistry::record_notification);
+}
+
+std::optional<Timestamp> InstanceWaitGuard::notification_unread_since(bool include_initial_content) const {
+  std::optional<Timestamp> latest;
+  if (!state_) return latest;
+  for (const InstanceRegistry::RecordHandle handle : state_->handles)
+    latest = std::max(latest, state_->services.instances->notification_unread_since(handle, include_initial_content));
+  return latest;
+}
+
+std::optional<std::chrono::milliseconds> InstanceWaitGuard::max_wait_duration() const {
+  if (!state_) return std::nullopt;
+  const ServiceContext& services = state_->services;
+  const Timestamp now = services.clock.wall_time();
+  std::optional<Timestamp> latest;
+  for (const InstanceRegistry::RecordHandle handle : state_->handles) {
+    const std::string_view address = InstanceRegistry::config_address(handle);
+    const view::PackedRelease* const release =
+        address == kConsulDirectoryWildcard
+            ? services.view.find_packed(services.instances->canary_config_address(handle))
+            : services.view.find_packed(address);
+    if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
+  }
+  if (!latest) return std::nullopt;
+  // So an instance that has ended seems to live at most a quarter longer than it did.
+  return std::max<std::chrono::milliseconds>(std::chrono::seconds(1), (now - *latest) / 4);
+}
+
+// --- reports ---
+
+Result<> record_instance_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                                const contract::InstanceReport& report) {
+  for (const contract::ReportedConfig& config : report.configs) {
+    TRY(const ConfigAddress address, ConfigAddress::parse(config.address));
+    TRYV(ctx.caller->require_permission(Permission::read, address.environment, address.application));
+  }
+  if (services.instances == nullptr) return {};
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  const std::string reason = sanitize_reason(report.reason);
+  for (const contract::ReportedConfig& config : report.configs) {
+    const view::PackedRelease* const release = services.view.find_packed(config.address);
+    if (release == nullptr || release->is_deleted() || !can_read_content(*ctx.caller, *release)) continue;
+    services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason,
+                                            request_stamp(services));
+  }
+  return {};
+}
+
+}  // namespace cc::service

@@ -1,0 +1,54 @@
+// Promotes configs from one environment to another: calculates the new contents, and saves them as drafts. Publishes
+// nothing.
+//
+// Secret configs and encrypted values are only promoted if the caller may see them in the source, because more users
+// may be able to see them in the target. Values that are encrypted in the source are also encrypted in the target.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/configs/promote.h"
+#include "model/types.h"
+#include "server/service/change_requests/change_requests.h"
+#include "server/service/configs/compare.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+using contract::PromotedConfig;
+using contract::PromotionOutcome;
+using contract::PromotionRequest;
+
+// The new content of a config in the target, for a draft or another command that publishes it later.
+struct PlannedPromotionWrite {
+  ConfigAddress target_address, source_address;
+  ReleaseNumber source_release = 0;
+  ConfigFormat format = ConfigFormat::text;
+  std::string content;
+  ReleaseNumber base_release = 0;  // the target release that the content is based on, or 0
+  bool is_secret = false;
+  Revision draft_revision = 0;  // the revision of the existing draft, or 0
+};
+
+struct PromotionResult : contract::PromotionResponse {
+  std::vector<PlannedPromotionWrite> planned_writes{};  // the changed contents that have no missing values
+  bool replayed = false;
+};
+
+// Computes a promotion without saving it. Fails with not_found if an environment, application, config or key does not
+// exist.
+Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx,
+                                             const PromotionRequest& request);
+// Plans a promotion and atomically saves all changes as drafts. Fails with invalid_argument and the details
+// {"missing":[{"config","key"}]} if the target is missing values, and with conflict if another user has a draft. A dry
+// run saves nothing, and returns these two errors in `rejection`.
+//
+// If PromotionRequest::change_request is set, it is checked before any draft is saved, and opened in a second commit
+// unless it would be empty.
+Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,
+                                              PromotionRequest request);
+
+}  // namespace cc::service

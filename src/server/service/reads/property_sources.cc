@@ -1,0 +1,546 @@
+#include "server/service/reads/property_sources.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <fmt/compile.h>
+#include <fmt/format.h>
+
+#include "base/check.h"
+#include "base/text/text.h"
+#include "documents/keys/env_keys.h"
+#include "documents/keys/nested_keys.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/errors.h"
+#include "server/service/errors.h"
+#include "server/service/reads/config_lookup.h"
+#include "server/service/response_queue.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_access.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+
+// What is the same for all instances of an application in one cluster.
+struct ApplicationConfigs {
+  ConfigNameList without_gray;
+  std::vector<std::string> with_gray;  // addresses whose content depends on the instance
+};
+
+namespace {
+
+constexpr std::size_t kMaxNames = 100;         // maximum number of applications, profiles and configs in one request
+constexpr std::size_t kMaxCombinations = 250;  // of these names; each is looked up in all formats
+constexpr std::size_t kMaxQuickCombinations = 32;  // more than applications use; less than a millisecond
+constexpr std::size_t kMaxQuickSteps = 100'000;    // of one selection on this thread: about 0.5 ms
+
+constexpr std::size_t kNamesPerStem = 5;  // a whole name is looked up in one format
+
+std::size_t count_combinations(const PropertySourcesRequest& request) {
+  return request.applications.size() * request.profiles.size() *
+         (request.config_base_names.size() + request.config_names.size() / kNamesPerStem);
+}
+
+// With the shared application, if the caller may read it.
+PropertySourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx,
+                                      const PropertySourcesRequest& request) {
+  const std::array<std::string_view, 1> requested_cluster{request.cluster};
+  const std::vector<std::string> clusters = cluster_search_order(requested_cluster);
+  const auto list_directories = [&](const std::string& application) {
+    ConfigAddressPrefixes directories;
+    for (const std::string& cluster : clusters)
+      directories.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
+    return directories;
+  };
+  PropertySourceQuery query{.profiles = request.profiles,
+                            .config_base_names = request.config_base_names,
+                            .extra_config_names = request.config_names};
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
+  if (!readable_shared_application(services, ctx, request.environment).empty())
+    query.shared_prefixes = list_directories(shared);
+  for (const std::string& application : request.applications) {
+    if (application != shared) query.application_prefixes.push_back(list_directories(application));
+  }
+  return query;
+}
+
+// The release that the calling instance gets; null if there is none, or if it has no keys.
+ReleasePtr find_source_release(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
+  const ConfigAddressParts parts = split_config_address(address);
+  ReleasePtr release =
+      find_config(services.view, parts.environment, parts.application, parts.cluster, parts.name, ctx.instance);
+  return release && can_flatten(release->format) ? release : nullptr;
+}
+
+using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
+
+bool has_placeholders(const PropertySource& source) {
+  return std::ranges::any_of(source.document->keys,
+                             [](const FlatKeyValue& entry) { return entry.value.contains("${"); });
+}
+
+ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, const LoadedConfigs& loaded,
+                                            const std::function<bool(const std::string&)>& exists) {
+  ResolvedPropertySources found;
+  for (SelectedDocument& entry : selection.documents) {
+    const FlatConfigPtr& config = loaded.at(entry.address);
+    const bool is_next_document = !found.sources.empty() && found.sources.back().config == config;
+    found.cache_key.add_release(is_next_document ? nullptr : config->release.get())
+        .add_parameter(std::to_string(entry.document_index));
+    found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
+  }
+  std::erase_if(selection.searched_configs, [&](const SearchedConfig& position) { return !exists(position.address); });
+  found.config_precedences = std::move(selection.searched_configs);
+  for (const SearchedConfig& position : found.config_precedences) {
+    found.cache_key.add_parameter(position.address).add_version(position.cumulative_document_count);
+    if (const auto config = loaded.find(position.address); config != loaded.end())
+      found.releases.push_back(config->second->release);
+  }
+  for (const auto& [address, config] : loaded)
+    found.parsed_bytes += config->memory_bytes;
+  found.has_placeholders =
+      found.parsed_bytes < kLargeResponseThresholdBytes && std::ranges::any_of(found.sources, has_placeholders);
+  return found;
+}
+
+Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const RequestContext& ctx, ReleasePtr found) {
+  CO_TRY(ReleasePtr release, reveal_secrets_or_deny(services, ctx, std::move(found)));
+  co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release));
+}
+
+using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const RequestContext&, ReleasePtr);
+
+// One search for the sources of a request. A config can import others, and parsing may need a worker, so the selection
+// is repeated until every config that it needs is loaded.
+//
+// A worker must not use the view. It treats unknown configs as absent and records their addresses, and the selection is
+// repeated if any of them exists.
+class SourceSearch {
+ public:
+  SourceSearch(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request,
+               LoadConfig load)
+      : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {}
+
+  // Null if that needs more than kMaxQuickSteps.
+  Task<Result<ResolvedPropertySourcesPtr>> run_inline() {
+    const ContinuePredicate is_quick = [](std::size_t steps) { return steps <= kMaxQuickSteps; };
+    const auto in_view = [this](const std::string& address) { return look_up(address); };
+    const auto exists = [this](const std::string& address) { return services_.view.find_packed(address) != nullptr; };
+    for (;;) {
+      CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, [&] { select(is_quick, in_view, exists); }));
+      if (!selected_) co_return ResolvedPropertySourcesPtr();
+      if (missing_.empty()) co_return *std::move(selected_);
+      CO_TRYV(co_await load_missing());
+    }
+  }
+
+  // `ticket` is set for an application's request, and null for a user's.
+  Task<Result<ResolvedPropertySourcesPtr>> run_on_workers(ResponseQueueTicket* ticket) {
+    const auto cached_lookup = [this](const std::string& address) {
+      const auto [it, is_new] = lookups_.try_emplace(address);
+      if (is_new) pending_lookups_.push_back(&*it);
+      return it->second;
+    };
+    const auto exists = [&](const std::string& address) {
+      return loaded_.contains(address) || cached_lookup(address).exists;
+    };
+    const auto job = [&](const Deadline& end) {
+      select([&](std::size_t) { return !end.is_expired(); }, cached_lookup, exists);
+    };
+    const Deadline deadline(services_.clock, ctx_.deadline);
+    for (;;) {
+      auto running = ticket != nullptr ? ticket->await_turn_and_run([&] { job(deadline); })
+                                       : run_worker_job(services_, ctx_, WorkKind::parse, job);
+      CO_TRYV(co_await std::move(running));
+      if (!selected_) co_return fail(errors::SourceSelectionTimeout{});
+      CO_TRY(const bool has_found_more, co_await resolve_pending_lookups());
+      if (has_found_more) continue;
+      if (missing_.empty()) co_return *std::move(selected_);
+      CO_TRYV(co_await load_missing());
+    }
+  }
+
+ private:
+  struct ViewLookup {
+    bool exists = false, differs_by_caller = false;
+    ReleasePtr release{};  // see find_source_release()
+  };
+
+  ViewLookup look_up(const std::string& address) const {
+    const view::PackedRelease* const published = services_.view.find_packed(address);
+    if (published == nullptr) return {};
+    return {.exists = true,
+            .differs_by_caller =
+                published->gray_releases() != nullptr || published->is_secret() || published->has_encrypted_values(),
+            .release = find_source_release(services_, ctx_, address)};
+  }
+
+  // Sets missing_ and selected_.
+  void select(const ContinuePredicate& should_continue, const std::function<ViewLookup(const std::string&)>& in_view,
+              const std::function<bool(const std::string&)>& exists) {
+    const FlatDocuments not_loaded;
+    std::map<std::string, ReleasePtr> caller_specific;
+    missing_.clear();
+    selected_.reset();
+    const DocumentLookup find = [&](const std::string& address) -> const FlatDocuments* {
+      if (const auto cached = loaded_.find(address); cached != loaded_.end()) return &cached->second->documents;
+      ViewLookup found = in_view(address);
+      if (!found.release) {
+        if (found.differs_by_caller) caller_specific.emplace(address, nullptr);
+        return nullptr;
+      }
+      missing_.emplace(address, std::move(found));
+      return &not_loaded;
+    };
+    auto selection = select_property_sources_interruptible(should_continue, query_, find);
+    if (!selection) return;
+    if (!missing_.empty()) {
+      selected_.emplace();
+    } else if (!*selection) {
+      selected_.emplace(fail(selection->error()));
+    } else {
+      ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, exists);
+      caller_specific.insert(loaded_caller_specific_.begin(), loaded_caller_specific_.end());
+      sources.caller_specific_releases.assign(caller_specific.begin(), caller_specific.end());
+      selected_.emplace(std::make_shared<const ResolvedPropertySources>(std::move(sources)));
+    }
+  }
+
+  // Returns whether one of them exists.
+  Task<Result<bool>> resolve_pending_lookups() {
+    constexpr int kLookupBatchSize = 256;
+    bool exists = false;
+    const auto look_up_batch = [&] {
+      for (int i = 0; i < kLookupBatchSize && !pending_lookups_.empty(); ++i, pending_lookups_.pop_back()) {
+        auto& [address, found] = *pending_lookups_.back();
+        found = look_up(address);
+        exists = exists || found.exists;
+      }
+    };
+    while (!pending_lookups_.empty())
+      CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, look_up_batch));
+    co_return exists;
+  }
+
+  Task<Result<>> load_missing() {
+    for (const auto& [address, found] : missing_) {
+      if (found.differs_by_caller)
+        loaded_caller_specific_[address] = decrypt_values_if_permitted(*ctx_.caller, found.release);
+      CO_TRY(FlatConfigPtr config, co_await load_(services_, ctx_, found.release));
+      loaded_.emplace(address, std::move(config));
+    }
+    co_return Result<>{};
+  }
+
+  ServiceContext& services_;
+  const RequestContext& ctx_;
+  const PropertySourceQuery query_;
+  const LoadConfig load_;
+  LoadedConfigs loaded_;
+  std::map<std::string, ReleasePtr> loaded_caller_specific_;
+  std::map<std::string, ViewLookup> missing_;                   // those that the last selection has lacked
+  std::optional<Result<ResolvedPropertySourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
+  std::map<std::string, ViewLookup> lookups_;                   // all that workers have asked for
+  // Those of lookups_ that were not looked up yet.
+  std::vector<std::pair<const std::string, ViewLookup>*> pending_lookups_;
+};
+
+ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
+  ResponseCacheKey name(request.environment);
+  name.add_parameter(request.cluster).add_parameter(shared);
+  for (const auto* names :
+       {&request.applications, &request.profiles, &request.config_base_names, &request.config_names}) {
+    name.add_parameter(std::to_string(names->size()));
+    for (const std::string& item : *names)
+      name.add_parameter(item);
+  }
+  return name;
+}
+
+std::uint64_t property_sources_generation(const view::ConfigView& view, const PropertySourcesRequest& request,
+                                          std::string_view shared) {
+  const auto application_generation = [&](std::string_view application) {
+    return view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application));
+  };
+  std::uint64_t generation = shared.empty() ? 0 : application_generation(shared);
+  for (const std::string& application : request.applications)
+    generation += application_generation(application);
+  return generation;
+}
+
+ReleasePtr source_for_caller(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
+  return decrypt_values_if_permitted(*ctx.caller, find_source_release(services, ctx, address));
+}
+
+bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx,
+                         const ResolvedPropertySources& selected) {
+  return std::ranges::all_of(selected.caller_specific_releases, [&](const auto& used) {
+    return view::is_same_release(source_for_caller(services, ctx, used.first), used.second);
+  });
+}
+
+std::size_t retained_bytes(const ResolvedPropertySources& selected) {
+  // The names in `sources` and `config_precedences` are also in the key.
+  return selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
+         selected.sources.size() * (sizeof(PropertySource) + SizeLimits{}.max_address_bytes()) +
+         (selected.config_precedences.size() + selected.caller_specific_releases.size()) *
+             kEstimatedResponseBytesPerItem;
+}
+
+void add_to_inventory(ConfigNameList& available_configs, const view::PackedRelease& config,
+                      const InstanceIdentity& instance, bool has_keys) {
+  constexpr std::size_t kMaxInventoryNames = 4 * kMaxNames;  // with the variants of profiles and clusters
+  available_configs.latest_revision =
+      std::max(available_configs.latest_revision, view::effective_revision(config, instance));
+  if (!has_keys) return;
+  available_configs.is_complete = available_configs.is_complete && available_configs.names.size() < kMaxInventoryNames;
+  if (available_configs.names.size() < kMaxInventoryNames)
+    available_configs.names.emplace_back(split_config_address(config.address()).name);
+}
+
+// Lists the directories once after each change, since all instances of an application ask. `prefix`: "prod/shop/".
+std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContext& services, const RequestContext& ctx,
+                                                                   const std::string& prefix,
+                                                                   std::string_view cluster) {
+  constexpr std::size_t kMaxPerDirectory = 2000;  // with deleted configs: about 0.1 ms
+  ResponseCacheKey name(prefix);
+  name.add_parameter(cluster);
+  const std::uint64_t generation = services.view.prefix_generation(prefix);
+  if (auto cached = services.application_configs_cache.find(name.request_key(), generation)) return cached;
+
+  auto found = std::make_shared<ApplicationConfigs>();
+  std::size_t bytes = 0;
+  for (const std::string& item : cluster_search_order(std::array{cluster})) {
+    const auto listed =
+        services.view.list_by_prefix(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
+    if (listed.size() == kMaxPerDirectory) found->without_gray.is_complete = false;
+    for (const view::PackedReleasePtr& config : listed) {
+      const bool has_keys = !config->is_deleted() && can_flatten(config->format());
+      if (config->gray_releases() != nullptr) {
+        found->with_gray.emplace_back(config->address());
+      } else {
+        add_to_inventory(found->without_gray, *config, ctx.instance, has_keys);
+      }
+      if (has_keys || config->gray_releases() != nullptr) bytes += sizeof(std::string) + config->address().size();
+    }
+  }
+  services.application_configs_cache.put(name.request_key(), generation, found, bytes, ctx.quota_owner());
+  return found;
+}
+
+}  // namespace
+
+std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
+                                             std::string_view environment) {
+  const std::string& shared = services.user_directory->auth_policy().shared_application;
+  return !shared.empty() && ctx.caller->has_permission(Permission::read, environment, shared) ? std::string_view(shared)
+                                                                                              : "";
+}
+
+std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
+                                          const PropertySourcesRequest& request) {
+  return property_sources_generation(services.view, request,
+                                     readable_shared_application(services, ctx, request.environment));
+}
+
+ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
+                                           const PropertySourcesRequest& request) {
+  const std::string& application = request.applications.back();
+  if (request.profiles.size() > kMaxNames ||
+      !ctx.caller->has_permission(Permission::read, request.environment, application))
+    return {};
+  const auto configs = find_application_configs(
+      services, ctx, fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application), request.cluster);
+  ConfigNameList available_configs = configs->without_gray;
+  for (const std::string& address : configs->with_gray) {
+    const view::PackedRelease* const config = services.view.find_packed(address);
+    CHECK(config != nullptr);
+    add_to_inventory(available_configs, *config, ctx.instance, find_source_release(services, ctx, address) != nullptr);
+  }
+  return available_configs;
+}
+
+std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
+                                                const PropertySourcesRequest& request) {
+  return select_extra_config_names(available_configs.names, request.profiles == kDefaultSpringProfiles
+                                                                ? std::vector<std::string>()
+                                                                : request.profiles);
+}
+
+std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
+                                                const std::optional<std::string>& config_list,
+                                                PropertySourcesRequest& request) {
+  const ConfigNameList available_configs = list_available_config_names(services, ctx, request);
+  if (config_list) {
+    request.config_base_names = parse_name_list(*config_list);
+    const auto exists = [&](const std::string& name) { return std::ranges::count(available_configs.names, name) != 0; };
+    if (request.config_base_names.size() <= kMaxNames && std::ranges::all_of(request.config_base_names, exists))
+      request.config_names = std::exchange(request.config_base_names, {});
+    return {};
+  }
+  // Callers without a login do not learn the names of secret configs.
+  if (ctx.caller->kind == identity::Caller::Kind::anonymous) return {};
+  std::vector<std::string> others = mergeable_config_names(available_configs, request);
+  if (available_configs.is_complete && others.size() <= kMaxNames &&
+      std::ranges::none_of(available_configs.names, is_spring_application_config)) {
+    request.config_names = std::move(others);
+    return {};
+  }
+  others.resize(std::min(others.size(), kMaxNames));
+  return others;
+}
+
+std::vector<std::string> exclude_resolved_config_names(std::vector<std::string> names, const PropertySources& sources) {
+  for (const PropertySource& source : sources)
+    std::erase(names, source.config->release->address.name);
+  return names;
+}
+
+std::vector<std::string> parse_name_list(std::string_view list) {
+  std::set<std::string_view> seen;
+  std::vector<std::string> names;
+  for (const std::string_view item : split(list, ',')) {
+    const std::string_view name = trim(item);
+    if (!name.empty() && seen.insert(name).second) names.emplace_back(name);
+  }
+  return names;
+}
+
+bool is_property_source_lookup_expensive(ServiceContext& services, const RequestContext& ctx,
+                                         const PropertySourcesRequest& request) {
+  if (count_combinations(request) > kMaxQuickCombinations) return true;
+  if (!services.cpu_budget.is_exhausted(services.clock, ctx.quota_owner())) return false;
+  const std::string_view shared = readable_shared_application(services, ctx, request.environment);
+  return !services.sources_cache.find(selection_cache_key(request, shared).request_key(),
+                                      property_sources_generation(services.view, request, shared));
+}
+
+Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx,
+                                    const PropertySourcesRequest& request) {
+  if (request.applications.empty() || request.profiles.empty() ||
+      (request.config_base_names.empty() && request.config_names.empty()) || request.config_names.size() > kMaxNames ||
+      request.applications.size() + request.profiles.size() + request.config_base_names.size() > kMaxNames) {
+    return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
+  }
+  const std::size_t combinations = count_combinations(request);
+  if (combinations > kMaxCombinations) {
+    return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMaxCombinations});
+  }
+  TRYV(validate_name(request.environment, "environment", services.limits.max_name_bytes));
+  for (const std::string& application : request.applications) {
+    TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+    if (ctx.caller->has_permission(Permission::read, request.environment, application)) continue;
+    TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, request.environment + "/" + application,
+                   request.environment, application));
+  }
+  return {};
+}
+
+Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
+                                                                  const PropertySourcesRequest& request) {
+  ResolvedPropertySourcesPtr selected;
+  // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
+  std::optional<ResponseQueueTicket> ticket;
+  while (!selected) {
+    const std::string_view shared = readable_shared_application(services, ctx, request.environment);
+    const std::uint64_t generation = property_sources_generation(services.view, request, shared);
+    ResponseCacheKey name = selection_cache_key(request, shared);
+    selected = services.sources_cache.find(name.request_key(), generation);
+    // Callers who get other releases than the first one have a selection of their own, which may have other imports.
+    while (selected && !is_valid_for_caller(services, ctx, *selected)) {
+      for (const auto& [address, used] : selected->caller_specific_releases)
+        name.add_release(source_for_caller(services, ctx, address).get());
+      selected = services.sources_cache.find(name.request_key(), generation);
+    }
+    if (selected) {
+      for (const auto& [address, used] : selected->caller_specific_releases)
+        CO_TRYV(reveal_secrets_or_deny(services, ctx, find_source_release(services, ctx, address)));
+      break;
+    }
+    SourceSearch search(services, ctx, request, load_for_client);
+    auto searching = ticket ? search.run_on_workers(&*ticket) : search.run_inline();
+    CO_TRY(selected, co_await std::move(searching));
+    if (selected) {
+      services.sources_cache.put(name.request_key(), generation, selected, retained_bytes(*selected),
+                                 ctx.quota_owner());
+    } else {
+      CO_TRYV(co_await ticket.emplace(services, ctx.quota_owner(), services.property_source_queues)
+                  .await_turn(ctx.deadline));
+    }
+  }
+  if (!selected->sources.empty()) services.read_counts->add(request.environment);
+  co_return selected;
+}
+
+Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
+                                                    ReleasePtr release) {
+  ReleasePtr visible = inherit_secret_flag(services, release);
+  if (visible->is_secret) {
+    CO_TRY(visible, reveal_or_mask_secrets(services, ctx, std::move(visible)));
+  }
+  if (!is_content_masked(*visible))
+    co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release), WorkKind::parse);
+  co_return std::make_shared<const FlatConfig>(
+      FlatConfig{.release = std::move(visible), .documents = FlatDocuments(1)});
+}
+
+Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
+                                                                const PropertySourcesRequest& request) {
+  SourceSearch search(services, ctx, request, load_config_for_display);
+  CO_TRY(ResolvedPropertySourcesPtr selected, co_await search.run_inline());
+  if (!selected) {
+    CO_TRY(selected, co_await search.run_on_workers(nullptr));
+  }
+  co_return selected->sources;
+}
+
+std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders) {
+  // A few placeholders that refer to each other can expand to megabytes.
+  return expand_placeholders && resolved.has_placeholders ? kLargeResponseThresholdBytes : resolved.parsed_bytes;
+}
+
+FlatKeyValues merge_property_sources(std::span<const PropertySource> sources) {
+  std::vector<const FlatDocument*> documents;
+  documents.reserve(sources.size());
+  for (const PropertySource& source : sources)
+    documents.push_back(source.document);
+  return merge_documents(documents);
+}
+
+Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties) {
+  std::vector<FlatDocumentRef> documents;
+  for (const PropertySource& source : sources)
+    documents.push_back({source.config->release->format, source.document});
+  return resolve_placeholders(escape_placeholders(properties, collect_env_file_keys(documents)));
+}
+
+std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources) {
+  std::vector<MergeInput> texts;
+  for (const PropertySource& source : sources) {
+    texts.push_back({.format = source.config->release->format,
+                     .content = reveal_content(ctx, *source.config->release),
+                     .document_index = static_cast<std::size_t>(source.document - source.config->documents.data())});
+  }
+  return texts;
+}
+
+bool has_secrets(const PropertySources& sources) {
+  return std::ranges::any_of(sources, [](const PropertySource& source) {
+    return source.config->release->is_secret || source.config->release->is_revealed;
+  });
+}
+
+Revision max_source_revision(const PropertySources& sources) {
+  Revision latest = 0;
+  for (const PropertySource& source : sources)
+    latest = std::max(latest, source.config->release->revision);
+  return latest;
+}
+
+}  // namespace cc::service

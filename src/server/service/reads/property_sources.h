@@ -1,0 +1,131 @@
+// Selects an application's configs in Spring Boot's order of precedence (see documents/merge/source_selection.h), as
+// the caller may read them. Each comes from the requested cluster, or else from `default`.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/merge/merged_document.h"
+#include "documents/merge/source_selection.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Spring Boot's profile when the application sets none.
+inline const std::vector<std::string> kDefaultSpringProfiles{"default"};
+
+struct PropertySourcesRequest {
+  std::string environment;
+  // The last one wins. The shared application is added with the lowest precedence.
+  std::vector<std::string> applications;
+  std::string cluster;                                         // empty means `default`
+  std::vector<std::string> profiles = kDefaultSpringProfiles;  // the last one wins
+  std::vector<std::string> config_base_names{"application"};   // without profile and extension; the last one wins
+  std::vector<std::string> config_names{};                     // see PropertySourceQuery
+};
+
+// Splits a list such as "dev, eu". Keeps only the first occurrence of each name.
+std::vector<std::string> parse_name_list(std::string_view list);
+
+// The configs that the caller's instance gets from the last application of a request, in its cluster and in `default`.
+struct ConfigNameList {
+  std::vector<std::string> names;  // only configs that can be flattened
+  Revision latest_revision = 0;    // the latest change of any config there, including deletions
+  bool is_complete = true;         // false if there are too many to list
+};
+// Safe to call before authorize_property_sources(): the result is empty if the caller may not read the application, or
+// there are too many profiles.
+ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
+                                           const PropertySourcesRequest& request);
+// Returns the PropertySourcesRequest::config_names that select the whole inventory.
+std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
+                                                const PropertySourcesRequest& request);
+
+// Sets the configs of `request` from a user's list of Spring-style stems or full names. Without a list, keeps the stem
+// `application`, unless the application has only other configs. Returns the names that this default omits.
+std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
+                                                const std::optional<std::string>& config_list,
+                                                PropertySourcesRequest& request);
+
+// One document of a config.
+struct PropertySource {
+  FlatConfigPtr config;
+  const FlatDocument* document = nullptr;  // points into `config`
+  // "prod/shop/default/application-dev.yml", with " (document #1)" when there are several. Unique within a list.
+  std::string name;
+};
+using PropertySources = std::vector<PropertySource>;  // the first wins
+
+// Returns true if resolve_property_sources() could take too long for an I/O thread (see
+// http::Request::try_defer_to_background()). The cost also depends on imports, so any uncached selection counts as
+// expensive once the owner's CpuBudget is exhausted.
+bool is_property_source_lookup_expensive(ServiceContext& services, const RequestContext& ctx,
+                                         const PropertySourcesRequest& request);
+
+// Returns the name of the shared application, or "" if there is none or the caller may not read it.
+std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
+                                             std::string_view environment);
+// Returns a number that increases whenever a config that the request could select changes, and sometimes for other
+// changes.
+std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
+                                          const PropertySourcesRequest& request);
+
+// Checks the permission to read all the applications, and audits a denial. Also rejects invalid or too many names.
+Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx,
+                                    const PropertySourcesRequest& request);
+
+struct ResolvedPropertySources {
+  PropertySources sources;
+  // All configs that the request can refer to, in order of precedence: also those without a source, because they were
+  // deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
+  std::vector<SearchedConfig> config_precedences;
+  // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
+  std::vector<ReleasePtr> releases;
+  ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
+  std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
+  bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
+  // The examined configs that differ between callers, with the release used for each. A cached selection is only reused
+  // for callers that get the same releases.
+  std::vector<std::pair<std::string, ReleasePtr>> caller_specific_releases;
+};
+using ResolvedPropertySourcesPtr = std::shared_ptr<const ResolvedPropertySources>;
+// Selects and parses the sources, or returns them from the cache. Fails if one is a secret that the caller may not see,
+// because an application must not start without it. Call authorize_property_sources() first.
+Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
+                                                                  const PropertySourcesRequest& request);
+
+// Flattens a release for a user who is inspecting what a client receives. Does not count as a read, and leaves values
+// encrypted. A secret config that the caller may not see is masked (see is_masked()) and has one empty document. The
+// caller must be allowed to read the config.
+Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
+                                                    ReleasePtr release);
+// Like resolve_property_sources(), but loads the configs with load_config_for_display(). Call
+// authorize_property_sources() first.
+Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
+                                                                const PropertySourcesRequest& request);
+
+// Estimates the cost of merging the sources, for get_or_build_response().
+std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders);
+// See merge_documents().
+FlatKeyValues merge_property_sources(std::span<const PropertySource> sources);
+// Applies resolve_placeholders() to `properties`, the result of merge_property_sources().
+Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties);
+// Returns the input for render_merged_document(). It points into `sources`.
+std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
+// Returns true if any source is a secret config or has decrypted values.
+bool has_secrets(const PropertySources& sources);
+// Removes the names that are among `sources`, for example because another config imports them.
+std::vector<std::string> exclude_resolved_config_names(std::vector<std::string> names, const PropertySources& sources);
+// Returns 0 if there are no sources.
+Revision max_source_revision(const PropertySources& sources);
+
+}  // namespace cc::service

@@ -1,0 +1,70 @@
+// Runs the blocking work of a request on a worker thread.
+//
+//   CO_TRY(const Draft draft, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+//     return queries.get_draft(address);
+//   }));
+//
+// The queues are bounded: if one is full, the request fails immediately with exhausted. A job that is still queued at
+// the request's deadline never runs, and the request fails with timeout. A running job receives the deadline, at which
+// SQL queries are interrupted. It expires early if the client disconnects or the node stops. No single owner can take
+// all threads or all queue slots.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <type_traits>
+#include <utility>
+
+#include "base/async/deadline.h"
+#include "base/async/task.h"
+#include "base/result.h"
+#include "server/service/context.h"
+#include "server/service/worker_pools.h"
+
+namespace cc::service {
+
+// Reserves a slot in a worker queue until it is destroyed. Belongs to one I/O thread.
+class WorkerSlot {
+ public:
+  // Fails with exhausted if `max_slots` slots are taken. Owners that hold few slots are still admitted, up to twice
+  // that number. `usage` must outlive the slot.
+  static Result<WorkerSlot> acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::QuotaOwner& owner);
+  WorkerSlot(WorkerSlot&& other) noexcept
+      : usage_(std::exchange(other.usage_, nullptr)), owner_entry_(other.owner_entry_) {}
+  WorkerSlot& operator=(WorkerSlot&&) = delete;
+  ~WorkerSlot();
+
+ private:
+  WorkerSlot(WorkerQueueUsage& usage, const identity::QuotaOwner& owner);
+  WorkerQueueUsage* usage_;
+  decltype(WorkerQueueUsage::slots_by_owner)::iterator owner_entry_;
+};
+
+Error out_of_memory_error();
+
+// The non-template part of run_on_worker(), compiled only once. Succeeds only if `job` ran to completion.
+Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
+                              std::function<void(const Deadline&)> job);
+
+// Runs `job(deadline)` on a worker, and returns its Result on this I/O thread. The job can safely refer to the caller's
+// variables: once it has started, the caller waits for it, even after a timeout or cancellation.
+template <class Job>
+Task<std::invoke_result_t<Job&, const Deadline&>> run_on_worker(ServiceContext& services, const RequestContext& ctx,
+                                                                WorkKind kind, Job job) {
+  std::optional<std::invoke_result_t<Job&, const Deadline&>> result;
+  CO_TRYV(
+      co_await run_worker_job(services, ctx, kind, [&](const Deadline& deadline) { result.emplace(job(deadline)); }));
+  co_return std::move(*result);
+}
+
+// Runs `query` against the SQLite state on a worker, with the request's deadline.
+template <class Query>
+Task<std::invoke_result_t<Query&, const state::Queries&>> query_state(ServiceContext& services,
+                                                                      const RequestContext& ctx, WorkKind kind,
+                                                                      Query query) {
+  return run_on_worker(services, ctx, kind, [&services, query = std::move(query)](const Deadline& deadline) mutable {
+    return query(services.queries.with_deadline(deadline));
+  });
+}
+
+}  // namespace cc::service

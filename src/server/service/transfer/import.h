@@ -1,0 +1,52 @@
+// Imports a whole environment or application from a zip.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/configs/import_export.h"
+#include "server/service/configs/configs.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+using contract::ImportParams;
+
+struct ImportResult : PublishResult {
+  std::vector<std::string> deleted_addresses;  // configs that the manifest marks as removed
+  std::vector<std::string> ignored_files;      // operating system files, such as .DS_Store
+  std::vector<std::string> imported_as_text;   // addresses of JSON files with comments
+  // Configs that a migration skipped because they have only changed locally.
+  std::vector<std::string> skipped_addresses;
+  bool was_checked_for_conflicts = false;  // whether the revisions of the export were compared
+  // In a dry run, why the caller's permissions or the environment's rules would reject the import. A user who may only
+  // edit drafts, or needs approvals, can open a change request with the result.
+  std::optional<Error> dry_run_rejection{};
+  std::map<std::string, std::vector<contract::PlaintextSecret>> plaintext_secrets{};  // by config address
+  // See contract::ImportResponse for the remaining fields.
+  std::vector<contract::ImportConflict> conflicts{};
+  std::set<std::string> other_migration_sources{};
+  std::uint64_t imported_history_count = 0, omitted_history_count = 0;
+};
+
+// Imports all files, and the removals in kExportManifestFileName, in one atomic commit. A dry run only reports what
+// would change. A file's format comes from the manifest, the published config or its name, in that order. It is secret
+// if the manifest or the published config says so. Unchanged configs, and secret ones whose file is just kSecretMask,
+// are left alone.
+//
+// If the zip was exported from the same scope and cluster and has revisions, the import fails with conflict rather than
+// overwrite a config that has changed since. An error message names the first invalid file. The details
+// {"count","errors":[{"name","message",…}]} hold the number of errors and the first hundred.
+//
+// A migration is compared with each config's last migration, by any user. It skips configs that have only changed
+// locally. It fails with conflict if one has changed on both sides, came from another source, or differs and was never
+// migrated. It deletes only configs that came from its own source.
+Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& ctx, ImportParams params);
+
+}  // namespace cc::service

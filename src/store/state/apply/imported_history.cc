@@ -1,0 +1,150 @@
+#include "store/state/apply/imported_history.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "model/migration.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/queries/page.h"
+#include "store/state/queries/queries_impl.h"
+#include "store/state/tables/release_rows.h"
+
+namespace cc::state {
+namespace {
+
+constexpr char kMigrationCursor = 'm';
+
+Timestamp latest_release_time(Database& db, const std::optional<LatestRelease>& latest) {
+  if (!latest) return {};
+  RowCursor rows = db.query("SELECT time FROM release WHERE id = ?", latest->release_id);
+  return rows.next() ? rows.get_timestamp(0) : Timestamp{};
+}
+
+void store_history_release(ApplyContext& context, const Release& current, const log::PublishConfigs::Item& item,
+                           Timestamp time) {
+  Release release;
+  release.address = current.address;
+  release.address_text = current.address_text;
+  release.is_secret = current.is_secret;
+  release.declared_type = current.declared_type;
+  release.format = parse_format(item.format()).value_or(ConfigFormat::text);
+  release.content = item.content();
+  release.md5 = item.md5();
+  release.sha256 = item.sha256();
+  release.encrypted_data_key = item.encrypted_data_key();
+  release.comment = item.origin().comment();
+  write_release_rows(context, find_latest_release(context, release.address_text), release, {},
+                     {item.origin().author(), time});
+  context.outcome.set_imported_releases(context.outcome.imported_releases() + 1);
+}
+
+}  // namespace
+
+Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item,
+                               PlannedRelease& planned_release) {
+  for (const log::PublishConfigs::Item& entry : item.history())
+    TRYV(check_content_encryption(context, planned_release.release.address_text, entry.content(),
+                                  planned_release.release.is_secret));
+  if (!item.origin().comment().empty()) planned_release.release.comment = item.origin().comment();
+  if (item.has_origin()) planned_release.imported = &item;
+  return {};
+}
+
+void store_imported_history(ApplyContext& context, PlannedRelease& planned_release) {
+  // A rollback skips the rollout steps, so a content that would need them must not enter the history.
+  if (planned_release.imported == nullptr || planned_release.unchanged || planned_release.rolls_out ||
+      planned_release.immediate_reason == "same_content")
+    return;
+  const Timestamp known = latest_release_time(context.db, planned_release.before);
+  Timestamp time = known;
+  const auto advance_to = [&](Timestamp target) { time = std::min(std::max(time, target), context.now()); };
+  for (const log::PublishConfigs::Item& entry : planned_release.imported->history()) {
+    if (from_unix_ms(entry.origin().time_ms()) <= known) continue;
+    advance_to(from_unix_ms(entry.origin().time_ms()));
+    store_history_release(context, planned_release.release, entry, time);
+  }
+  const log::PublishConfigs::Item::Origin& origin = planned_release.imported->origin();
+  if (origin.author().empty()) return;
+  // After a rollback, Apollo serves an old release again, since an unknown time.
+  const Timestamp origin_time = from_unix_ms(origin.time_ms());
+  advance_to(origin_time <= known || origin_time < time ? context.now() : origin_time);
+  planned_release.authorship = Authorship{origin.author(), time};
+}
+
+void record_import(ApplyContext& context, const std::string& address, const std::string& source) {
+  const auto current = find_latest_release(context, address);
+  if (!is_published(current)) {
+    context.db.execute("DELETE FROM imported WHERE key = ?", address);
+    return;
+  }
+  std::string known = source;
+  // An export does not name its part of the product.
+  if (RowCursor rows = context.db.query("SELECT source FROM imported WHERE key = ?", address);
+      rows.next() && (source == kUnknownMigrationSource || source == migration_source_product(rows.get_string_view(0))))
+    known = rows.get_string(0);
+  context.db.execute("REPLACE INTO imported VALUES (?, ?, ?, ?)", address, current->revision, current->sha256, known);
+}
+
+Result<> apply(ApplyContext& context, const log::PutImportMarks& op) {
+  context.set_audit_action(AuditAction::import_mark, "");
+  int changed = 0;
+  for (const log::PutImportMarks::Mark& mark : op.marks()) {
+    changed +=
+        mark.value().empty()
+            ? context.db.execute("DELETE FROM import_mark WHERE name = ?", mark.name())
+            : context.db.execute(
+                  "INSERT INTO import_mark VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = ?2 WHERE value <> ?2",
+                  mark.name(), mark.value());
+  }
+  if (changed == 0) {
+    context.audit_no_op();
+  } else {
+    context.audit_change("", to_json_string({{"marks", changed}}));
+  }
+  return {};
+}
+
+Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& address_prefix, const PageRequest& page,
+                                                            const VisibilityFilter& visibility_filter) const {
+  TRY(const std::string after, decode_cursor(page, kMigrationCursor));
+  return query([&](Database& db) -> Result<Page<MigratedConfig>> {
+    Page<MigratedConfig> found;
+    RowCursor rows = db.query(
+        "SELECT i.key, i.source, r.revision <> i.revision, c.deleted FROM imported i CROSS JOIN config c ON c.key = "
+        "i.key CROSS JOIN release r ON r.id = c.release WHERE i.key > ? ORDER BY i.key",
+        std::max(address_prefix, after));
+    while (rows.next() && rows.get_string_view(0).starts_with(address_prefix)) {
+      if (visibility_filter &&
+          !visibility_filter(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0)))))
+        continue;
+      MigratedConfig item{.address = rows.get_string(0),
+                          .source = rows.get_string(1),
+                          .modified_locally = rows.get_bool(2),
+                          .deleted = rows.get_bool(3)};
+      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item),
+                           [](const auto& last) { return last.address; }))
+        break;
+    }
+    return found;
+  });
+}
+
+Result<Page<ImportCheckpoint>> Queries::list_import_marks(const std::string& name_prefix,
+                                                          const PageRequest& page) const {
+  TRY(const std::string after, decode_cursor(page, kMigrationCursor));
+  return query([&](Database& db) -> Result<Page<ImportCheckpoint>> {
+    Page<ImportCheckpoint> found;
+    RowCursor rows = db.query("SELECT name, value FROM import_mark WHERE name >= ? AND name <> ? ORDER BY name",
+                              std::max(name_prefix, after), after);
+    while (rows.next() && rows.get_string_view(0).starts_with(name_prefix)) {
+      ImportCheckpoint item{.name = rows.get_string(0), .value = rows.get_string(1)};
+      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item),
+                           [](const auto& last) { return last.name; }))
+        break;
+    }
+    return found;
+  });
+}
+
+}  // namespace cc::state

@@ -1,0 +1,88 @@
+// Turns a backup into a cluster's current state in a way that clients notice. Revisions continue above all earlier
+// ones, release numbers are not reused, and every difference from what clients have seen becomes a new release, which
+// wakes their watchers. Revoked access stays revoked (access_control_snapshot.h).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "store/state/purge_watermark.h"
+#include "store/state/restore/access_control_snapshot.h"
+#include "store/state/state.h"
+
+namespace cc::state {
+
+// How far revisions and IDs jump when the changes since the backup are unknown. No client has seen numbers that far
+// ahead, except after an earlier restore of the same backup.
+inline constexpr std::uint64_t kRestoreSequenceGap = 1'000'000'000;
+
+// The result of comparing a backup with a later state of the same cluster.
+struct ChangesSinceBackup {
+  std::string cluster_id;
+  Revision backup_revision = 0;
+  Timestamp compared_at{};
+  // The position and the latest IDs of the later state.
+  LogIndex applied_index = 0;
+  Revision revision = 0;
+  std::uint64_t last_release_id = 0, last_audit_id = 0;
+  std::uint64_t last_change_request_number = 0;
+  ReleaseNumber release_number_floor = 0;  // set by an earlier restore; new release numbers are higher
+  struct ConfigChange {
+    std::string address;
+    ReleaseNumber release_number = 0;
+    bool deleted = false;
+    std::string author;
+    Timestamp time{};
+    bool only_gray_releases_changed = false;  // its release is the same, but clients may have seen other gray releases
+  };
+  std::vector<ConfigChange> config_changes;  // the configs that a restore republishes, sorted by address
+  // Counts the configs that were published or deleted since the backup.
+  std::size_t changed_config_count() const;
+  struct NonConfigChange {
+    std::string action, target, actor;
+    Timestamp time{};
+  };
+  std::vector<NonConfigChange> non_config_changes;  // other changes: users, environments, drafts, …; oldest first
+  AccessControlSnapshot access_snapshot;
+  // Set if the later state has purged deletions made after the backup. They are missing from `config_changes`, so the
+  // restore republishes every config.
+  PurgeWatermark purge_watermark{};
+};
+
+// Compares the later state in `state_file`, whose node may be running, with a backup. Fails with conflict if they
+// belong to different clusters or the backup is newer.
+Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position,
+                                                        Timestamp now);
+
+struct RestoreOptions {
+  // The changes that clients may have seen.
+  enum class PostBackupChanges {
+    none,             // the state stays unchanged
+    known,            // exactly those in `known_changes`
+    unknown,          // all configs are published again, with much higher numbers
+    partially_known,  // `known_changes` and maybe more; like `unknown`, but access stays revoked
+  };
+  PostBackupChanges post_backup_changes = PostBackupChanges::unknown;
+  ChangesSinceBackup known_changes = {};
+  std::string backup_name;  // appears in release comments and audit records
+  Timestamp backup_time{};
+  // The position of the state being replaced, if any. The new log starts above it, even if the replaced log started
+  // from this same backup.
+  AppliedPosition pre_restore_position = {};
+};
+// Rewrites the backup in `state_file`, which must not be open, as the initial state of a new log and a new timeline
+// (timeline.h). Returns its position, which is above every entry of the old log. The result is deterministic, so each
+// node can restore on its own.
+//
+// If clients may have seen later changes, this also ends all sessions, cancels scheduled publishes and pauses the steps
+// of gray releases. With `known_changes`, it calls restrict_access_to_snapshot().
+//
+// Fails with conflict if `known_changes` was computed for another backup, or if the replaced state has changes that
+// `post_backup_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss
+// later ones.
+Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options);
+
+}  // namespace cc::state

@@ -1,0 +1,24 @@
+// Reads the tables environment, application and cluster. All lists are in order of name.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/types.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+
+std::vector<Environment> load_environments(Database& db);
+
+std::vector<Application> load_applications(Database& db);
+std::optional<Application> find_application(Database& db, const std::string& name);
+// Calls `visitor` for the applications after this name, until it returns false.
+void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor);
+
+// An empty `environment` or `application` matches any.
+std::vector<ConfigCluster> load_clusters(Database& db, const std::string& environment, const std::string& application);
+
+}  // namespace cc::state

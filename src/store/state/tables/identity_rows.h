@@ -1,0 +1,19 @@
+// Loads the users, access keys and teams, which a node keeps in memory.
+#pragma once
+
+#include <span>
+
+#include "store/state/sqlite/database.h"
+#include "store/state/state.h"
+
+namespace cc::state {
+
+std::vector<std::string> load_token_public_keys(Database& database);  // sorted
+Result<std::vector<User>> load_users(Database& database);             // sorted by name
+// These two skip names and IDs that do not exist.
+Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names);
+std::vector<AccessKey> load_access_keys(Database& database, std::span<const std::string> ids);
+std::vector<RevokedToken> load_revoked_tokens(Database& database);
+Result<IdentityData> load_identity_data(Database& database);
+
+}  // namespace cc::state

@@ -1,1 +1,0 @@
-from harness.deploy.playground import home, play  # noqa: F401 (fixtures)
