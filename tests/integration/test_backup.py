@@ -275,6 +275,48 @@ def test_single_node_keeps_ended_access_without_a_comparison(cli, make_node, tmp
     assert stderr.index("become valid again") < stderr.index("confirmation is needed")
 
 
+@pytest.mark.parametrize("compare", [True, False], ids=["since", "own data"])
+def test_keeps_the_stricter_rules_and_secret_configs(cli, node, tmp_path, compare):
+    address, schema = "dev/shop/default/db.yaml", "/v1/schemas/dev/shop/default/app.yaml"
+    admin = log_in(node)
+    admin.put("/v1/users/li", {"password": "the words of a viewer"}, expect=201)
+    admin.post("/v1/users/li/grants", {"role": "viewer"}, expect=200)
+    admin.publish(address, b"password: hunter2\n")
+    admin.put(schema, {"$defs": {"rule": {"required": ["a"]}}, "$ref": "#/$defs/rule"}, expect=201)
+    admin.put("/v1/teams/sales", {}, expect=201)
+    backup = back_up(cli, node, tmp_path / "backups")["file"]
+    admin.publish(address, b"password: changed\n", secret="true")
+    admin.put(schema, {"required": ["b"]}, expect=200)
+    rules = {
+        "approvals": 2,
+        "refuse_warnings": ["all"],
+        "production": True,
+        "freezes": [{"weekly": "Fri 16:00-Mon 08:00", "zone": "Asia/Shanghai"}],
+        "steps": {"percents": [10, 100], "every": "1h"},
+    }
+    admin.put("/v1/environments/staging", rules, expect=200)
+    staging = admin.get("/v1/environments/staging").json()
+    admin.put("/v1/teams/sales/rules/dev", {"approvals": 1}, expect=200)
+    admin.put("/v1/applications/mail", {"team": "sales"}, expect=201)
+    admin.post("/v1/encryption/rotate", expect=200)
+    node.stop()
+    since = tmp_path / "since.json"
+    since.write_text(cli("backup", "compare", backup, "--data-dir", node.data, "-o", "json").stdout)
+    options = ("--since", since) if compare else ()
+    output = cli("backup", "restore", backup, "--data-dir", node.data, *options, "--replace", "--yes").stdout
+    node.start()
+
+    assert all(kept in output for kept in ("approvals=2", address, "secret=true", "team=restored-1"))
+    admin, viewer = log_in(node), log_in(node, "li", "the words of a viewer")
+    assert admin.read(address).body == b"password: hunter2\n"
+    assert viewer.read(address).body == viewer.read(address, release=1).body == b"***"
+    restored = admin.get("/v1/environments/staging").json()
+    assert [restored[rule] for rule in rules] == [staging[rule] for rule in rules]
+    admin.publish("dev/mail/default/a.yaml", b"a: 1\n", expect=403)
+    for content, status in ((b"a: 1\n", 400), (b"b: 1\n", 400), (b"a: 1\nb: 1\n", 201)):
+        admin.publish("dev/shop/default/app.yaml", content, expect=status)
+
+
 def test_creates_new_keys_after_a_restore_without_the_encryption_key(cli, node, make_node, tmp_path):
     """Only the passwords in the backup are encrypted."""
     log_in(node).publish("dev/shop/default/a", b"then")

@@ -47,6 +47,7 @@ def test_restores_once_when_no_node_has_data(make_cluster, store, tmp_path):
         return {cluster.client(number).read(ADDRESS).body for number in cluster.nodes}
 
     first = back_up(b"first")
+    log_in(cluster[1]).put("/v1/environments/staging", {"approvals": 2}, expect=200)
     back_up(b"second")
     lose_all(first)
     cluster[1].start(wait=False)
@@ -56,6 +57,7 @@ def test_restores_once_when_no_node_has_data(make_cluster, store, tmp_path):
     wait_until(lambda: "restoring a backup" in cluster[1].log_since_start(), "the first node restores")
     cluster[1].kill()
     assert contents() == {b"first"}
+    assert log_in(cluster[2]).get("/v1/environments/staging").json()["approvals"] == 2, "from the latest backup"
 
     back_up(b"after the restore")
     log_in(cluster[1]).publish(ADDRESS, b"in no backup")

@@ -4,7 +4,9 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/gray.h"
 #include "server/backup/errors.h"
+#include "store/state/commands/freeze_codec.h"
 
 namespace cc::backup {
 namespace {
@@ -65,9 +67,6 @@ state::AccessControlSnapshot read_access(const json::object& object) {
   }
   access.grants = read_role_grants(object.at("grants").as_array());
   access.team_grants = read_role_grants(object.at("team_grants").as_array());
-  const json::object& owners = object.at("owners").as_object();
-  for (const auto& item : owners)
-    access.owner_team_by_resource.emplace(std::string(item.key()), string_member(owners, item.key()));
   for (const json::value& item : object.at("team_members").as_array()) {
     const json::object& member = item.as_object();
     access.team_members.insert(
@@ -120,10 +119,6 @@ json::object access_to_json(const state::AccessControlSnapshot& access) {
   out["grants"] = role_grants_to_json(access.grants);
   out["team_grants"] = role_grants_to_json(access.team_grants);
   out["team_members"] = std::move(members);
-  json::object owners;
-  for (const auto& [owned, team] : access.owner_team_by_resource)
-    owners[owned] = team;
-  out["owners"] = std::move(owners);
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscription_hashes.begin(), access.subscription_hashes.end());
   out["anonymous_read"] = json::array(access.anonymous_read_scopes.begin(), access.anonymous_read_scopes.end());
@@ -133,6 +128,82 @@ json::object access_to_json(const state::AccessControlSnapshot& access) {
       json::array(access.sent_back_change_request_numbers.begin(), access.sent_back_change_request_numbers.end());
   out["keyring"] = to_base64(access.wrapped_keyring);
   return out;
+}
+
+// `Rules` is Environment or TeamRules.
+template <class Rules>
+json::object change_rules_to_json(const std::string& environment, const Rules& rules) {
+  return {{"environment", environment},
+          {"approvals", rules.approvals},
+          {"freezes", to_base64(state::encode_freeze_windows(rules.freezes))},
+          {"steps", rules.steps ? serialize(rules.steps->to_gray_steps()) : ""}};
+}
+
+template <class Rules>
+void read_change_rules(const json::object& object, std::string& environment, Rules& rules) {
+  environment = string_member(object, "environment");
+  rules.approvals = object.at("approvals").to_number<std::uint32_t>();
+  rules.freezes = state::decode_freeze_windows(base64_member(object, "freezes"));
+  if (const std::string steps = string_member(object, "steps"); !steps.empty())
+    rules.steps = RequiredRolloutSteps::from_gray_steps(parse_gray_steps(steps).value());
+}
+
+template <class Container>
+void read_strings(const json::object& object, std::string_view name, Container& out) {
+  out = json::value_to<Container>(object.at(name));
+}
+
+state::PolicySnapshot read_policy(const json::object& object) {
+  state::PolicySnapshot policy;
+  for (const json::value& item : object.at("environments").as_array()) {
+    Environment& environment = policy.environments.emplace_back();
+    read_change_rules(item.as_object(), environment.name, environment);
+    environment.production = item.at("production").as_bool();
+    read_strings(item.as_object(), "refuse_warnings", environment.refuse_warnings);
+    read_strings(item.as_object(), "exempt", environment.exempt_applications);
+  }
+  for (const auto& team : object.at("teams").as_object()) {
+    std::vector<TeamRules>& team_rules = policy.rules_by_team[std::string(team.key())];
+    for (const json::value& item : team.value().as_array()) {
+      TeamRules& rules = team_rules.emplace_back();
+      read_change_rules(item.as_object(), rules.environment, rules);
+    }
+  }
+  for (const auto& item : object.at("applications").as_object()) {
+    auto& application = policy.applications[std::string(item.key())];
+    application.team = string_member(item.value().as_object(), "team");
+    read_strings(item.value().as_object(), "config_teams", application.config_teams);
+    read_strings(item.value().as_object(), "parsers", application.parsers);
+  }
+  read_strings(object, "schemas", policy.schemas_by_pattern);
+  return policy;
+}
+
+json::object policy_to_json(const state::PolicySnapshot& policy) {
+  json::array environments;
+  for (const Environment& environment : policy.environments) {
+    json::object item = change_rules_to_json(environment.name, environment);
+    item["production"] = environment.production;
+    item["refuse_warnings"] = json::value_from(environment.refuse_warnings);
+    item["exempt"] = json::value_from(environment.exempt_applications);
+    environments.push_back(std::move(item));
+  }
+  json::object teams;
+  for (const auto& [team, team_rules] : policy.rules_by_team) {
+    json::array& items = teams[team].emplace_array();
+    for (const TeamRules& rules : team_rules)
+      items.push_back(change_rules_to_json(rules.environment, rules));
+  }
+  json::object applications;
+  for (const auto& [name, application] : policy.applications) {
+    applications[name] = json::object{{"team", application.team},
+                                      {"config_teams", json::value_from(application.config_teams)},
+                                      {"parsers", json::value_from(application.parsers)}};
+  }
+  return {{"environments", std::move(environments)},
+          {"teams", std::move(teams)},
+          {"applications", std::move(applications)},
+          {"schemas", json::value_from(policy.schemas_by_pattern)}};
 }
 
 state::ChangesSinceBackup read_changes(const json::object& object) {
@@ -145,7 +216,10 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
                                     .last_audit_id = uint_member(object, "last_audit"),
                                     .last_change_request_number = uint_member(object, "last_change_request"),
                                     .release_number_floor = uint_member(object, "version_floor"),
-                                    .access_snapshot = read_access(object.at("access").as_object())};
+                                    .access_snapshot = read_access(object.at("access").as_object()),
+                                    .policy_snapshot = read_policy(object.at("policy").as_object())};
+  read_strings(object, "secret_configs", changes.secret_configs);
+  read_strings(object, "secret_drafts", changes.secret_drafts);
   if (const json::value* const member = object.if_contains("forgotten"); member != nullptr && !member->is_null()) {
     const json::object& purged = member->as_object();
     changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"),
@@ -208,6 +282,9 @@ json::object to_json(const state::ChangesSinceBackup& changes) {
           {"configs", std::move(configs)},
           {"others", std::move(others)},
           {"access", access_to_json(changes.access_snapshot)},
+          {"policy", policy_to_json(changes.policy_snapshot)},
+          {"secret_configs", json::value_from(changes.secret_configs)},
+          {"secret_drafts", json::value_from(changes.secret_drafts)},
           {"forgotten", purge_watermark_to_json(changes.purge_watermark)}};
 }
 

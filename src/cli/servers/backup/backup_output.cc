@@ -1,18 +1,43 @@
 #include "cli/servers/backup/backup_output.h"
 
 #include <set>
+#include <vector>
 
 #include <boost/json.hpp>
 #include <fmt/ranges.h>
 
+#include "base/error_json.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "model/audit_action.h"
 
 namespace cc::cli {
+namespace {
+
+// Lists the members of the record that have changed, as in "approvals=2", or all of them if its object was removed.
+std::string summarize_kept_change(const AuditRecord& record) {
+  static const std::set<std::string_view> kOmitted{"description", "format", "md5",    "revision",
+                                                   "sha256",      "size",   "version"};
+  const bool is_removal = record.after_json.empty();
+  const boost::json::object before = parse_json_object_or_empty(is_removal ? "" : record.before_json);
+  boost::json::object after = parse_json_object_or_empty(is_removal ? record.before_json : record.after_json);
+  for (const auto& member : before)
+    after.emplace(member.key(), "");  // shows that a member was cleared
+  std::vector<std::string> parts;
+  for (const auto& member : after) {
+    const std::string_view name = member.key();
+    const boost::json::value& value = member.value();
+    const bool is_unchanged = before.contains(name) && before.at(name) == value;
+    if (kOmitted.contains(name) || (is_unchanged && name != "environment" && name != "user")) continue;
+    const std::string text = value.is_string() ? std::string(value.get_string()) : boost::json::serialize(value);
+    parts.push_back(fmt::format("{}={}", name, escape_unprintable(text, 120)));
+  }
+  return fmt::format("{}", fmt::join(parts, " "));
+}
+
+}  // namespace
 
 boost::json::object backup_to_json(const backup::Manifest& manifest) {
   boost::json::object out = boost::json::parse(manifest.encode()).as_object();
@@ -89,32 +114,42 @@ std::string format_changes_since_backup(const state::ChangesSinceBackup& changes
         "backup has them, and publishes all configs again\n",
         format_display_time(changes.purge_watermark.deleted_at));
   }
-  return out + format_changed_teams_warning(changes);
+  return out;
 }
 
-std::string format_changed_teams_warning(const state::ChangesSinceBackup& changes) {
-  std::set<std::string> changed;
-  for (const auto& other : changes.non_config_changes) {
-    if (other.action == AuditAction::application_update) changed.insert(other.target);
-  }
-  if (changed.empty() || changes.access_snapshot.team_members.empty()) return {};
+std::string format_stricter_state_notice() {
   return tr(
-      "warning: anything that left its team since the backup will have no team and no team rules after a restore. "
-      "Check these applications afterward: {}\n",
-      fmt::to_string(fmt::join(changed, ", ")));
+      "These changes since the backup are kept: revoked access, new passwords and encryption keys, stricter rules and "
+      "schemas, and secret configs. An application that has changed teams gets the rules of both, and belongs to "
+      "neither. The audit log lists each with the actor restore.\n");
 }
 
-std::string format_preserved_access_revocations_notice() {
-  return tr(
-      "These changes since the backup are kept: revoked access keys, deleted and disabled users, removed roles, new "
-      "passwords, and new encryption keys.\n");
-}
-
-std::string format_lost_access_revocations_warning() {
+std::string format_unknown_changes_warning() {
   return tr(
       "warning: the changes since the backup are unknown. Access keys that were revoked since then become valid again. "
-      "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer encryption "
-      "keys are lost: encrypted values and secret releases in the archive that use them cannot be read.\n");
+      "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer approvals, "
+      "freeze times, steps, schemas and other rules are lifted, and configs that were made secret are readable again. "
+      "Newer encryption keys are lost: encrypted values and secret releases in the archive that use them cannot be "
+      "read.\n");
+}
+
+boost::json::array kept_changes_to_json(const std::vector<AuditRecord>& kept) {
+  boost::json::array items;
+  for (const AuditRecord& record : kept) {
+    items.push_back(boost::json::object{{"action", record.action},
+                                        {"target", record.target},
+                                        {"before", parse_json_object_or_empty(record.before_json)},
+                                        {"after", parse_json_object_or_empty(record.after_json)}});
+  }
+  return items;
+}
+
+std::string format_kept_changes(const std::vector<AuditRecord>& kept) {
+  if (kept.empty()) return {};
+  TextTable table(translate_table_headers({"WHAT", "CHANGED", "DETAILS"}));
+  for (const AuditRecord& record : kept)
+    table.add_row({record.target, record.action, summarize_kept_change(record)});
+  return tr("kept from the time after the backup:\n") + table.render();
 }
 
 backup::ProgressCallback BackupProgressBar::make_callback() {

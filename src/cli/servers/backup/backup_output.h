@@ -4,7 +4,9 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
 #include "cli/terminal.h"
@@ -19,12 +21,13 @@ std::string format_backup_manifest(const backup::Manifest& manifest);
 std::string format_archive_location(const backup::ArchiveSummary& archive);
 boost::json::object backup_to_json(const backup::StoredBackup& stored);
 std::string format_changes_since_backup(const state::ChangesSinceBackup& changes);
-// Explains what a restore does to access that was revoked since the backup, if it can compare with the current state.
-std::string format_preserved_access_revocations_notice();
-// Names the applications that may lose their team by a restore. Empty if there are none.
-std::string format_changed_teams_warning(const state::ChangesSinceBackup& changes);
-// The counterpart of format_preserved_access_revocations_notice() for a restore without that comparison.
-std::string format_lost_access_revocations_warning();
+// Explains what a restore keeps from the time after the backup, if it can compare with the current state.
+std::string format_stricter_state_notice();
+// The counterpart of format_stricter_state_notice() for a restore without that comparison.
+std::string format_unknown_changes_warning();
+// These two describe state::RestoreOutcome::kept.
+boost::json::array kept_changes_to_json(const std::vector<AuditRecord>& kept);
+std::string format_kept_changes(const std::vector<AuditRecord>& kept);
 
 // The progress of an operation on a state, in percent once its size is known.
 class BackupProgressBar {

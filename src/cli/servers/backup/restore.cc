@@ -128,18 +128,17 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
     std::string text;
     if (known.revocation_coverage == Access::until_corruption) {
       text =
-          tr("Access revoked before the node set its state aside stays revoked: it is read from damaged-state. The "
-             "following applies to later changes.\n");
+          tr("Revoked access, stricter rules and secret configs from before the node set its state aside are kept: "
+             "they are read from damaged-state. The following applies to later changes.\n");
     }
-    text += format_lost_access_revocations_warning();
+    text += format_unknown_changes_warning();
     if (!known.knows_issued_revisions)
       text += tr("If this backup was restored before, revision and release numbers from that time may be reused.\n");
     return text + tr("If any node still has its data, run `config-center backup compare -o json` "
                      "there, and restore all nodes with --since.\n");
   }
   if (request.later_changes == ClientState::none) return {};
-  std::string note =
-      format_changed_teams_warning(request.changes_since_backup) + format_preserved_access_revocations_notice();
+  std::string note = format_stricter_state_notice();
   if (request.later_changes == ClientState::known) return note;
   return note + tr("They are read from the data directory. If the node was killed, start and stop it "
                    "first: its last changes may be only in its log.\n");
@@ -193,10 +192,12 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   boost::json::object output = backup_to_json(result.manifest);
   output["restored_revision"] = result.applied_position.revision;
   output["aside"] = result.old_data_dir.string();
+  output["kept"] = kept_changes_to_json(result.kept);
   HistoryOutput history = describe_history(settings, result);
   output["history"] = std::move(history.json);
   return session.print(output, [&] {
-    return tr("restored {}; the node will be at revision {}", result.manifest.backup_name(),
+    return format_kept_changes(result.kept) +
+           tr("restored {}; the node will be at revision {}", result.manifest.backup_name(),
               result.applied_position.revision) +
            (result.old_data_dir.empty() ? ""
                                         : tr(". The previous data is in {}: delete it when you no longer need it",
@@ -224,7 +225,8 @@ void add_restore_command(CLI::App& parent, Session& session) {
   command
       ->add_option("--since", options->since,
                    "Changes since the backup, from `backup compare -o json`: clients receive only the configs that "
-                   "differ, and revoked access stays revoked. Without this option they receive all configs again")
+                   "differ, and revoked access, stricter rules and secret configs are kept. Without this option "
+                   "clients receive all configs again")
       ->type_name("FILE|-");
   command->add_flag("--nothing-newer", options->nothing_newer,
                     "Clients have no data newer than the backup: restore the state unchanged");

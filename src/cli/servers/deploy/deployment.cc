@@ -115,7 +115,7 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
     deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
     TRY(deployment.backup_to_restore, find_rollback_backup(current, target));
     TRY(const std::string lost, describe_lost_changes(current, *deployment.backup_to_restore));
-    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(lost), format_preserved_access_revocations_notice());
+    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(lost), format_stricter_state_notice());
     data =
         tr("the data is restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
            "during the restore",
@@ -170,10 +170,10 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
                       .with_advice(tr(
                           "\nto restore it anyway, add --allow-foreign: watching clients receive all configs again")));
     }
-    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(*changes), format_preserved_access_revocations_notice());
+    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(*changes), format_stricter_state_notice());
     lost = tr("the changes listed above are lost");
   } else {
-    fmt::print(stderr, "{}", format_lost_access_revocations_warning());
+    fmt::print(stderr, "{}", format_unknown_changes_warning());
   }
   TRYV(session.confirm(tr("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
                           deployment.backup_to_restore->name, installation.topology.name, lost)));

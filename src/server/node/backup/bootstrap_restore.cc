@@ -24,6 +24,16 @@ Result<std::vector<backup::StoredBackup>> list_with_any_key(const Settings& sett
   return backup::list_backups(storage, previous, clock.wall_time());
 }
 
+// The backup with the highest revision in the timeline of `restored`, if that is another one.
+std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
+                                                        const std::vector<backup::StoredBackup>& backups) {
+  const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
+    return stored.manifest && stored.manifest->state_summary.timeline.id == restored.state_summary.timeline.id &&
+           stored.manifest->state_summary.position.revision > restored.state_summary.position.revision;
+  });
+  return later == backups.end() ? std::nullopt : std::optional(later->file);
+}
+
 Result<> restore_configured_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
   const std::string& requested = settings.backup.restore_from;
   TRY(const auto backups, list_with_any_key(settings, clock, stop));
@@ -33,7 +43,14 @@ Result<> restore_configured_backup(const Settings& settings, const Clock& clock,
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
   TRYV(check_backup_not_superseded(manifest, backups));
   kBackupLog.info("no node has data: restoring a backup", {{"backup", file.location()}});
-  TRYV(prepare_restore(settings, {.backup = std::move(file), .peers_will_join = true, .stop = stop}, clock));
+  TRY(const RestoreResult result, prepare_restore(settings,
+                                                  {.backup = std::move(file),
+                                                   .later_backup = find_later_backup(manifest, backups),
+                                                   .peers_will_join = true,
+                                                   .stop = stop},
+                                                  clock));
+  for (const AuditRecord& record : result.kept)
+    kBackupLog.info("kept a change from the latest backup", {{"action", record.action}, {"target", record.target}});
   return {};
 }
 
@@ -81,9 +98,8 @@ Result<> commit_bootstrap_restore(const Settings& settings, const DataDirectory&
   if (log.error().code != Code::not_found) return fail(log.error());
   TRY(const Path old_data_dir, commit_restore(settings, directory));
   kBackupLog.warn(
-      "restored the backup. Users, passwords and access keys are as they were then: end again the access that has "
-      "ended "
-      "since");
+      "restored the backup. The changes since the latest backup are unknown: revoke the access, set the rules and make "
+      "the configs secret again that were changed since then");
   // Anything else there belongs to the empty node.
   std::error_code error;
   if (old_data_dir.empty() || std::filesystem::exists(old_data_dir / kQuarantineDirectory, error)) return {};

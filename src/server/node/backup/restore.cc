@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <vector>
 
 #include <pwd.h>
@@ -18,6 +19,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/encrypted_content.h"
+#include "server/backup/scratch_directory.h"
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/backup/errors.h"
 #include "server/node/logger.h"
@@ -76,24 +78,25 @@ Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
 }
 
 // Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
-// them again.
-Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored,
-                        state::AccessControlSnapshot& access) {
-  if (access.wrapped_keyring.empty()) return {};
+// them again. Returns the keyring that the restored state will have, which is empty if the later one is unknown.
+Result<encryption::Keyring> merge_keyrings(const std::vector<std::string>& keys, const Path& restored,
+                                           state::AccessControlSnapshot& access) {
+  if (access.wrapped_keyring.empty()) return encryption::Keyring();
   const auto later = encryption::Keyring::unwrap(access.wrapped_keyring, keys);
   if (!later) {
     return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
   TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(restored));
-  if (extract_packed_key_ids(access.wrapped_keyring).contains(extract_packed_key_ids(wrapped))) return {};
+  if (extract_packed_key_ids(access.wrapped_keyring).contains(extract_packed_key_ids(wrapped))) return *later;
   const auto earlier = encryption::Keyring::unwrap(wrapped, keys);
   if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
   std::vector<std::string> matching_keys = keys;
   std::erase_if(matching_keys,
                 [&](const std::string& key) { return !encryption::can_unwrap_keyring(access.wrapped_keyring, key); });
   // Without the parts of observers, which would differ between the nodes. The leader adds them again.
-  access.wrapped_keyring = later->merged_with(*earlier).with_observer_grants({}).wrap(matching_keys);
-  return {};
+  encryption::Keyring merged = later->merged_with(*earlier).with_observer_grants({});
+  access.wrapped_keyring = merged.wrap(matching_keys);
+  return merged;
 }
 
 // The latest state of a cluster in the data directory whose position can be read.
@@ -120,6 +123,25 @@ std::optional<state::ChangesSinceBackup> compare_replaced_data(const std::option
   auto changes = state::compute_changes_since_backup(replaced->file, manifest.state_summary.position, now);
   if (!changes) return std::nullopt;
   return *std::move(changes);
+}
+
+// Empty if `later` is corrupt or was made by a newer version, which may be the very reason to restore an older backup.
+Result<std::optional<state::ChangesSinceBackup>> compare_later_backup(const Settings& settings,
+                                                                      const backup::StorageFileRef& later,
+                                                                      const backup::Manifest& manifest,
+                                                                      const Path& scratch_parent, Timestamp now) {
+  auto changes = [&]() -> Result<state::ChangesSinceBackup> {
+    TRY(const std::string key, find_backup_encryption_key(settings, later));
+    TRY(const auto scratch, backup::ScratchDirectory::create(scratch_parent));
+    TRYV(backup::extract_backup(later, key, scratch.state_file()));
+    TRYV(state::verify_state(scratch.state_file()));  // also migrates it
+    return state::compute_changes_since_backup(scratch.state_file(), manifest.state_summary.position, now);
+  }();
+  if (changes) return *std::move(changes);
+  if (changes.error().code == Code::unavailable || changes.error().code == Code::timeout) return fail(changes.error());
+  kBackupLog.warn("cannot read the latest backup, so its access, rules and secret configs are not kept",
+                  {{"backup", later.location()}, {"error", changes.error().message}});
+  return std::nullopt;
 }
 
 bool is_restored_as_single_node(const Settings& settings) {
@@ -159,15 +181,21 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
                                 .backup_name = out.manifest.backup_name(),
                                 .backup_time = out.manifest.created_at,
                                 .pre_restore_position = before ? before->position : state::AppliedPosition()};
-  if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings)) {
-    if (auto changes = compare_replaced_data(before, out.manifest, clock.wall_time())) {
-      // The last changes of a killed node may be only in its log.
-      options.post_backup_changes = LaterChanges::partially_known;
-      options.known_changes = *std::move(changes);
-    }
+  std::optional<state::ChangesSinceBackup> changes;
+  if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings))
+    changes = compare_replaced_data(before, out.manifest, clock.wall_time());
+  if (!changes && request.later_backup) {
+    TRY(changes, compare_later_backup(settings, *request.later_backup, out.manifest, directory, clock.wall_time()));
   }
-  TRYV(merge_keyrings(keys, state, options.known_changes.access_snapshot));
-  TRY(out.applied_position, state::restore_state(state, options));
+  if (changes) {  // Both sources can lack the last changes. Those of a killed node may be only in its log.
+    options.post_backup_changes = LaterChanges::partially_known;
+    options.known_changes = *std::move(changes);
+  }
+  TRY(const encryption::Keyring keyring, merge_keyrings(keys, state, options.known_changes.access_snapshot));
+  if (keyring.has_root_keys()) options.encrypt = std::bind_front(&encryption::Keyring::encrypt, &keyring);
+  TRY(state::RestoreOutcome outcome, state::restore_state(state, options));
+  out.applied_position = outcome.position;
+  out.kept = std::move(outcome.kept);
   TRY(out.has_dropped_passwords, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const consensus::Index index = out.applied_position.applied_index;

@@ -52,6 +52,8 @@ struct RestoreRequest {
   backup::StorageFileRef backup;
   state::RestoreOptions::PostBackupChanges later_changes = state::RestoreOptions::PostBackupChanges::unknown;
   state::ChangesSinceBackup changes_since_backup = {};  // from read_changes_since_backup()
+  // A newer backup of the same timeline, which stands in for the later state if nothing else is known about that.
+  std::optional<backup::StorageFileRef> later_backup = {};
   // Moves existing data in the data directory and in the archive aside instead of failing.
   bool replace_existing = false;
   // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only.
@@ -62,13 +64,14 @@ struct RestoreRequest {
 struct RestoreResult {
   backup::Manifest manifest;
   state::AppliedPosition applied_position;  // the revision after the restore
+  std::vector<AuditRecord> kept;            // see state::RestoreOutcome
   Path old_data_dir;                        // where the previous data are; empty if there were none
   std::optional<HistoryRestoreResult> history;
   bool has_dropped_passwords = false;  // they were encrypted with a key that this node does not have
 };
 // What restore_data_directory() can carry over from the time after the backup.
 struct PostBackupChangeCoverage {
-  // How completely the later revocations and encryption keys are known. They come from the request's
+  // How completely the later access, rules, secret flags and encryption keys are known. They come from the request's
   // `changes_since_backup`, or from a single node's own data. A cluster member's data is not used, because another node
   // may have more changes and all nodes must end up with the same state. until_corruption means that the source is a
   // quarantined state.

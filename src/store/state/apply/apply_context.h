@@ -11,6 +11,7 @@
 
 #include "base/result.h"
 #include "model/audit_action.h"
+#include "model/team.h"
 #include "model/types.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_state.h"
@@ -166,6 +167,12 @@ Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 
 // Stores the records of `op`, skipping those already stored from the same journal.
 void store_audit_records(ApplyContext& context, const log::RecordAudit& op);
+
+// These three store and audit a change without any check. A restore uses them, because the rules of two states together
+// can exceed the limits of a command.
+void store_environment(ApplyContext& context, const std::optional<Environment>& before, const Environment& after);
+void store_team_rules(ApplyContext& context, const std::string& team, const TeamRules& before, const TeamRules& after);
+void store_schema(ApplyContext& context, const std::string& pattern, const std::string& content);
 
 // Adds or replaces a mapping, without checks and without an audit record.
 void store_name_mapping(ApplyContext& context, const log::PutMapping& op);

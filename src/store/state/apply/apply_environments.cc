@@ -169,6 +169,10 @@ std::string describe(const Application& application, const std::vector<std::stri
   return to_json_string(object);
 }
 
+Environment as_environment(const TeamRules& rules) {
+  return {.approvals = rules.approvals, .freezes = rules.freezes, .steps = rules.steps};
+}
+
 std::string describe(const TeamRules& rules, const std::vector<std::string>& weakened = {}) {
   boost::json::object object{{"environment", rules.environment}};
   if (rules.approvals != 0) object["approvals"] = rules.approvals;
@@ -426,13 +430,18 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
     return {};
   }
   TRYV(apply_embedded_publish(context, op.configs()));
+  store_environment(context, before, after);
+  return {};
+}
+
+void store_environment(ApplyContext& context, const std::optional<Environment>& before, const Environment& after) {
   save_record<kEnvironmentTable>(context, after);
   const Environment earlier = before.value_or(Environment{});
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
     context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(before ? describe(*before) : "",
+  context.audit_change(before ? AuditAction::environment_update : AuditAction::environment_create, after.name,
+                       before ? describe(*before) : "",
                        describe(after, find_weakened_rules(earlier, after, context.now())));
-  return {};
 }
 
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
@@ -444,8 +453,7 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   const TeamRules before =
       find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, op.team(), change.name())
           .value_or(none);
-  const Environment earlier{.approvals = before.approvals, .freezes = before.freezes, .steps = before.steps};
-  Environment later = merge_environment_update(change, earlier);
+  Environment later = merge_environment_update(change, as_environment(before));
   TRY(later.freezes, merge_freezes(context, change, later.freezes));
   const TeamRules after{
       .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
@@ -453,14 +461,20 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
     context.audit_no_op();
     return {};
   }
-  if (after == none) {
-    context.db.execute("DELETE FROM team_rule WHERE team = ? AND environment = ?", op.team(), change.name());
-  } else {
-    put_row<kTeamRulesTable, "team">(context.db, after, op.team());
-  }
-  bump_team_revision(context, op.team());
-  context.audit_change(describe(before), describe(after, find_weakened_rules(earlier, later, context.now())));
+  store_team_rules(context, op.team(), before, after);
   return {};
+}
+
+void store_team_rules(ApplyContext& context, const std::string& team, const TeamRules& before, const TeamRules& after) {
+  if (after == TeamRules{.environment = after.environment}) {
+    context.db.execute("DELETE FROM team_rule WHERE team = ? AND environment = ?", team, after.environment);
+  } else {
+    put_row<kTeamRulesTable, "team">(context.db, after, team);
+  }
+  bump_team_revision(context, team);
+  context.audit_change(
+      AuditAction::team_rules, team, describe(before),
+      describe(after, find_weakened_rules(as_environment(before), as_environment(after), context.now())));
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {

@@ -227,36 +227,6 @@ Result<> restrict_teams(ApplyContext& context, const AccessControlSnapshot& snap
   return {};
 }
 
-std::map<std::string, std::string> read_owners(Database& database) {
-  std::map<std::string, std::string> result;
-  for (const Application& application : load_applications(database)) {
-    result.emplace(application.name, application.team);
-    for (const auto& [config, team] : application.config_teams)
-      result.emplace(application.name + "/" + config, team);
-  }
-  return result;
-}
-
-// A resource that changed teams after the backup ends up with none: the old team lost it, and the new one could be an
-// intruder's.
-Result<> restrict_owners(ApplyContext& context, const AccessControlSnapshot& snapshot) {
-  const auto still_owns = [&](const std::string& team, const std::string& owned) {
-    const auto found = snapshot.owner_team_by_resource.find(owned);
-    return found != snapshot.owner_team_by_resource.end() && found->second == team;
-  };
-  for (const Application& application : load_applications(context.db)) {
-    if (!snapshot.owner_team_by_resource.contains(application.name)) continue;  // a deleted one returns with its team
-    log::PutApplication op;
-    op.set_name(application.name);
-    if (!application.team.empty() && !still_owns(application.team, application.name)) op.set_team("");
-    for (const auto& [config, team] : application.config_teams) {
-      if (!still_owns(team, application.name + "/" + config)) op.add_config_teams()->set_config(config);
-    }
-    if (op.has_team() || op.config_teams_size() != 0) TRYV(apply(context, op));
-  }
-  return {};
-}
-
 Result<> restrict_anonymous_read(ApplyContext& context, const AccessControlSnapshot& snapshot) {
   for (const Application& application : load_applications(context.db)) {
     log::PutApplication op;
@@ -320,8 +290,7 @@ AccessControlSnapshot read_access_control_snapshot(Database& database, Revision 
                                  .sent_back_change_request_numbers = read_request_numbers(database, "sent_back"),
                                  .wrapped_keyring = read_wrapped_keyring(database),
                                  .team_members = read_team_members(database),
-                                 .team_grants = read_team_grants(database),
-                                 .owner_team_by_resource = read_owners(database)};
+                                 .team_grants = read_team_grants(database)};
   // Do not use token_epoch: restoring an older backup raises it, although that backup has older passwords.
   for (RowCursor rows = database.query("SELECT name FROM user WHERE revision <= ?", backup_revision); rows.next();)
     snapshot.accounts_by_name.at(rows.get_string(0)).password_hash.clear();
@@ -338,7 +307,6 @@ Result<> restrict_access_to_snapshot(ApplyContext& context, const AccessControlS
   TRYV(restrict_users(context, snapshot));
   TRYV(add_disabled_external_users(context, snapshot));
   TRYV(restrict_teams(context, snapshot));
-  TRYV(restrict_owners(context, snapshot));
   TRYV(restrict_anonymous_read(context, snapshot));
   TRYV(restrict_access_keys(context, snapshot));
   TRYV(restrict_subscriptions(context, snapshot));

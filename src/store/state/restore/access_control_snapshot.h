@@ -50,10 +50,7 @@ struct AccessControlSnapshot {
   std::set<std::uint64_t> withdrawn_change_request_numbers, sent_back_change_request_numbers;
   std::string wrapped_keyring;  // see store/encryption/keyring.h; empty if there is none
   std::set<TeamMembership> team_members{};
-  std::set<RoleGrant> team_grants{};  // `grantee` is the team that has the role
-  // Maps each application to its team or "", and each shared config that has a team, as "application/name", to that
-  // team.
-  std::map<std::string, std::string> owner_team_by_resource{};
+  std::set<RoleGrant> team_grants{};              // `grantee` is the team that has the role
   std::set<std::string> anonymous_read_scopes{};  // "environment/application"
 };
 

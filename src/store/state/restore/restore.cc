@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_state.h"
@@ -17,6 +18,7 @@
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/tables/audit_columns.h"
 #include "store/state/tables/release_rows.h"
 
 namespace cc::state {
@@ -71,6 +73,9 @@ void add_known_changes(ChangesSinceBackup& assumed, const ChangesSinceBackup& kn
   assumed.last_change_request_number = std::max(assumed.last_change_request_number, known.last_change_request_number);
   assumed.release_number_floor = std::max(assumed.release_number_floor, known.release_number_floor);
   assumed.access_snapshot = known.access_snapshot;
+  assumed.policy_snapshot = known.policy_snapshot;
+  assumed.secret_configs = known.secret_configs;
+  assumed.secret_drafts = known.secret_drafts;
   assumed.purge_watermark = known.purge_watermark;
   std::map<std::string, ChangesSinceBackup::ConfigChange> configs;
   for (const ChangesSinceBackup::ConfigChange& entry : assumed.config_changes)
@@ -99,21 +104,61 @@ Release load_latest_live_release(ApplyContext& context, const std::string& addre
   return *read_release(context.db, rows, address);
 }
 
+// Encrypts the release that is about to be published, and the gray releases of its config. Earlier releases are hidden
+// by the flag of the latest one, as after any publish that makes a config secret.
+Result<> make_secret(ApplyContext& context, const RestoreOptions& options, Release& release) {
+  const std::string& address = release.address_text;
+  const auto encrypt = [&](std::string_view content) {
+    return options.encrypt ? options.encrypt(address, content) : std::string(content);
+  };
+  release.is_secret = true;
+  release.content = encrypt(release.content.unchecked_bytes());
+  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), true));
+  release.md5 = md5_hex(release.content.unchecked_bytes());
+  release.sha256 = sha256_hex(release.content.unchecked_bytes());
+  std::map<std::string, std::string> gray_contents;
+  for (RowCursor rows =
+           context.db.query("SELECT name, content FROM gray_release WHERE key = ? AND secret = 0", address);
+       rows.next();)
+    gray_contents[rows.get_string(0)] = encrypt(rows.get_string_view(1));
+  for (const auto& [name, content] : gray_contents) {
+    context.db.execute(
+        "UPDATE gray_release SET secret = 1, content = ?, size = ?, md5 = ?, sha256 = ?, warnings = '' "
+        "WHERE key = ? AND name = ?",
+        Blob{content}, std::uint64_t{content.size()}, md5_hex(content), sha256_hex(content), address, name);
+  }
+  return {};
+}
+
+// A draft can be secret before its config is. All drafts are stored encrypted.
+void make_drafts_secret(ApplyContext& context, const std::set<std::string>& addresses) {
+  for (const std::string& address : addresses) {
+    if (context.db.execute("UPDATE draft SET secret = 1 WHERE key = ? AND secret = 0", address) != 0)
+      context.audit_change(AuditAction::draft_save, address, "", R"({"secret":true})");
+  }
+}
+
 // Publishes the config of the state again for clients that have seen it as `seen`. A config that does not exist in the
 // state becomes a tombstone, also when clients have seen its deletion, because the ids of rows that were seen must not
-// be reused.
-void restore_config(ApplyContext& context, const ChangesSinceBackup::ConfigChange& seen, const std::string& comment) {
+// be reused. Returns true if the config is secret now, but was not in the backup.
+Result<bool> restore_config(ApplyContext& context, const RestoreOptions& options,
+                            const ChangesSinceBackup::ConfigChange& seen, bool is_secret_later) {
   auto current = find_latest_release(context, seen.address);
+  const bool is_secret_in_backup = current && current->is_secret;
+  const bool becomes_secret = is_secret_later && !is_secret_in_backup;
+  const std::string before_json = becomes_secret ? state::to_audit_json(current) : "";
   if (current) current->number = std::max(current->number, seen.release_number);
   Release release;
   if (is_published(current)) {
     release = load_latest_live_release(context, seen.address, current->config_id);
+    if (becomes_secret) TRYV(make_secret(context, options, release));
   } else {
     release.address_text = seen.address;
     release.address = ConfigAddress::from_parts(split_config_address(seen.address));
     release.deleted = true;
+    release.is_secret = is_secret_in_backup || is_secret_later;  // hides its history and its draft
   }
-  release.comment = comment;
+  release.comment = "restored: " + options.backup_name;
   release.rolled_back_from.reset();
   release.draft_author.clear();
   release.warnings_json.clear();
@@ -124,22 +169,31 @@ void restore_config(ApplyContext& context, const ChangesSinceBackup::ConfigChang
                        context.apply_state.last_release_id);
     context.db.execute("UPDATE config SET version = ? WHERE key = ?", seen.release_number, seen.address);
   }
+  if (becomes_secret && is_published(current)) {
+    context.audit_change(AuditAction::config_publish, seen.address, before_json,
+                         state::to_audit_json(*context.apply_state.pending_changes.events.back().release));
+  }
   // Events are not needed without watchers, and they contain all contents.
   context.apply_state.pending_changes.events.clear();
   context.outcome.clear_published();
+  return becomes_secret;
 }
 
 // Republishes the configs. Drafts, gray releases and change requests based on a config's latest release are rebased
 // onto the new one, which is safe because only the number differs.
-void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, const std::string& comment) {
-  const ChangeItemRefs proposed = find_up_to_date_items(context);
+Result<> restore_configs(ApplyContext& context, const RestoreOptions& options, const ChangesSinceBackup& changes) {
+  ChangeItemRefs proposed = find_up_to_date_items(context);
   context.db.execute_script(
       "CREATE TEMP TABLE current_draft AS SELECT d.key FROM draft d JOIN config c ON c.key = d.key "
       "WHERE c.deleted = 0 AND d.base_version = c.version;"
       "CREATE TEMP TABLE current_gray AS SELECT g.key, g.name FROM gray_release g JOIN config c ON c.key = g.key "
       "WHERE c.deleted = 0 AND g.base_version = c.version");
-  for (const ChangesSinceBackup::ConfigChange& seen : changes.config_changes)
-    restore_config(context, seen, comment);
+  for (const ChangesSinceBackup::ConfigChange& seen : changes.config_changes) {
+    TRY(const bool became_secret,
+        restore_config(context, options, seen, changes.secret_configs.contains(seen.address)));
+    // A change request was reviewed for a plain config, and could make it plain again. It stays outdated.
+    if (became_secret) std::erase_if(proposed, [&](const auto& item) { return item.second == seen.address; });
+  }
   context.db.execute_script(
       "UPDATE draft SET base_version = (SELECT c.version FROM config c WHERE c.key = draft.key) "
       "WHERE key IN (SELECT key FROM temp.current_draft);"
@@ -147,6 +201,7 @@ void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, c
       "WHERE (key, name) IN (SELECT key, name FROM temp.current_gray);"
       "DROP TABLE temp.current_draft; DROP TABLE temp.current_gray");
   rebase_items(context, proposed);
+  return {};
 }
 
 void pause_gray_steps(ApplyContext& context) {
@@ -176,8 +231,30 @@ void audit_restored_configs(ApplyContext& context, const ChangesSinceBackup& cha
                          to_json_string({{"backup", backup}, {"configs", count}}));
 }
 
-Result<> restore(Database& database, ApplyState& apply_state, const RestoreOptions& options,
-                 const ChangesSinceBackup& changes) {
+std::vector<AuditRecord> load_changes_after(Database& database, std::uint64_t audit_id) {
+  std::vector<AuditRecord> records;
+  for (RowCursor rows = database.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id", audit_id);
+       rows.next();)
+    records.push_back(kAuditTable.read(rows));
+  return records;
+}
+
+// The later state no longer has a secret config that was deleted and purged, but its audit log may still tell.
+std::set<std::string> read_secret_configs(Database& database, Revision backup_revision) {
+  std::set<std::string> addresses;
+  for (RowCursor rows = database.query(
+           "SELECT c.key FROM config c JOIN release r ON r.id = c.release WHERE r.secret AND r.revision > ?1 UNION "
+           "SELECT target FROM audit WHERE revision > ?1 AND action = 'config.delete' AND "
+           R"(instr(before, '"secret":true') AND target NOT IN (SELECT key FROM config))",
+           backup_revision);
+       rows.next();)
+    addresses.insert(rows.get_string(0));
+  return addresses;
+}
+
+// Returns RestoreOutcome::kept.
+Result<std::vector<AuditRecord>> restore(Database& database, ApplyState& apply_state, const RestoreOptions& options,
+                                         const ChangesSinceBackup& changes) {
   log::Command command;
   command.set_actor("restore");  // not a user of the cluster, and equal on all nodes
   command.set_time_ms(to_unix_ms(changes.compared_at));
@@ -188,11 +265,15 @@ Result<> restore(Database& database, ApplyState& apply_state, const RestoreOptio
   apply_state.last_audit_id = changes.last_audit_id + kRestoreAuditIdGap;
   raise_number_floors(database, apply_state, changes);
   advance_purge_watermark(database, changes.purge_watermark);  // the archive still has their releases
-  if (options.post_backup_changes != RestoreOptions::PostBackupChanges::unknown)
+  const std::uint64_t last_earlier_audit_id = apply_state.last_audit_id;
+  if (options.post_backup_changes != RestoreOptions::PostBackupChanges::unknown) {
     TRYV(restrict_access_to_snapshot(context, changes.access_snapshot));
+    TRYV(merge_policy_snapshot(context, changes.policy_snapshot));
+    make_drafts_secret(context, changes.secret_drafts);
+  }
   context.set_audit_action(AuditAction::cluster_restore, options.backup_name);
-  const std::string comment = "restored: " + options.backup_name;
-  restore_configs(context, changes, comment);
+  TRYV(restore_configs(context, options, changes));
+  std::vector<AuditRecord> kept = load_changes_after(database, last_earlier_audit_id);
   database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.get_or_assign_revision(), changes.backup_revision,
                    to_unix_ms(options.backup_time));
   renotify_gray_releases(context);
@@ -204,7 +285,7 @@ Result<> restore(Database& database, ApplyState& apply_state, const RestoreOptio
   context.audit_change(
       "", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.config_changes.size()}}));
   write_change_log(context);
-  return {};
+  return kept;
 }
 
 Result<> check_changes_complete(const ChangesSinceBackup& changes, const RestoreOptions& options) {
@@ -241,6 +322,10 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
     const ApplyState apply_state = read_apply_state(*database);
     ChangesSinceBackup changes = make_empty_changes(*database, apply_state);
     changes.access_snapshot = read_access_control_snapshot(*database, backup_position.revision);
+    changes.policy_snapshot = read_policy_snapshot(*database, backup_position.revision);
+    changes.secret_configs = read_secret_configs(*database, backup_position.revision);
+    for (RowCursor rows = database->query("SELECT key FROM draft WHERE secret"); rows.next();)
+      changes.secret_drafts.insert(rows.get_string(0));
     changes.backup_revision = backup_position.revision;
     changes.compared_at = now;
     if (const PurgeWatermark latest = read_purge_watermark(*database); latest.revision > backup_position.revision)
@@ -271,9 +356,9 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
   });
 }
 
-Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options) {
+Result<RestoreOutcome> restore_state(const Path& state_file, const RestoreOptions& options) {
   using PostBackupChanges = RestoreOptions::PostBackupChanges;
-  return catch_sqlite_errors(state_file, [&]() -> Result<AppliedPosition> {
+  return catch_sqlite_errors(state_file, [&]() -> Result<RestoreOutcome> {
     Database database(state_file, Database::OpenMode::write);
     TRYV(migrate_schema(database, state_file));
     ApplyState apply_state = read_apply_state(database);
@@ -299,7 +384,10 @@ Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptio
     TRYV(check_changes_complete(
         options.post_backup_changes == PostBackupChanges::known ? options.known_changes : changes, options));
     database.execute_script("BEGIN IMMEDIATE");
-    if (options.post_backup_changes != PostBackupChanges::none) TRYV(restore(database, apply_state, options, changes));
+    std::vector<AuditRecord> kept;
+    if (options.post_backup_changes != PostBackupChanges::none) {
+      TRY(kept, restore(database, apply_state, options, changes));
+    }
     apply_state.position.applied_index =
         changes.applied_index + compute_sequence_gap(changes.applied_index, options.pre_restore_position.applied_index);
     apply_state.position.last_command_crc = 0;
@@ -308,7 +396,7 @@ Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptio
     database.execute_script("COMMIT");
     // Leave nothing in the -wal, because the file will be moved.
     database.execute_script("PRAGMA wal_checkpoint(TRUNCATE)");
-    return apply_state.position;
+    return RestoreOutcome{.position = apply_state.position, .kept = std::move(kept)};
   });
 }
 

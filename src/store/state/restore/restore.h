@@ -1,9 +1,13 @@
 // Turns a backup into a cluster's current state in a way that clients notice. Revisions continue above all earlier
 // ones, release numbers are not reused, and every difference from what clients have seen becomes a new release, which
-// wakes their watchers. Revoked access stays revoked (access_control_snapshot.h).
+// wakes their watchers. The result is the stricter of the backup and the later state: revoked access stays revoked
+// (access_control_snapshot.h), rules stay in force (policy_snapshot.h), and secret configs stay secret.
 #pragma once
 
+#include <functional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
@@ -11,6 +15,7 @@
 #include "base/system/file.h"
 #include "store/state/purge_watermark.h"
 #include "store/state/restore/access_control_snapshot.h"
+#include "store/state/restore/policy_snapshot.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -47,6 +52,9 @@ struct ChangesSinceBackup {
   };
   std::vector<NonConfigChange> non_config_changes;  // other changes: users, environments, drafts, …; oldest first
   AccessControlSnapshot access_snapshot;
+  PolicySnapshot policy_snapshot{};
+  std::set<std::string> secret_configs{};  // the addresses of those that have changed, even if they were deleted
+  std::set<std::string> secret_drafts{};
   // Set if the later state has purged deletions made after the backup. They are missing from `config_changes`, so the
   // restore republishes every config.
   PurgeWatermark purge_watermark{};
@@ -63,7 +71,7 @@ struct RestoreOptions {
     none,             // the state stays unchanged
     known,            // exactly those in `known_changes`
     unknown,          // all configs are published again, with much higher numbers
-    partially_known,  // `known_changes` and maybe more; like `unknown`, but access stays revoked
+    partially_known,  // `known_changes` and maybe more; like `unknown`, but the stricter state is kept
   };
   PostBackupChanges post_backup_changes = PostBackupChanges::unknown;
   ChangesSinceBackup known_changes = {};
@@ -72,17 +80,25 @@ struct RestoreOptions {
   // The position of the state being replaced, if any. The new log starts above it, even if the replaced log started
   // from this same backup.
   AppliedPosition pre_restore_position = {};
+  // Encrypts the content of a config that has become secret, with the latest key of the later state. It must be
+  // deterministic. Required if that state has a keyring.
+  std::function<std::string(std::string_view address, std::string_view content)> encrypt = {};
 };
+
+struct RestoreOutcome {
+  AppliedPosition position;         // above every entry of the old log
+  std::vector<AuditRecord> kept{};  // the changes that made the state stricter than the backup, oldest first
+};
+
 // Rewrites the backup in `state_file`, which must not be open, as the initial state of a new log and a new timeline
-// (timeline.h). Returns its position, which is above every entry of the old log. The result is deterministic, so each
-// node can restore on its own.
+// (timeline.h). The result is deterministic, so each node can restore on its own.
 //
 // If clients may have seen later changes, this also ends all sessions, cancels scheduled publishes and pauses the steps
-// of gray releases. With `known_changes`, it calls restrict_access_to_snapshot().
+// of gray releases.
 //
 // Fails with conflict if `known_changes` was computed for another backup, or if the replaced state has changes that
 // `post_backup_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss
 // later ones.
-Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options);
+Result<RestoreOutcome> restore_state(const Path& state_file, const RestoreOptions& options);
 
 }  // namespace cc::state

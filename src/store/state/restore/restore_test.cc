@@ -10,6 +10,7 @@
 #include "base/test_errors.h"
 #include "model/change_request.h"
 #include "model/encrypted_content.h"
+#include "store/state/commands/environment_change.h"
 #include "store/state/sqlite/inspect_file.h"
 #include "store/state/state_fixture.h"
 
@@ -45,7 +46,7 @@ class RestoreTest : public StateTest {
     std::filesystem::remove(file);
     std::filesystem::rename(backup, file);
     reopen();
-    return restored ? *restored : AppliedPosition{};
+    return restored ? restored->position : AppliedPosition{};
   }
   void create_key(const std::string& id) {
     log::Command command = commands.make_command();
@@ -207,9 +208,9 @@ TEST_F(RestoreTest, CanBeRepeatedWithANewerComparison) {
                         .known_changes = since(at_backup),
                         .pre_restore_position = state->applied_position()};
 
-  const AppliedPosition other_position = restore_state(other, latest).value();
-  latest.pre_restore_position = restore_state(first, outdated).value();
-  const AppliedPosition again = restore_state(second, latest).value();
+  const AppliedPosition other_position = restore_state(other, latest).value().position;
+  latest.pre_restore_position = restore_state(first, outdated).value().position;
+  const AppliedPosition again = restore_state(second, latest).value().position;
   EXPECT_EQ(again.revision, other_position.revision);
   EXPECT_EQ(again.applied_index, other_position.applied_index);
 }
@@ -379,6 +380,82 @@ TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
     EXPECT_EQ(entry.team, entry.name == "kept" ? "sales" : "") << entry.name;
     EXPECT_EQ(entry.config_teams.contains("a.yaml"), entry.name == "kept") << entry.name;
   }
+}
+
+TEST_F(RestoreTest, GivesAMovedApplicationToATeamWithTheRulesOfBothAndNoMembers) {
+  const auto give = [&](const std::string& team, const std::string& environment) {
+    run_ok(commands.put_team(team));
+    log::Command rules = commands.make_command();
+    rules.mutable_put_team_rules()->set_team(team);
+    to_proto(EnvironmentUpdate{.name = environment, .approvals = 2}, *rules.mutable_put_team_rules()->mutable_rules());
+    run_ok(rules);
+    log::Command move = commands.make_command();
+    move.mutable_put_application()->set_name("shop");
+    move.mutable_put_application()->set_team(team);
+    run_ok(move);
+  };
+  give("sales", "prod");
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  give("travel", "staging");
+
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
+
+  const IdentityData identity = state->read_identity_data().value();
+  ASSERT_THAT(identity.teams, ElementsAre(Field(&Team::name, "restored-1"), Field(&Team::name, "sales")));
+  EXPECT_THAT(identity.applications, ElementsAre(Field(&Application::team, "restored-1")));
+  EXPECT_TRUE(identity.teams[0].members.empty());
+  EXPECT_THAT(identity.teams[0].rules, ElementsAre(TeamRules{.environment = "prod", .approvals = 2},
+                                                   TeamRules{.environment = "staging", .approvals = 2}));
+}
+
+TEST_F(RestoreTest, KeepsTheFreezeTimesOfBothStatesBeyondTheLimitOfACommand) {
+  const auto freeze = [&](int first_day) {
+    EnvironmentUpdate update{.name = "prod", .freezes = std::vector<FreezeWindow>()};
+    for (int day = first_day; day < first_day + 100; ++day)
+      update.freezes->push_back({.starts_at = wall_at(86400 * day), .ends_at = wall_at(86400 * day + 60)});
+    log::Command command = commands.make_command();
+    to_proto(update, *command.mutable_put_environment());
+    run_ok(command);
+  };
+  freeze(1);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  freeze(51);
+
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
+
+  EXPECT_THAT(state->read_identity_data().value().environments,
+              testing::Contains(Field(&Environment::freezes, testing::SizeIs(150))));
+}
+
+TEST_F(RestoreTest, EncryptsAConfigThatBecameSecretWithItsGrayReleasesAndOutdatesItsChangeRequests) {
+  const auto encrypt = [](std::string_view, std::string_view text) {
+    return std::string(kEncryptedContentMagic).append(text);
+  };
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  open_request(kTestConfigAddress);
+  log::Command start = commands.make_command();
+  set_address(*start.mutable_put_gray_release()->mutable_address(), kTestConfigAddress);
+  start.mutable_put_gray_release()->set_name("canary");
+  log::PublishConfigs gray;
+  *start.mutable_put_gray_release()->mutable_content() =
+      TestCommandFactory::add_config(gray, kTestConfigAddress, "a: 2\n");
+  run_ok(start);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.delete_config(kTestConfigAddress));  // ends the gray release
+  run_ok(commands.publish_uncompressed(kTestConfigAddress, "later"));
+
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup), .encrypt = encrypt});
+
+  const ReleasePtr restored = find_release(kTestConfigAddress);
+  EXPECT_TRUE(restored->is_secret);
+  EXPECT_EQ(restored->content.unchecked_bytes(), encrypt("", "a: 1\n"));
+  const ReleasePtr canary = restored->gray_releases->contents()[0];
+  EXPECT_TRUE(canary->is_secret);
+  EXPECT_EQ(canary->content.unchecked_bytes(), encrypt("", "a: 2\n"));
+  EXPECT_LT(queries.get_change_request(1).value().configs.at(0).base_revision, restored->revision);
 }
 
 TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {

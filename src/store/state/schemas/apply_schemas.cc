@@ -143,14 +143,20 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
     return {};
   }
   TRYV(check_schema_quota(context, pattern, op.content().size()));
+  store_schema(context, pattern, op.content());
+  context.outcome.set_created(!before);
+  return {};
+}
+
+void store_schema(ApplyContext& context, const std::string& pattern, const std::string& content) {
+  const auto before = find_schema(context.db, pattern);
   const Revision revision = context.get_or_assign_revision();
   context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
-                     context.command.actor(), context.command.time_ms(), op.content());
+                     context.command.actor(), context.command.time_ms(), content);
   mark_schemas_changed(context);
-  context.outcome.set_created(!before);
-  context.audit_change(before ? describe_schema(before->revision, before->content) : "",
-                       describe_schema(revision, op.content()));
-  return {};
+  context.audit_change(AuditAction::schema_put, pattern,
+                       before ? describe_schema(before->revision, before->content) : "",
+                       describe_schema(revision, content));
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteSchema& op) {
