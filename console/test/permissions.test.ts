@@ -40,6 +40,15 @@ test("a role for a team also changes the shared configs that it owns", () => {
   assert.ok(!can("publish", { application: "application" }));
 });
 
+test("only an administrator of a whole environment may bypass its rules", () => {
+  const admin: typeof roles = [{ name: "admin", permissions: ["emergency"], description: "" }];
+  const canBypass = (scope: Partial<Schemas["Grant"]>) =>
+    createPermissionCheck([grant("admin", scope)], admin, [app("shop", "trade")])("emergency", { application: "shop" });
+  assert.ok(canBypass({ environment: "prod" }));
+  assert.ok(!canBypass({ team: "trade" }));
+  assert.ok(!canBypass({ application: "shop" }));
+});
+
 test("asking about 10,000 applications does not go through all grants and applications each time", () => {
   let canRead = 0;
   const counted = <T extends object>(all: T[]) =>

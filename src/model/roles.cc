@@ -102,6 +102,12 @@ bool role_allows(Role role, Permission permission) noexcept {
   return false;
 }
 
+bool grant_allows(const Grant& grant, Permission permission) noexcept {
+  if (permission == Permission::emergency && grant.role == Role::admin)
+    return grant.scope.application.empty() && grant.scope.team.empty();
+  return role_allows(grant.role, permission);
+}
+
 std::string AccessScope::to_string() const {
   std::string text;
   const auto add = [&](std::string_view label, const std::string& name) {

@@ -45,7 +45,7 @@ inline constexpr std::array kAllPermissions{
 
 // Returns true if `role` includes `permission`:
 //
-//   admin      everything
+//   admin      everything, but see grant_allows()
 //   viewer     read
 //   developer  read, read_draft, edit_draft
 //   publisher  read, read_draft, edit_draft, publish, remove
@@ -75,6 +75,10 @@ struct Grant {
   AccessScope scope;
   auto operator<=>(const Grant&) const = default;
 };
+
+// Returns true if `grant` gives `permission` within its scope. An administrator of a team or an application cannot
+// change the rules of an environment, and so lacks the permission `emergency`, which bypasses them.
+bool grant_allows(const Grant& grant, Permission permission) noexcept;
 
 struct User {
   std::string name;

@@ -89,11 +89,12 @@ def test_closing_ends_a_watch(admin, stranger, app, address):
             assert "release" not in event["data"]
 
 
-def test_only_its_administrators_open_an_application(admin, make_user, app, address):
+def test_only_administrators_of_the_environment_open_an_application(admin, make_user, app, address):
     admin.publish(address, "a: 1")
     set_open(make_user("publisher"), app, dev=True, expect=403)
     set_open(make_user("admin", application=app), "application", dev=True, expect=403)
-    set_open(make_user("admin", application=app), app, dev=True)
+    set_open(make_user("admin", application=app), app, dev=True, expect=403)
+    set_open(make_user("admin", environment="dev"), app, dev=True)
 
 
 def test_new_environment_with_the_name_of_a_deleted_one_is_closed(admin, stranger, app):

@@ -32,6 +32,8 @@ export function createPermissionCheck(
   const add = (key: string, grant: Grant) => void (grantIndex.get(key)?.push(grant) ?? grantIndex.set(key, [grant]));
   for (const grant of grants) {
     for (const permission of permissions.get(grant.role) ?? []) {
+      // An administrator of a team or an application cannot bypass the rules of an environment.
+      if (permission === "emergency" && grant.role === "admin" && (grant.application || grant.team)) continue;
       add(permission, grant);
       add(`${permission} ${grant.application}`, grant);
     }

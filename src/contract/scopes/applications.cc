@@ -46,7 +46,8 @@ RecordDescriptor describe(TypeTag<PutApplicationRequest> tag) {
                                "none. Other configs keep their teams"),
       member<&T::anonymous_read>("anonymous_read",
                                  "For an environment: whether its configs there can be read without a credential, "
-                                 "except secret ones. Other environments stay unchanged"));
+                                 "except secret ones. Only an administrator of the environment can allow it. Other "
+                                 "environments stay unchanged"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteApplicationRequest> tag) {

@@ -85,7 +85,7 @@ template <class Predicate>
 bool has_grant(const Caller& caller, Permission permission, const Predicate& applies) {
   const auto is_granted = [&](Permission required) {
     return std::ranges::any_of(
-        caller.grants, [&](const Grant& grant) { return role_allows(grant.role, required) && applies(grant.scope); });
+        caller.grants, [&](const Grant& grant) { return grant_allows(grant, required) && applies(grant.scope); });
   };
   if (permission != Permission::reveal) return is_granted(permission);
   return is_granted(Permission::read) && (caller.can_read_secrets || is_granted(Permission::reveal));
@@ -214,6 +214,11 @@ bool Caller::has_permission_in_entire_scope(Permission permission, const AccessS
     return grant_covers(granted.environment, scope.environment) &&
            grant_covers(granted.application, scope.application) && grant_covers(granted.team, team);
   });
+}
+
+bool Caller::can_grant(const Grant& grant) const {
+  return has_permission_in_entire_scope(Permission::manage_users, grant.scope) &&
+         (grant.role != Role::emergency || has_permission(Permission::manage_environments, grant.scope.environment));
 }
 
 bool Caller::has_permission_anywhere_in_scope(Permission permission, const AccessScope& scope) const {

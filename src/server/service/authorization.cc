@@ -48,6 +48,7 @@ Error add_denial_advice(const ServiceContext& services, const identity::Caller& 
     }
   }
   if (!is_user || !caller.has_permission(Permission::read, environment, application)) return denial;
+  if (permission == Permission::emergency) return denial;  // The team's administrators cannot grant it.
   const bool has_owner = applies_to_team_shared_configs(permission) && application == caller.shared_application &&
                          caller.config_teams && caller.config_teams->contains(address.name);
   const Team* const team = services.user_directory->find_team(
@@ -87,6 +88,12 @@ Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& 
                                 AuditAction action, std::string_view environment, std::string_view application) {
   if (ctx.caller->has_permission_anywhere(permission, environment, application)) return {};
   return authorize(services, ctx, permission, action, environment, environment, application);
+}
+
+Result<> deny(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view audit_target,
+              Error denial) {
+  record_audit(services, ctx, ctx.caller->name, action, audit_target, &denial);
+  return fail(std::move(denial));
 }
 
 Result<> mask_denial_as_not_found(const Result<>& auth_result, Error not_found_error) {

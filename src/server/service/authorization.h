@@ -21,6 +21,9 @@ Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permissi
 Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
                                 AuditAction action, std::string_view environment = {},
                                 std::string_view application = {});
+// Audits a denial for another reason than a missing permission, and returns it.
+Result<> deny(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view audit_target,
+              Error denial);
 // Replaces a denial with `not_found_error`. Use it when an object's scope is only known after looking it up: the denial
 // would reveal that the object exists, and name its application.
 Result<> mask_denial_as_not_found(const Result<>& auth_result, Error not_found_error);

@@ -12,7 +12,6 @@
 #include "server/service/access/user_names.h"
 #include "server/service/access/users.h"
 #include "server/service/admin_helpers.h"
-#include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/propose.h"
@@ -87,19 +86,13 @@ class TeamVisibility {
   std::set<std::string> own_teams_;
 };
 
-Result<> deny_team_action(ServiceContext& services, const RequestContext& ctx, AuditAction action,
-                          std::string_view target, Error error) {
-  record_audit(services, ctx, ctx.caller->name, action, target, &error);
-  return fail(std::move(error));
-}
-
 // A new member gets all roles of the team. Adds them to the command, so that none can be granted in between.
 Result<> authorize_member_roles(ServiceContext& services, const RequestContext& ctx, log::ChangeTeamMember& payload) {
   const Team* const team = services.user_directory->find_team(payload.team());
   if (team == nullptr) return {};  // the state machine rejects the command
   for (const Grant& grant : team->grants) {
-    if (!ctx.caller->has_permission_in_entire_scope(Permission::manage_users, grant.scope)) {
-      return deny_team_action(
+    if (!ctx.caller->can_grant(grant)) {
+      return deny(
           services, ctx, AuditAction::team_add_member, team->name,
           errors::TeamHasRoleOfOthers{
               .name = team->name, .role = to_string(grant.role), .scope = ctx.caller->describe_scope(grant.scope)});
@@ -109,6 +102,14 @@ Result<> authorize_member_roles(ServiceContext& services, const RequestContext& 
     state::scope_to_proto(grant.scope, *checked.mutable_scope());
   }
   return {};
+}
+
+// Returns true if `change` adds a user to the team, or makes a member an administrator.
+bool promotes_user(const identity::UserDirectory& directory, const contract::TeamMemberRequest& change) {
+  const Team* const team = directory.find_team(change.team.name);
+  if (team == nullptr || change.user.empty()) return false;
+  const auto member = std::ranges::find(team->members, change.user, &TeamMember::name);
+  return member == team->members.end() || (change.admin && !member->is_admin);
 }
 
 Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemberRequest& change) {
@@ -127,8 +128,8 @@ Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx,
   if (ctx.caller->has_permission_in_entire_scope(permission, team_scope(team, environment))) return {};
   if (ctx.caller->kind != identity::Caller::Kind::user)
     return authorize(services, ctx, permission, action, audit_target, environment);
-  return deny_team_action(services, ctx, action, audit_target,
-                          errors::NotAdministratorOfTeam{.user = ctx.caller->name, .name = team});
+  return deny(services, ctx, action, audit_target,
+              errors::NotAdministratorOfTeam{.user = ctx.caller->name, .name = team});
 }
 
 std::vector<std::string> visible_teams(const ServiceContext& services, const identity::Caller& caller,
@@ -198,6 +199,8 @@ Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, c
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name));
   CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
   CO_TRYV(validate_team_member(services.limits, request));
+  if (!remove && promotes_user(*services.user_directory, request))
+    CO_TRYV(authorize_grantee(services, ctx, action, name, request.user));
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
@@ -225,7 +228,7 @@ Task<Result<CommitResult>> add_or_revoke_team_grant(ServiceContext& services, co
   const AuditAction action = revoke ? AuditAction::team_revoke : AuditAction::team_grant;
   // A role from another team would keep the administrators of this one from adding members.
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name, scope.environment));
-  if (!revoke) CO_TRYV(authorize_grant(services, ctx, action, name, scope));
+  if (!revoke) CO_TRYV(authorize_grant(services, ctx, action, name, request.grant));
   CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
   CO_TRYV(validate_grant(services, request.grant, revoke));
   log::Command command;

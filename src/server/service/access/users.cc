@@ -26,6 +26,12 @@ Result<> authorize_user_read(ServiceContext& services, const RequestContext& ctx
   return authorize(services, ctx, Permission::manage_users, action, target);
 }
 
+Result<> authorize_role_management(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                                   std::string_view target, const AccessScope& scope) {
+  if (ctx.caller->has_permission_in_entire_scope(Permission::manage_users, scope)) return {};
+  return authorize(services, ctx, Permission::manage_users, action, target, scope.environment, scope.application);
+}
+
 // Never for an existing user, so a repeated migration keeps a password that was changed here.
 Result<> set_imported_hash(ServiceContext& services, std::string_view hash, log::PutUser& out) {
   if (!services.allow_local_passwords) return fail(errors::LocalPasswordsOff{});
@@ -120,9 +126,18 @@ Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestCo
 }
 
 Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
-                         std::string_view audit_target, const AccessScope& scope) {
-  if (ctx.caller->has_permission_in_entire_scope(Permission::manage_users, scope)) return {};
-  return authorize(services, ctx, Permission::manage_users, action, audit_target, scope.environment, scope.application);
+                         std::string_view audit_target, const Grant& grant) {
+  if (ctx.caller->can_grant(grant)) return {};
+  TRYV(authorize_role_management(services, ctx, action, audit_target, grant.scope));
+  return deny(services, ctx, action, audit_target,
+              errors::EmergencyNeedsEnvironmentAdministrator{
+                  .scope = ctx.caller->describe_scope({.environment = grant.scope.environment})});
+}
+
+Result<> authorize_grantee(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                           std::string_view audit_target, std::string_view user) {
+  if (ctx.caller->name != user || ctx.caller->has_permission(Permission::manage_users)) return {};
+  return deny(services, ctx, action, audit_target, errors::GrantToSelf{});
 }
 
 Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool is_revocation) {
@@ -139,8 +154,12 @@ Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool
 
 Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
                                                Grant grant, bool revoke) {
-  CO_TRYV(
-      authorize_grant(services, ctx, revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, grant.scope));
+  if (revoke) {
+    CO_TRYV(authorize_role_management(services, ctx, AuditAction::grant_revoke, user, grant.scope));
+  } else {
+    CO_TRYV(authorize_grant(services, ctx, AuditAction::grant_add, user, grant));
+    CO_TRYV(authorize_grantee(services, ctx, AuditAction::grant_add, user, user));
+  }
   CO_TRYV(validate_user_name(user, services.limits));
   CO_TRYV(validate_grant(services, grant, revoke));
   log::Command command;

@@ -31,9 +31,13 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
 Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 
-// Fails, and writes an audit record, unless the caller may grant and revoke roles in `scope`.
+// Like authorize(), for Caller::can_grant().
 Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
-                         std::string_view audit_target, const AccessScope& scope);
+                         std::string_view audit_target, const Grant& grant);
+// Fails if `user` is the caller, whose new role or membership would outlast the role that allowed it. Global
+// administrators are exempt, since they can create users anyway.
+Result<> authorize_grantee(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                           std::string_view audit_target, std::string_view user);
 // Checks that the names in the grant's scope are valid and can be combined.
 Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool is_revocation);
 Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const RequestContext& ctx, std::string user,

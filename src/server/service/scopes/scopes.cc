@@ -11,6 +11,7 @@
 #include "model/environment_colors.h"
 #include "model/gray.h"
 #include "model/name_validation.h"
+#include "server/service/access/errors.h"
 #include "server/service/access/teams.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -186,10 +187,37 @@ Result<> authorize_case_variant(ServiceContext& services, const RequestContext& 
   return authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, name, "", other);
 }
 
+// The role `emergency` for a team covers each application that joins it, so moving one there is like granting the role.
+Result<> authorize_team_emergency_roles(ServiceContext& services, const RequestContext& ctx,
+                                        const std::string& application, const std::string& team) {
+  const auto has_forbidden_grant = [&](const auto& grantee) {
+    return std::ranges::any_of(grantee.grants, [&](const Grant& grant) {
+      return grant.role == Role::emergency && grant.scope.team == team && !ctx.caller->can_grant(grant);
+    });
+  };
+  if (std::ranges::none_of(services.user_directory->users(), has_forbidden_grant) &&
+      std::ranges::none_of(services.user_directory->teams(), has_forbidden_grant))
+    return {};
+  return deny(services, ctx, AuditAction::application_put, application, errors::TeamHasEmergencyRole{.name = team});
+}
+
+// Taking something from a team lifts the team's rules for it, which takes the permission to change them.
+Result<> authorize_leaving_team_rules(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                                      const std::string& application, std::string_view team_name) {
+  const identity::UserDirectoryPtr directory = services.user_directory;
+  const Team* const team = directory->find_team(team_name);
+  if (team == nullptr) return {};
+  for (const TeamRules& rules : team->rules) {
+    TRYV(authorize_for_team(services, ctx, Permission::manage_environments, action, application, team->name,
+                            rules.environment));
+  }
+  return {};
+}
+
 // An application takes the rules and the members of its team. So it leaves or joins one only with the permission for
 // all applications of that team.
-Result<> authorize_team_change(ServiceContext& services, const RequestContext& ctx,
-                               const PutApplicationRequest& change) {
+Result<> authorize_team_change(ServiceContext& services, const RequestContext& ctx, const PutApplicationRequest& change,
+                               bool is_new) {
   const std::string before(ctx.caller->application_team(change.name));
   const std::string after = change.team.value_or(before);
   if (before == after) return {};
@@ -198,7 +226,7 @@ Result<> authorize_team_change(ServiceContext& services, const RequestContext& c
     TRYV(authorize_for_team(services, ctx, Permission::manage_applications, AuditAction::application_put, change.name,
                             *team));
   }
-  return {};
+  return is_new || after.empty() ? Result<>() : authorize_team_emergency_roles(services, ctx, change.name, after);
 }
 
 // Whether the caller may see an environment or an application, with its rules. "": any.
@@ -207,15 +235,19 @@ bool can_see_scope(const RequestContext& ctx, std::string_view environment, std:
          ctx.caller->has_permission_anywhere(Permission::inspect, environment, application);
 }
 
-Result<> set_config_teams(const ServiceContext& services, const std::string& application, const TeamByConfigName& teams,
+Result<> set_config_teams(ServiceContext& services, const RequestContext& ctx, const TeamByConfigName& teams,
                           log::PutApplication& out) {
+  const std::string& application = out.name();
+  const bool is_shared = application == services.user_directory->auth_policy().shared_application;
+  const std::shared_ptr<const TeamByConfigName> owners = is_shared ? ctx.caller->config_teams : nullptr;
   for (const auto& [config, team] : teams) {
     TRYV(validate_config_name(config));
     if (!team.empty()) {
-      if (application != services.user_directory->auth_policy().shared_application)
-        return fail(errors::ConfigTeamOutsideSharedApplication{.name = application});
+      if (!is_shared) return fail(errors::ConfigTeamOutsideSharedApplication{.name = application});
       TRYV(validate_name(team, "team", services.limits.max_name_bytes));
     }
+    if (const std::string_view before = owners ? find_governing_team(*owners, config) : ""; before != team)
+      TRYV(authorize_leaving_team_rules(services, ctx, AuditAction::application_put, application, before));
     log::PutApplication::ConfigTeam& added = *out.add_config_teams();
     added.set_config(config);
     added.set_team(team);
@@ -223,18 +255,30 @@ Result<> set_config_teams(const ServiceContext& services, const std::string& app
   return {};
 }
 
-// It is like a role for all callers, so it needs the permission to grant one.
+// Reads without a credential bypass the login for an environment, so only its administrators allow them. Those of the
+// application can require a credential again.
 Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx,
                             const std::map<std::string, bool>& environments, log::PutApplication& out) {
+  constexpr AuditAction kAction = AuditAction::application_put;
   for (const auto& [environment, open] : environments) {
+    if (open) {
+      if (auto allowed = authorize(services, ctx, Permission::manage_environments, kAction, out.name(), environment);
+          !allowed)
+        return fail(std::move(allowed).error().with_advice(errors::AdviceAnonymousRead{}));
+    } else if (!out.create_only()) {
+      TRYV(authorize(services, ctx, Permission::manage_users, kAction, out.name(), environment, out.name()));
+    }
     TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
-    const AccessScope team_scope{.environment = environment, .application = {}, .team = out.team()};
-    if (!out.create_only() || !ctx.caller->has_permission_in_entire_scope(Permission::manage_users, team_scope))
-      TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::application_put, out.name(), environment,
-                     out.name()));
     *(open ? out.add_allow_anonymous_read() : out.add_deny_anonymous_read()) = environment;
   }
   return {};
+}
+
+// Returns true if `change` has only parts that are authorized for each environment, and at least one.
+bool changes_only_access(const PutApplicationRequest& change) {
+  const auto has_entries = [](const auto& environments) { return environments && !environments->empty(); };
+  return !change.team && !change.description && !change.parsers && !change.config_teams &&
+         has_entries(change.anonymous_read);
 }
 
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
@@ -483,12 +527,14 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
   if (request.team) payload.set_team(*request.team);
   if (request.description) payload.set_description(*request.description);
   CO_TRYV(authorize_shared_application(services, ctx, request));
-  if (!ctx.caller->has_permission(Permission::manage_applications, "", request.name)) {
+  const bool is_manager = ctx.caller->has_permission(Permission::manage_applications, "", request.name);
+  payload.set_update_only(!is_manager && changes_only_access(request));
+  if (!is_manager && !payload.update_only()) {
     CO_TRYV(co_await authorize_new_application(services, ctx, payload));
     payload.set_create_only(true);  // another user may create it before this is committed
   }
-  CO_TRYV(authorize_case_variant(services, ctx, request.name));
-  CO_TRYV(authorize_team_change(services, ctx, request));
+  if (!payload.update_only()) CO_TRYV(authorize_case_variant(services, ctx, request.name));
+  CO_TRYV(authorize_team_change(services, ctx, request, payload.create_only()));
   CO_TRYV(validate_new_name(request.name, "application", services.limits.max_name_bytes));
   if (!payload.team().empty()) CO_TRYV(validate_new_name(payload.team(), "team", services.limits.max_name_bytes));
   CO_TRYV(validate_text_field(services.limits, payload.description(), "description"));
@@ -497,7 +543,7 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
       CO_TRYV(lint::resolve_parser(parser));
     payload.set_parsers(fmt::format("{}", fmt::join(*request.parsers, ",")));
   }
-  if (request.config_teams) CO_TRYV(set_config_teams(services, request.name, *request.config_teams, payload));
+  if (request.config_teams) CO_TRYV(set_config_teams(services, ctx, *request.config_teams, payload));
   if (request.anonymous_read) CO_TRYV(set_anonymous_read(services, ctx, *request.anonymous_read, payload));
   const Application fallback{.name = request.name,
                              .team = payload.team(),
@@ -514,6 +560,9 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
                                                          contract::DeleteApplicationRequest request) {
   const std::string& name = request.name;
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::application_delete, name, "", name));
+  // The next publish would create it again, without a team.
+  CO_TRYV(authorize_leaving_team_rules(services, ctx, AuditAction::application_delete, name,
+                                       ctx.caller->application_team(name)));
   CO_TRYV(validate_name(name, "application", services.limits.max_name_bytes));
   DeleteApplicationResult result{{.name = name, .revision = services.view.revision()}};
   Result<log::Outcome> outcome;

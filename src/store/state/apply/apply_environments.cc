@@ -517,6 +517,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   context.set_audit_action(
       before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create, op.name());
   if (before && op.create_only()) return fail(errors::ApplicationExists{.name = op.name()});
+  if (!before && op.update_only()) return fail(errors::NoApplicationToChange{.name = op.name()});
   if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
   for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
     if (!entry.team().empty()) TRYV(check_team_exists(context, entry.team()));

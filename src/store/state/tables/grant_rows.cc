@@ -55,7 +55,7 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
       !is_granted(database, grants, Permission::read_draft, environment, application, config_name))
     return false;
   return std::ranges::any_of(grants, [&](const Grant& grant) {
-    return role_allows(grant.role, permission) && covers(grant.scope.environment, environment) &&
+    return grant_allows(grant, permission) && covers(grant.scope.environment, environment) &&
            covers(grant.scope.application, application) && covers_team(grant.scope.team);
   });
 }

@@ -96,7 +96,8 @@ struct RoleDescription {
   std::string_view description;
 };
 constexpr std::array<RoleDescription, 9> kRoles{
-    {{Role::admin, "Has all permissions in its scope"},
+    {{Role::admin,
+      "Has all permissions in its scope; emergency only if that is not limited to a team or an application"},
      {Role::publisher, "Reads, edits drafts, publishes, rolls back, imports and deletes configs"},
      {Role::developer, "Reads configs and edits drafts, which a publisher publishes"},
      {Role::operator_, "Operates the cluster and its backups and reads the audit records; reads no configs"},
