@@ -119,6 +119,9 @@ struct AccessKey {
   bool can_read_secrets = true;  // Covers secret configs and encrypted values. Only for the viewer role.
   bool delegated = false;        // Created through the `keys` role, not by an administrator of its scope.
   std::string name{};            // An optional, immutable label, which need not be unique.
+  // Whether the creator could reveal the shared application's secrets. If not, `can_read_secrets` extends to them only
+  // through Application::shared_secret_environments. For a delegated key, the creator's current permission counts.
+  bool can_read_shared_secrets = true;
 
   // Returns true if the access key works only while its creator would still be allowed to create it.
   bool requires_creator_permissions() const { return delegated || role != Role::viewer; }

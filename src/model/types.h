@@ -186,6 +186,8 @@ struct Application {
   TeamByConfigName config_teams{};     // Empty except in the shared application.
   // The sorted environments in which its configs can be read without a credential.
   std::vector<std::string> anonymous_read_environments{};
+  // The sorted environments in which its access keys reveal the shared application's secrets, whoever created them.
+  std::vector<std::string> shared_secret_environments{};
   // When a config that the caller may read last changed. Computed for listings, and not stored.
   std::optional<Timestamp> last_changed_at{};
   bool operator==(const Application&) const = default;

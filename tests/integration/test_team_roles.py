@@ -95,7 +95,7 @@ def test_a_key_gets_no_more_than_its_creator_has(member, create_key, secret, app
 
     created, program = create_key(li)
     assert created["delegated"] and not created["secrets"]
-    assert program.read(secret).body == b"***"
+    program.get(config_path(secret), expect=403)
     create_key(create_key(li, role="developer")[1], expect=403)
 
 
@@ -106,7 +106,9 @@ def test_a_key_reads_the_shared_application_as_its_creator_does(admin, member, g
     li = member("viewer", "secrets", "keys")
     _, program = create_key(li)
     for caller in (li, program):
-        assert [caller.read(item).body for item in (secret, plain, hidden)] == [SECRET, b"a: 1\n", b"***"]
+        assert [caller.read(item).body for item in (secret, plain)] == [SECRET, b"a: 1\n"]
+    assert li.read(hidden).body == b"***"
+    program.get(config_path(hidden), expect=403)
     member("keys").get(config_path(plain), expect=403)
     grant(li, "keys")
     li.get(config_path(plain.replace("dev/", "prod/")), expect=403)

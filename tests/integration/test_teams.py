@@ -66,6 +66,21 @@ def test_members_read_the_shared_application_where_they_read_their_own(admin, ma
         member.get(config_path(shared), expect=status)
 
 
+def test_a_key_reads_shared_secrets_while_their_owner_grants_them(tmp_path, node, admin, lead, make_user, team, app):
+    shared = f"prod/application/default/{app}.yaml"
+    admin.publish(shared, b"password: hunter2\n", secret="true")
+    lead.put(f"/v1/applications/{app}", {"team": team}, expect=201)
+    key = Client(node, lead.post("/v1/keys", {"application": app}, expect=201).json()["key"])
+    assert has_reason(key.get(config_path(shared), expect=403), "key_without_shared_secrets", application=app)
+
+    owner = Command(tmp_path / "owner", node, CONFIG_CENTER_TOKEN=make_user("admin", application="application").token)
+    owner("app", "set", app, "--shared-secrets", "prod")
+    assert "hunter2" in key.get(config_path(shared), expect=200).text
+    assert lead.get(f"/v1/applications/{app}", expect=200).json()["shared_secrets"] == ["prod"]
+    owner("app", "set", app, "--no-shared-secrets", "prod")
+    key.get(config_path(shared), expect=403)
+
+
 def test_a_new_team_or_user_gets_nothing_of_a_deleted_one(admin, lead, make_user, team):
     path, viewer = f"/v1/teams/{team}", make_user("viewer", team=team)
     admin.delete(f"/v1/users/{lead.name}", expect=200)

@@ -21,10 +21,21 @@ struct AppOptions {
   contract::PutApplicationRequest change;  // with the options that need no conversion
   std::vector<std::string> parsers;
   std::vector<std::string> allow_anonymous_environments, deny_anonymous_environments;
+  std::vector<std::string> allow_shared_secret_environments, deny_shared_secret_environments;
   std::optional<std::string> config;  // with it, the team is that of this config
   ListOptions page;
   bool with_configs = false;
 };
+
+std::optional<std::map<std::string, bool>> to_environment_flags(const std::vector<std::string>& allowed,
+                                                                const std::vector<std::string>& denied) {
+  std::map<std::string, bool> flags;
+  for (const std::string& environment : allowed)
+    flags[environment] = true;
+  for (const std::string& environment : denied)
+    flags[environment] = false;
+  return flags.empty() ? std::nullopt : std::optional(std::move(flags));
+}
 
 contract::PutApplicationRequest build_application_change(const AppOptions& options) {
   contract::PutApplicationRequest change = options.change;
@@ -34,12 +45,10 @@ contract::PutApplicationRequest build_application_change(const AppOptions& optio
     change.config_teams.emplace()[*options.config] = *change.team;
     change.team.reset();
   }
-  std::map<std::string, bool> anonymous_read;
-  for (const std::string& environment : options.allow_anonymous_environments)
-    anonymous_read[environment] = true;
-  for (const std::string& environment : options.deny_anonymous_environments)
-    anonymous_read[environment] = false;
-  if (!anonymous_read.empty()) change.anonymous_read = std::move(anonymous_read);
+  change.anonymous_read =
+      to_environment_flags(options.allow_anonymous_environments, options.deny_anonymous_environments);
+  change.shared_secrets =
+      to_environment_flags(options.allow_shared_secret_environments, options.deny_shared_secret_environments);
   return change;
 }
 
@@ -98,8 +107,12 @@ Result<> add_application(Session& session, const AppOptions& options) {
 Result<> set_application(Session& session, const AppOptions& options) {
   const contract::PutApplicationRequest change = build_application_change(options);
   if (contract::to_json(change).as_object().empty())
-    return usage_error(tr("specify what to change: --team, --description, --parser or --anonymous-read"));
-  TRYV(session.call(contract::kReadApplication, {change.name}));
+    return usage_error(
+        tr("specify what to change: --team, --description, --parser, --anonymous-read or --shared-secrets"));
+  // This keeps a misspelled name from creating an application. The owner of the shared secrets need not see it.
+  if (const auto found = session.call(contract::kReadApplication, {change.name});
+      !found && !(change.shared_secrets && found.error().code == Code::permission_denied))
+    return fail(found.error());
   if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
     session.notice_text =
         tr("Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
@@ -183,8 +196,7 @@ void add_app_command(CLI::App& root, Session& session) {
   command->footer(format_examples({"config-center app add shop", "config-center app add cart --team sales"}));
   set_handler(*command, session, [&session, options] { return add_application(session, *options); });
 
-  command =
-      add_named_command("set", "Change team, description, parsers or anonymous access; omitted options stay unchanged");
+  command = add_named_command("set", "Change team, description, parsers or access; omitted options stay unchanged");
   CLI::Option* team = command->add_option("--team", options->change.team, "Team that owns the application; \"\": none")
                           ->type_name("TEAM");
   command->add_option("--config", options->config, "For the shared application: assign only this config to the team")
@@ -200,10 +212,21 @@ void add_app_command(CLI::App& root, Session& session) {
                    "Require credentials again in this environment")
       ->allow_extra_args(false)
       ->type_name("ENV");
+  command
+      ->add_option("--shared-secrets", options->allow_shared_secret_environments,
+                   "Let its access keys read the shared application's secrets in this environment")
+      ->allow_extra_args(false)
+      ->type_name("ENV");
+  command
+      ->add_option("--no-shared-secrets", options->deny_shared_secret_environments,
+                   "Revoke --shared-secrets in this environment")
+      ->allow_extra_args(false)
+      ->type_name("ENV");
   add_application_options(*command, *options);
   add_dry_run_flag(*command, session);
   command->footer(
       format_examples({"config-center app set shop --team sales", "config-center app set shop --anonymous-read dev",
+                       "config-center app set shop --shared-secrets prod",
                        "config-center app set application --config redis.yaml --team sales",
                        "config-center app set shop --parser spring-boot@3.5 --parser pyyaml"}));
   set_handler(*command, session, [&session, options] { return set_application(session, *options); });

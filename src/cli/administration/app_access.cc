@@ -37,7 +37,7 @@ std::string format_access_reasons(const contract::AccessReportEntry& entry, cons
     } else if (reason.source == "key") {
       reasons.push_back(tr("{} (access key created by {})", grant, entry.created_by));
     } else if (reason.source == "implied") {
-      reasons.push_back(tr("{} (implied by a team or the keys role)", grant));
+      reasons.push_back(tr("{} (through a team, or access keys that they can create)", grant));
     } else {
       reasons.push_back(grant);
     }

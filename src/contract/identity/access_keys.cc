@@ -51,7 +51,8 @@ RecordDescriptor describe(TypeTag<AccessKey> tag) {
           "only while its creator has all its permissions.")
           .omit_empty(),
       member<&T::created_by>("created_by", "The user who created it"), member<&T::created_at>("created"),
-      ignored_member<&T::secret_hash>(), ignored_member<&T::token>(), ignored_member<&T::revision>());
+      ignored_member<&T::secret_hash>(), ignored_member<&T::token>(), ignored_member<&T::revision>(),
+      ignored_member<&T::can_read_shared_secrets>());
 }
 
 RecordDescriptor describe(TypeTag<WorkloadIdentityRule> tag) {
@@ -127,7 +128,8 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
       member<&T::can_read_secrets>(
           "secrets",
           "Whether the access key reads secret configs and encrypted values. Only for the role viewer, and if "
-          "the creator has the permission reveal in the whole scope; then it is the default."),
+          "the creator has the permission reveal in the whole scope; then it is the default. It reads those of the "
+          "shared application only if the creator may, or in the environments in shared_secrets of its application."),
       member<&T::apollo_secret>(
           "apollo_secret",
           "The secret of an access key in Apollo, in place of a new one. It signs requests of Apollo's clients, and is "

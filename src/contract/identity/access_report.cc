@@ -19,8 +19,8 @@ RecordDescriptor describe(TypeTag<AccessReason> tag) {
       tag, {.name = "AccessReason", .description = "A role that applies to the application, and where it comes from"},
       member<&T::source>("source",
                          "own: granted to the user. team: the team names the user. group: it names a group of the "
-                         "user. key: of the access key. implied: the role keys and the roles for a team also read the "
-                         "shared application.")
+                         "user. key: of the access key. implied: what the user gets in the shared application through "
+                         "a team, or through access keys that the user can create.")
           .with_schema(R"({"enum": ["own", "team", "group", "key", "implied"]})"),
       member<&T::grant>("grant"), member<&T::team>("team", "The team that gives the role").omit_empty(),
       member<&T::group>("group", "The group that makes the user a member of this team").omit_empty());

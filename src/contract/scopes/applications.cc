@@ -24,6 +24,10 @@ RecordDescriptor describe(TypeTag<Application> tag) {
       member<&T::anonymous_read_environments>(
           "anonymous_read", "The environments in which all callers read its configs, except secret ones")
           .omit_empty(),
+      member<&T::shared_secret_environments>(
+          "shared_secrets",
+          "The environments in which its access keys read the secrets of the shared application, whoever created them")
+          .omit_empty(),
       member<&T::last_changed_at>("changed",
                                   "Only in lists: the time of the last change of a config that the caller may read"),
       ignored_member<&T::revision>());
@@ -47,7 +51,11 @@ RecordDescriptor describe(TypeTag<PutApplicationRequest> tag) {
       member<&T::anonymous_read>("anonymous_read",
                                  "For an environment: whether its configs there can be read without a credential, "
                                  "except secret ones. Only an administrator of the environment can allow it. Other "
-                                 "environments stay unchanged"));
+                                 "environments stay unchanged"),
+      member<&T::shared_secrets>("shared_secrets",
+                                 "For an environment: whether its access keys read the secrets of the shared "
+                                 "application there, whoever created them. Only an administrator of the shared "
+                                 "application can allow it. Other environments stay unchanged"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteApplicationRequest> tag) {

@@ -25,6 +25,7 @@ struct PutApplicationRequest {
   std::optional<std::vector<std::string>> parsers{};
   std::optional<TeamByConfigName> config_teams{};               // unlisted configs keep their team; "" removes it
   std::optional<std::map<std::string, bool>> anonymous_read{};  // by environment; others stay as they are
+  std::optional<std::map<std::string, bool>> shared_secrets{};  // likewise
 };
 RecordDescriptor describe(TypeTag<PutApplicationRequest>);
 

@@ -29,7 +29,7 @@ bool grant_overlaps(std::string_view granted, std::string_view requested) {
 // Whether an application can be read without a credential there. "": any.
 bool is_public_anywhere(const Caller& caller, std::string_view environment, std::string_view application) {
   if (!caller.public_applications) return false;
-  const auto is_public = [&](const PublicEnvironmentsByApplication::value_type& entry) {
+  const auto is_public = [&](const EnvironmentsByApplication::value_type& entry) {
     return environment.empty() || std::ranges::find(entry.second, environment) != entry.second.end();
   };
   if (application.empty()) return std::ranges::any_of(*caller.public_applications, is_public);
@@ -88,7 +88,7 @@ bool has_grant(const Caller& caller, Permission permission, const Predicate& app
         caller.grants, [&](const Grant& grant) { return grant_allows(grant, required) && applies(grant.scope); });
   };
   if (permission != Permission::reveal) return is_granted(permission);
-  return is_granted(Permission::read) && (caller.can_read_secrets || is_granted(Permission::reveal));
+  return is_granted(Permission::read) && is_granted(Permission::reveal);
 }
 
 // Whether a grant for a team gives the permission for a config of the application that this team owns. `config`: "" for
@@ -109,7 +109,7 @@ bool has_owner_grant(const Caller& caller, Permission permission, std::string_vi
 }
 
 // Why an access key lacks a permission, and which credential has it.
-LocalizedMessage access_key_hint(const Caller& key, Permission permission) {
+LocalizedMessage access_key_hint(const Caller& key, Permission permission, const AccessScope& requested) {
   if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
     const Role role = key.grants.front().role;
     const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
@@ -117,7 +117,13 @@ LocalizedMessage access_key_hint(const Caller& key, Permission permission) {
     if (others == 0) return errors::KeyHasRole{.role = to_string(role), .scope = scope};
     return errors::KeyHasRoleInSeveral{.role = to_string(role), .scope = scope, .count = others};
   }
-  if (permission == Permission::reveal && !key.can_read_secrets) return errors::KeyWithoutSecrets{};
+  if (permission == Permission::reveal) {
+    if (!key.has_permission_anywhere(Permission::reveal)) return errors::KeyWithoutSecrets{};
+    if (requested.application == key.shared_application &&
+        key.has_permission_anywhere(Permission::reveal, requested.environment))
+      return errors::KeyWithoutSharedSecrets{.application = key.grants.front().scope.application,
+                                             .environment = requested.environment};
+  }
   if (permission == Permission::read || permission == Permission::reveal) {
     return errors::KeyForOtherApplications{};
   }
@@ -146,9 +152,6 @@ std::vector<Grant> merge_grants(const std::vector<CallerPtr>& keys) {
   for (const CallerPtr& key : keys) {
     for (const Grant& grant : key->grants) {
       if (seen.insert(grant).second) grants.push_back(grant);
-      // A key that reveals must not reveal what another key reads.
-      const Grant secrets{.role = Role::secrets, .scope = grant.scope};
-      if (key->can_read_secrets && seen.insert(secrets).second) grants.push_back(secrets);
     }
   }
   return grants;
@@ -259,7 +262,7 @@ Result<> Caller::require_permission(Permission permission, std::string_view envi
     return fail(errors::AccessKeyMissingPermission{
         .name = std::string_view(name).substr(name.find(':') + 1),
         .action = is_global ? action : errors::ActionInScope{.action = action, .scope = scope_text},
-        .why = access_key_hint(*this, permission)});
+        .why = access_key_hint(*this, permission, scope)});
   }
   const std::string_view role = to_string(min_role(permission));
   if (is_global) return fail(errors::UserMissingPermission{.name = name, .action = action, .role = role});
@@ -270,7 +273,6 @@ Caller merge_access_key_callers(std::vector<CallerPtr> key_callers) {
   Caller merged = *key_callers.front();
   if (key_callers.size() == 1) return merged;
   merged.grants = merge_grants(key_callers);
-  merged.can_read_secrets = false;
   std::set<QuotaOwner> owners;
   for (const CallerPtr& key : key_callers) {
     owners.insert(key->quota_owner({}));

@@ -17,16 +17,15 @@
 
 namespace cc::identity {
 
-using TeamByApplication = std::unordered_map<std::string, std::string>;  // application → team
-// Maps each application that anyone may read to its Application::anonymous_read_environments. No list is empty.
-using PublicEnvironmentsByApplication = std::map<std::string, std::vector<std::string>, std::less<>>;
+using TeamByApplication = std::unordered_map<std::string, std::string>;                          // application → team
+using EnvironmentsByApplication = std::map<std::string, std::vector<std::string>, std::less<>>;  // No list is empty.
 
 // Once built, a Caller is shared as an immutable CallerPtr, which any thread may read.
 struct Caller {
   enum class Kind { anonymous, user, access_key, system } kind = Kind::anonymous;
   std::string name;  // user name; format_access_key_actor(); "anonymous"; "system"
   // A user has its own grants and those of its teams. An access key has its role in each of its scopes, followed by
-  // viewer on the shared application.
+  // viewer on the shared application, and by `secrets` wherever it reveals.
   std::vector<Grant> grants;
   std::string token_id;            // id of the JWT, for revoking it
   Timestamp expires_at{};          // expiry of the credential; the caller must not be used after it
@@ -34,7 +33,6 @@ struct Caller {
   std::string token_public_key{};  // tokens only; the key that verified the token
   std::shared_ptr<const TeamByApplication> application_teams;
   bool allow_anonymous_read = false;                   // setting security.anonymous_read; not for secret configs
-  bool can_read_secrets = false;                       // for access keys; a delegated key has `secrets` grants instead
   std::string workload_description{};                  // workloads only; see WorkloadIdentity::description
   std::string shared_application{};                    // setting security.shared_application
   std::string workload_source{};                       // workloads only; see WorkloadIdentity::release_source
@@ -45,7 +43,7 @@ struct Caller {
   std::shared_ptr<const Caller> original_caller{};         // the original, set by narrow_to_authorized_access_keys()
   std::vector<std::string> access_key_names{};             // every key that a workload matches, even redundant ones
   std::shared_ptr<const TeamByConfigName> config_teams{};  // users only; teams owning shared configs, or null
-  std::shared_ptr<const PublicEnvironmentsByApplication> public_applications{};  // may be null
+  std::shared_ptr<const EnvironmentsByApplication> public_applications{};  // readable by anyone; may be null
 
   // Returns true if `actor` names this caller. A workload matches the name of each of its access keys.
   bool matches_actor(std::string_view actor) const;

@@ -38,11 +38,14 @@ void add_shared_application(std::vector<Grant>& grants, const AuthPolicy& policy
   if (std::ranges::find(grants, shared) == grants.end()) grants.push_back(std::move(shared));
 }
 
-// Where the user has the role keys, and reads something. "": in all.
-std::set<std::string> delegated_key_environments(const std::vector<Grant>& grants) {
+// Returns the environments in which a user can create access keys for single applications. "" stands for all.
+std::set<std::string> key_creation_environments(const std::vector<Grant>& grants) {
   std::set<std::string> with_keys, with_both;
   for (const Grant& grant : grants) {
-    if (grant.role == Role::keys) with_keys.insert(grant.scope.environment);
+    // An administrator of all applications reads the shared one anyway.
+    const bool is_limited = !grant.scope.application.empty() || !grant.scope.team.empty();
+    if (grant.role == Role::keys || (grant.role == Role::admin && is_limited))
+      with_keys.insert(grant.scope.environment);
   }
   for (const Grant& grant : grants) {
     if (!role_allows(grant.role, Permission::read)) continue;
@@ -79,6 +82,7 @@ UserDirectory::UserDirectory(Snapshot data, AuthPolicy policy, const UserDirecto
                                      .publish_rules = std::move(data.publish_rules),
                                      .config_teams = std::move(data.config_teams),
                                      .public_applications = std::move(data.public_applications),
+                                     .shared_secret_grants = std::move(data.shared_secret_grants),
                                      .teams = std::move(data.teams)}),
       users_(std::move(data.users)),
       keys_(std::move(data.access_keys)),
@@ -211,7 +215,7 @@ Result<CallerPtr> UserDirectory::resolve_workload(const WorkloadIdentity& worklo
   // Anybody who creates keys can make them match, so the cost of a check is limited for each creator.
   constexpr std::size_t kMaxScopesPerCreator = 1000;
   std::map<std::string_view, std::size_t> scopes;
-  std::set<std::pair<bool, std::vector<Grant>>> rights;
+  std::set<std::vector<Grant>> rights;
   std::vector<CallerPtr> keys;
   std::vector<std::string> names;
   for (const std::size_t index : found) {
@@ -221,8 +225,7 @@ Result<CallerPtr> UserDirectory::resolve_workload(const WorkloadIdentity& worklo
     used += std::max<std::size_t>(key.applications.size(), 1);
     Caller key_caller = make_caller(key);
     names.push_back(key_caller.name);
-    if (rights.emplace(key_caller.can_read_secrets, key_caller.grants).second)
-      keys.push_back(std::make_shared<const Caller>(std::move(key_caller)));
+    if (rights.insert(key_caller.grants).second) keys.push_back(std::make_shared<const Caller>(std::move(key_caller)));
   }
   Caller caller = merge_access_key_callers(std::move(keys));
   caller.access_key_names = std::move(names);
@@ -233,18 +236,39 @@ Result<CallerPtr> UserDirectory::resolve_workload(const WorkloadIdentity& worklo
   return std::make_shared<const Caller>(std::move(caller));
 }
 
+std::set<std::string> UserDirectory::shared_secret_environments(const AccessKey& key) const {
+  if (policy_.shared_application.empty() || key.applications.empty() ||
+      std::ranges::binary_search(key.applications, policy_.shared_application))
+    return {};  // There is none, or the key's own scope includes it.
+  const auto creator_reveals_now = [&] {
+    const User* const creator = find_user(key.created_by);
+    return creator != nullptr &&
+           make_caller(*creator).has_permission(Permission::reveal, key.environment, policy_.shared_application);
+  };
+  if (key.delegated ? creator_reveals_now() : key.can_read_shared_secrets) return {key.environment};
+  std::set<std::string> environments;
+  for (const std::string& application : key.applications) {
+    const auto granted = shared_secret_grants().find(application);
+    if (granted == shared_secret_grants().end()) continue;
+    for (const std::string& environment : granted->second) {
+      if (key.environment.empty() || key.environment == environment) environments.insert(environment);
+    }
+  }
+  return environments;
+}
+
 Caller UserDirectory::make_caller(const AccessKey& key) const {
+  const std::vector<AccessScope> scopes = access_key_scopes(key.environment, key.applications);
   std::vector<Grant> grants;
-  for (AccessScope& scope : access_key_scopes(key.environment, key.applications))
-    grants.push_back({.role = key.role, .scope = std::move(scope)});
+  for (const AccessScope& scope : scopes)
+    grants.push_back({.role = key.role, .scope = scope});
   add_shared_application(grants, policy_, key.environment);
-  const bool secrets = key.role == Role::viewer && key.can_read_secrets;
-  // Its creator need not be allowed to see the secrets of the shared application.
-  if (const User* const user = secrets && key.delegated ? find_user(key.created_by) : nullptr) {
-    const Caller creator = make_caller(*user);
-    for (const Grant& grant : std::vector(grants)) {
-      if (creator.has_permission_in_entire_scope(Permission::reveal, grant.scope))
-        grants.push_back({.role = Role::secrets, .scope = grant.scope});
+  if (key.role == Role::viewer && key.can_read_secrets) {
+    for (const AccessScope& scope : scopes)
+      grants.push_back({.role = Role::secrets, .scope = scope});
+    for (const std::string& environment : shared_secret_environments(key)) {
+      grants.push_back(
+          {.role = Role::secrets, .scope = {.environment = environment, .application = policy_.shared_application}});
     }
   }
   return {.kind = Caller::Kind::access_key,
@@ -254,7 +278,6 @@ Caller UserDirectory::make_caller(const AccessKey& key) const {
           .expires_at = key.expires_at.value_or(Timestamp{}),
           .application_teams = organization_->application_teams,
           .allow_anonymous_read = policy_.allow_anonymous_read,
-          .can_read_secrets = secrets && !key.delegated,
           .shared_application = policy_.shared_application,
           .access_key_quota_owner = QuotaOwner::from_access_key(key),
           .public_applications = organization_->public_applications};
@@ -290,7 +313,7 @@ CallerPtr UserDirectory::resolve_token(const TokenClaims& claims, Timestamp now,
 Caller UserDirectory::make_caller(const User& user) const {
   std::vector<Grant> grants = team_memberships().effective_grants(user);
   // Each key reads the shared application, and a key must not read more than its creator.
-  for (const std::string& environment : delegated_key_environments(grants))
+  for (const std::string& environment : key_creation_environments(grants))
     add_shared_application(grants, policy_, environment);
   // The members of a team see what its applications get, and whoever has a role for it sees the configs that it owns.
   const auto owns_config = [&](const std::string& team) {

@@ -73,7 +73,8 @@ class UserDirectory {
     std::vector<Team> teams{};                               // ordered by name
     std::shared_ptr<const TeamByConfigName> config_teams{};  // of the shared application; null if it has none
     std::vector<std::string> applications{};                 // without those that a publish has created since
-    std::shared_ptr<const PublicEnvironmentsByApplication> public_applications{};  // may be null
+    std::shared_ptr<const EnvironmentsByApplication> public_applications{};  // may be null
+    EnvironmentsByApplication shared_secret_grants{};
   };
   // Reuses the parsed workload rules of `previous`, the directory being replaced.
   UserDirectory(Snapshot data, AuthPolicy policy, const UserDirectory* previous = nullptr);
@@ -126,6 +127,8 @@ class UserDirectory {
   const Caller& anonymous_caller() const { return *anonymous_; }
   // Considers only Application::anonymous_read_environments, not the node's setting.
   bool allows_anonymous_read(std::string_view environment, std::string_view application) const;
+  // Returns the Application::shared_secret_environments of all applications that have some.
+  const EnvironmentsByApplication& shared_secret_grants() const { return organization_->shared_secret_grants; }
   const ConfigPublishRules& publish_rules() const { return organization_->publish_rules; }
   // Consults ConfigPublishRules::rollout_teams_by_environment. `config_name` is the config's name.
   bool requires_rollout(const std::string& environment, const std::string& application,
@@ -136,6 +139,8 @@ class UserDirectory {
   CallerPtr resolve_access_key(const std::string& hash, std::string_view client_ip, Timestamp now) const;
   Result<CallerPtr> resolve_workload(const WorkloadIdentity& workload, std::string_view client_ip, Timestamp now) const;
   Caller make_caller(const AccessKey& key) const;
+  // Returns where a key that reads secrets also reads those of the shared application. "" stands for all environments.
+  std::set<std::string> shared_secret_environments(const AccessKey& key) const;
   CallerPtr resolve_token(const TokenClaims& claims, Timestamp now, const RevokedTokens& recently_revoked) const;
 
   void index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added);
@@ -146,7 +151,8 @@ class UserDirectory {
     std::shared_ptr<const TeamByApplication> application_teams;
     ConfigPublishRules publish_rules;
     std::shared_ptr<const TeamByConfigName> config_teams;
-    std::shared_ptr<const PublicEnvironmentsByApplication> public_applications;
+    std::shared_ptr<const EnvironmentsByApplication> public_applications;
+    EnvironmentsByApplication shared_secret_grants;
     std::vector<Team> teams;
     TeamMembershipIndex memberships{teams};  // points into `teams`
   };

@@ -40,6 +40,11 @@ bool administers_all(const identity::Caller& caller, const std::vector<AccessSco
   return is_permitted_in_all_scopes(caller, Permission::manage_users, scopes);
 }
 
+bool can_reveal_shared_secrets(const identity::Caller& caller, const std::string& environment) {
+  return caller.shared_application.empty() ||
+         caller.has_permission(Permission::reveal, environment, caller.shared_application);
+}
+
 // The role `keys` gives no power over other users' keys, since revoking one stops an application.
 bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
   const std::vector<AccessScope> scopes = access_key_scopes(key.environment, key.applications);
@@ -52,8 +57,10 @@ bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
 bool is_orphaned_key(const identity::UserDirectory& directory, const AccessKey& key, Timestamp now) {
   if (key.requires_creator_permissions()) return false;
   const identity::CallerPtr creator = directory.find_caller_by_name(key.created_by, now);
-  return !creator || !is_permitted_in_all_scopes(*creator, Permission::manage_keys,
-                                                 access_key_scopes(key.environment, key.applications));
+  if (!creator || !is_permitted_in_all_scopes(*creator, Permission::manage_keys,
+                                              access_key_scopes(key.environment, key.applications)))
+    return true;
+  return key.can_read_secrets && key.can_read_shared_secrets && !can_reveal_shared_secrets(*creator, key.environment);
 }
 
 contract::AccessKeyResponse describe_access_key(const identity::UserDirectory& directory, AccessKey key,
@@ -230,6 +237,7 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   for (const std::string& application : request.applications)
     payload.add_applications(application);
   payload.set_exclude_secrets(role == Role::viewer && !secrets);
+  payload.set_exclude_shared_secrets(secrets && !can_reveal_shared_secrets(*ctx.caller, request.environment));
   payload.set_delegated(!administers_all(*ctx.caller, scopes));
   payload.set_environment(request.environment);
   if (role != Role::viewer) payload.set_role(std::string(to_string(role)));

@@ -60,7 +60,8 @@ class AccessReport {
  private:
   void add_user_entry(std::vector<contract::AccessReportEntry>& result, contract::AccessReportEntry entry,
                       const User& user) {
-    const identity::Caller caller = directory_.make_caller(user);
+    identity::Caller caller = directory_.make_caller(user);
+    add_secrets_obtainable_through_keys(caller);
     probe_.config_teams = caller.config_teams;
     for (const GrantWithSource& held : directory_.team_memberships().grants_with_sources(user)) {
       const char* const source = held.team.empty() ? "own" : held.group.empty() ? "team" : "group";
@@ -68,6 +69,23 @@ class AccessReport {
     }
     add_other_grants(entry, caller, "implied");
     if (!entry.reasons.empty()) result.push_back(with_permissions(std::move(entry), caller));
+  }
+
+  // Whoever can create an access key for an application can read the shared secrets that were granted to it.
+  void add_secrets_obtainable_through_keys(identity::Caller& caller) const {
+    for (const ConfigAddress& target : scopes_) {
+      const std::string& environment = target.environment;
+      if (target.application != caller.shared_application || caller.has_permission(Permission::reveal, target) ||
+          !caller.has_permission_anywhere(Permission::manage_keys, environment))
+        continue;
+      const auto can_create_key = [&](const identity::EnvironmentsByApplication::value_type& granted) {
+        return std::ranges::binary_search(granted.second, environment) &&
+               caller.has_permission(Permission::manage_keys, environment, granted.first) &&
+               caller.has_permission(Permission::reveal, environment, granted.first);
+      };
+      if (std::ranges::any_of(directory_.shared_secret_grants(), can_create_key))
+        caller.grants.push_back({.role = Role::secrets, .scope = {environment, target.application}});
+    }
   }
 
   // If `target` names no config, access to any config counts.

@@ -22,13 +22,15 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity_data
     }
   }
   std::shared_ptr<const TeamByConfigName> config_teams;
-  identity::PublicEnvironmentsByApplication public_applications;
+  identity::EnvironmentsByApplication public_applications, shared_secret_grants;
   std::vector<std::string> applications;
   applications.reserve(identity_data.applications.size());
   for (Application& application : identity_data.applications) {
     applications.push_back(application.name);
     if (!application.anonymous_read_environments.empty())
       public_applications.emplace(application.name, std::move(application.anonymous_read_environments));
+    if (!application.shared_secret_environments.empty())
+      shared_secret_grants.emplace(application.name, std::move(application.shared_secret_environments));
     if (application.name == policy.shared_application && !application.config_teams.empty())
       config_teams = std::make_shared<const TeamByConfigName>(std::move(application.config_teams));
     if (!application.parsers.empty())
@@ -47,13 +49,14 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity_data
       .publish_rules = std::move(rules),
       .teams = std::move(identity_data.teams),
       .config_teams = std::move(config_teams),
-      .applications = std::move(applications)};
+      .applications = std::move(applications),
+      .shared_secret_grants = std::move(shared_secret_grants)};
   if (!public_applications.empty()) {
     const auto old = previous ? previous->anonymous_caller().public_applications : nullptr;
     content.public_applications =
         old && *old == public_applications
             ? old
-            : std::make_shared<const identity::PublicEnvironmentsByApplication>(std::move(public_applications));
+            : std::make_shared<const identity::EnvironmentsByApplication>(std::move(public_applications));
   }
   return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), previous.get());
 }

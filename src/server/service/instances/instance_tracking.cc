@@ -20,7 +20,7 @@ constexpr std::size_t kMaxConfigsPerWait = 1000, kMaxDirectoriesPerWait = 100;
 
 std::string credential_application(const identity::Caller& caller) {
   if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
-  // The grant for the shared application is the last one.
+  // The grants for its own applications come first.
   const std::string& application = caller.grants.front().scope.application;
   const auto matches = [&](const identity::CallerPtr& key_caller) {
     return key_caller->grants.front().scope.application == application;

@@ -70,7 +70,7 @@ ScopeSet readable_scopes(const identity::Caller& caller, Permission permission) 
   if (caller.public_applications) {
     for (const auto& [application, environments] : *caller.public_applications) {
       for (const std::string& environment : environments)
-        scopes.emplace(environment, application);
+        consider(environment, application);
     }
   }
   return scopes;

@@ -14,8 +14,7 @@
 
 namespace cc::service {
 
-// Returns the scopes in which the caller has `permission`. Applications that are open for anonymous reads are included
-// for any `permission`.
+// Returns the scopes in which the caller has `permission`.
 ScopeSet readable_scopes(const identity::Caller& caller, Permission permission = Permission::read);
 
 // Returns true if the caller may read every address that starts with `prefix`. Note that "dev/shop" also matches the

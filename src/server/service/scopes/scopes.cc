@@ -274,11 +274,26 @@ Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx,
   return {};
 }
 
+// The administrators of the shared application own its secrets. An application can also give them up.
+Result<> set_shared_secrets(ServiceContext& services, const RequestContext& ctx,
+                            const std::map<std::string, bool>& environments, log::PutApplication& out) {
+  const std::string shared = services.user_directory->auth_policy().shared_application;
+  for (const auto& [environment, allow] : environments) {
+    if (allow || !ctx.caller->has_permission(Permission::manage_users, environment, out.name())) {
+      TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::application_put, out.name(), environment,
+                     shared));
+    }
+    TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
+    *(allow ? out.add_allow_shared_secrets() : out.add_deny_shared_secrets()) = environment;
+  }
+  return {};
+}
+
 // Returns true if `change` has only parts that are authorized for each environment, and at least one.
 bool changes_only_access(const PutApplicationRequest& change) {
   const auto has_entries = [](const auto& environments) { return environments && !environments->empty(); };
   return !change.team && !change.description && !change.parsers && !change.config_teams &&
-         has_entries(change.anonymous_read);
+         (has_entries(change.anonymous_read) || has_entries(change.shared_secrets));
 }
 
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
@@ -545,6 +560,8 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
   }
   if (request.config_teams) CO_TRYV(set_config_teams(services, ctx, *request.config_teams, payload));
   if (request.anonymous_read) CO_TRYV(set_anonymous_read(services, ctx, *request.anonymous_read, payload));
+  if (request.shared_secrets) CO_TRYV(set_shared_secrets(services, ctx, *request.shared_secrets, payload));
+  const bool is_visible = payload.create_only() || can_see_scope(ctx, "", request.name);
   const Application fallback{.name = request.name,
                              .team = payload.team(),
                              .description = payload.description(),
@@ -552,8 +569,9 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
                              .parsers = request.parsers.value_or(std::vector<std::string>())};
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   const auto stored = co_await find_application(services, ctx, request.name);
-  co_return PutResult<Application>{
-      .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
+  co_return PutResult<Application>{.item = stored && is_visible ? stored->value_or(fallback) : fallback,
+                                   .created = result.created,
+                                   .replayed = result.replayed};
 }
 
 Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& services, const RequestContext& ctx,

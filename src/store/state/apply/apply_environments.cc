@@ -74,12 +74,21 @@ constexpr auto kApplicationTable = make_table<Application, 1>(
     column("description", &Application::description), column("revision", &Application::revision),
     column("created", &Application::created_at), column<CommaListCodec>("readers", &Application::parsers),
     column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
-    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read_environments));
+    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read_environments),
+    column<NameLinesCodec>("shared_secrets", &Application::shared_secret_environments));
 
 constexpr auto kClusterTable = make_table<ConfigCluster>(
     "cluster", column("environment", &ConfigCluster::environment), column("application", &ConfigCluster::application),
     column("name", &ConfigCluster::name), column("description", &ConfigCluster::description),
     column("revision", &ConfigCluster::revision), column("created", &ConfigCluster::created_at));
+
+void update_sorted_names(std::vector<std::string>& names, const auto& added, const auto& removed) {
+  std::set<std::string> updated(names.begin(), names.end());
+  updated.insert(added.begin(), added.end());
+  for (const std::string& name : removed)
+    updated.erase(name);
+  names.assign(updated.begin(), updated.end());
+}
 
 // A record that the command creates.
 template <class Record>
@@ -165,6 +174,8 @@ std::string describe(const Application& application, const std::vector<std::stri
     object["team of " + config] = team;
   if (const auto& open = application.anonymous_read_environments; !open.empty())
     object["anonymous_read"] = boost::json::array(open.begin(), open.end());
+  if (const auto& granted = application.shared_secret_environments; !granted.empty())
+    object["shared_secrets"] = boost::json::array(granted.begin(), granted.end());
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return to_json_string(object);
 }
@@ -493,7 +504,10 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   context.db.execute("DELETE FROM cluster WHERE environment = ?", op.name());
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = 1", op.name() + "/");
   for (Application& entry : load_applications(context.db)) {
-    if (std::erase(entry.anonymous_read_environments, op.name()) == 0) continue;
+    if (std::erase(entry.anonymous_read_environments, op.name()) +
+            std::erase(entry.shared_secret_environments, op.name()) ==
+        0)
+      continue;
     save_record<kApplicationTable>(context, entry);
     context.apply_state.pending_changes.identity_changed = true;
   }
@@ -524,6 +538,8 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   }
   for (const std::string& environment : op.allow_anonymous_read())
     TRYV(check_environment_exists(context, environment));
+  for (const std::string& environment : op.allow_shared_secrets())
+    TRYV(check_environment_exists(context, environment));
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, op.name()));
   if (op.has_team()) after.team = op.team();
@@ -533,11 +549,8 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
     after.config_teams.erase(entry.config());
     if (!entry.team().empty()) after.config_teams.emplace(entry.config(), entry.team());
   }
-  std::set<std::string> open(after.anonymous_read_environments.begin(), after.anonymous_read_environments.end());
-  open.insert(op.allow_anonymous_read().begin(), op.allow_anonymous_read().end());
-  for (const std::string& environment : op.deny_anonymous_read())
-    open.erase(environment);
-  after.anonymous_read_environments.assign(open.begin(), open.end());
+  update_sorted_names(after.anonymous_read_environments, op.allow_anonymous_read(), op.deny_anonymous_read());
+  update_sorted_names(after.shared_secret_environments, op.allow_shared_secrets(), op.deny_shared_secrets());
   if (before == after) {
     context.audit_no_op();
     return {};

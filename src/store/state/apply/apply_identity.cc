@@ -298,11 +298,12 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   std::optional<std::int64_t> expires;
   if (op.expires_ms() != 0) expires = op.expires_ms();
   const bool secrets = op.role().empty() && !op.exclude_secrets();
-  context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)", op.id(),
+  context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, ?)", op.id(),
                      op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
                      join_lines(op.allowed_ips()), expires, context.command.actor(), context.command.time_ms(),
                      context.get_or_assign_revision(), Blob{op.encrypted_text()},
-                     op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name());
+                     op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name(),
+                     !op.exclude_shared_secrets());
   context.apply_state.pending_changes.identity_changed = true;
   context.outcome.set_created(true);
   context.outcome.set_id(op.id());
@@ -314,6 +315,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
                               {"expires_ms", op.expires_ms()}};
   if (!op.name().empty()) details["name"] = op.name();
   if (!op.role().empty()) details["role"] = op.role();
+  if (op.exclude_shared_secrets()) details["shared_secrets"] = false;
   if (op.delegated()) details["delegated"] = true;
   if (const auto rule = decode_workload_rule(op.secret_hash())) details["workload"] = encode_workload_rule(*rule);
   context.audit_change("", to_json_string(details));

@@ -28,7 +28,8 @@ bool is_allowed_on_full_disk(std::string_view bytes) {
     case log::Command::kPutUser:
       return encoded_command.put_user().disabled() || encoded_command.put_user().has_groups();
     case log::Command::kPutApplication:
-      return encoded_command.put_application().deny_anonymous_read_size() != 0;
+      return encoded_command.put_application().deny_anonymous_read_size() != 0 ||
+             encoded_command.put_application().deny_shared_secrets_size() != 0;
     case log::Command::kChangeGrant:
       return encoded_command.change_grant().revoke();
     case log::Command::kChangeTeamMember:

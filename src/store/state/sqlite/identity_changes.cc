@@ -54,7 +54,7 @@ void install_identity_change_triggers(Database& database) {
     track(table, "all");
   // Most applications are created by their first publish.
   constexpr std::string_view kIsPlain =
-      "(new.team || new.readers || new.config_teams || new.anonymous_read = '' "
+      "(new.team || new.readers || new.config_teams || new.anonymous_read || new.shared_secrets = '' "
       "AND NOT EXISTS (SELECT 1 FROM application WHERE name = new.name))";
   on("INSERT", "application", kIsPlain, change_tracking_sql("application", "new.name"));
   on("INSERT", "application", fmt::format("NOT {}", kIsPlain), change_tracking_sql("all"));

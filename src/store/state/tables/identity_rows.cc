@@ -37,7 +37,8 @@ constexpr auto kAccessKeyTable = make_table<AccessKey, 1>(
     column("revoked", &AccessKey::revoked), column("created_by", &AccessKey::created_by),
     column("created", &AccessKey::created_at), column("revision", &AccessKey::revision),
     column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::can_read_secrets),
-    column("delegated", &AccessKey::delegated), column("name", &AccessKey::name));
+    column("delegated", &AccessKey::delegated), column("name", &AccessKey::name),
+    column("shared_secrets", &AccessKey::can_read_shared_secrets));
 
 // Sets AccessKey::paused.
 std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKey> keys) {
