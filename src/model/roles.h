@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -95,9 +96,16 @@ struct User {
   std::string external_account{};
   std::vector<std::string> groups{};  // The external account's groups as of the last login or check, sorted.
   Timestamp password_reset_at{};      // When the password was reset locally on a node, or zero if it was set otherwise.
-  // True if LDAP, rather than an administrator, disabled the user. This is undone when the account is active again.
+  // True if the user was disabled not by an administrator, but because LDAP reported the account as inactive, or
+  // because `confirmed_at` became too old. This is undone when the account is confirmed again.
   bool disabled_by_directory = false;
+  Timestamp confirmed_at{};  // When single sign-on or LDAP last vouched for the external account.
 };
+
+// A user is disabled once User::confirmed_at is this old, so that a person who has left keeps nothing.
+inline constexpr std::chrono::days kAccountConfirmationTtl{30};
+// Storing a confirmation takes a command, so it is skipped while the stored one is younger than this.
+inline constexpr std::chrono::days kAccountConfirmationInterval{1};
 
 // A credential for programs. Most have the viewer role, and can read and watch their own applications and the shared
 // application. Pipelines use other roles, which give the same access as a user with that role in the same scope.

@@ -34,7 +34,7 @@ constexpr std::size_t kGeneratedPasswordLength = 20;
 
 // "enabled", "disabled", "locked until 10:20". Some addresses are locked after wrong passwords.
 std::string format_user_state(const contract::UserResponse& user) {
-  if (user.disabled_by_directory) return tr("left the directory");
+  if (user.disabled_by_directory) return tr("account left or expired");
   if (user.disabled) return tr("disabled");
   return user.locked_until ? tr("locked until {}", format_display_time(*user.locked_until)) : tr("enabled");
 }

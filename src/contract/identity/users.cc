@@ -19,10 +19,11 @@ RecordDescriptor describe(TypeTag<User> tag) {
       member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
       member<&T::grants>("grants", "The roles granted directly to the user; teams can add more"),
       member<&T::created_at>("created"), ignored_member<&T::token_epoch>(), ignored_member<&T::password_reset_at>(),
-      ignored_member<&T::revision>(), ignored_member<&T::external_account>(),
+      ignored_member<&T::revision>(), ignored_member<&T::external_account>(), ignored_member<&T::confirmed_at>(),
       member<&T::disabled_by_directory>(
           "disabled_by_directory",
-          "Present if the user is disabled because the account in the LDAP directory is deleted, disabled or expired")
+          "Present if the user is disabled because the account in the LDAP directory is deleted, disabled or expired, "
+          "or because neither LDAP nor single sign-on has confirmed it for 30 days. The next login enables it again")
           .omit_empty(),
       member<&T::groups>(
           "groups",

@@ -5,6 +5,7 @@
 
 #include "base/system/thread_priority.h"
 #include "server/node/leader/access_key_monitor.h"
+#include "server/node/leader/account_expiry.h"
 #include "server/node/leader/cluster_version.h"
 #include "server/node/leader/gray_health_check.h"
 #include "server/node/leader/gray_steps.h"
@@ -117,6 +118,9 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
                             .clock = context.clock,
                             .query_last_use_times = query_last_used},
                            stop);
+  });
+  jobs.add("expire unconfirmed accounts", [context](const std::stop_token& stop, consensus::Term) {
+    run_account_expiry({.log = context.log, .queries = context.queries, .clock = context.clock}, stop);
   });
   if (context.ldap != nullptr) {
     jobs.add("check the users of the directory", [context](const std::stop_token& stop, consensus::Term) {

@@ -66,6 +66,14 @@ class LdapUserSync {
     return result.has_value();
   }
 
+  void confirm(const User& user) {
+    log::PutUser put_user;
+    put_user.set_name(user.name);
+    put_user.set_expected_account(user.external_account);
+    put_user.set_confirm(true);
+    propose(std::move(put_user));
+  }
+
   void disable_if_inactive(User& user, const Accounts& found) {
     const auto person = found.find(user.external_account);
     if (user.disabled || (person != found.end() && !person->second.inactive_reason)) return;
@@ -96,8 +104,11 @@ class LdapUserSync {
       last_updated_ = user.name;
       const auto groups = people.list_groups(person->second);
       if (groups) {
-        if (auto change = service::make_ldap_user_update(user, {.user = person->second, .groups = *groups}))
+        if (auto change = service::make_ldap_user_update(user, {.user = person->second, .groups = *groups})) {
           propose(*std::move(change));
+        } else if (dependencies_.clock.wall_time() - user.confirmed_at >= kAccountConfirmationInterval) {
+          confirm(user);
+        }
       } else if (groups.error().is<errors::LdapNoResponse>() || groups.error().is<errors::LdapTooSlow>()) {
         return fail(groups.error());
       } else if (!std::exchange(has_warned, true)) {

@@ -1,5 +1,5 @@
 // Synchronizes users with their LDAP accounts. A user whose account is deleted, disabled or expired is disabled, which
-// ends their logins and suspends their personal access keys. All others get their current groups.
+// ends their logins and suspends their personal access keys. All others get their current groups, and are confirmed.
 //
 // A user is changed only on a complete search result. The job may overwrite a newer update from a login until its next
 // round, but never re-enables a user whom an administrator has disabled.

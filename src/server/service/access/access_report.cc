@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/team.h"
+#include "server/ldap/user_searcher.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/run_on_worker.h"
@@ -30,7 +31,8 @@ class AccessReport {
     if (contract::AccessReportEntry entry = anonymous_entry(); !entry.read_environments.empty())
       result.push_back(std::move(entry));
     for (const User& user : directory_.users()) {
-      if (!user.disabled)
+      // A user whose single sign-on has expired only needs to log in again.
+      if (!user.disabled || (user.disabled_by_directory && !ldap::is_ldap_account(user.external_account)))
         add_user_entry(result, {.kind = "user", .name = user.name, .description = user.display_name}, user);
     }
     // Their members have access before their first login makes them users.

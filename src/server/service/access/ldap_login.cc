@@ -161,6 +161,7 @@ std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::
   log::PutUser payload;
   payload.set_name(user.name);
   payload.set_expected_account(user.external_account);
+  payload.set_confirm(true);
   payload.set_display_name(display_name);
   payload.mutable_groups()->mutable_names()->Add(auth_result.groups.begin(), auth_result.groups.end());
   if (user.disabled_by_directory) payload.set_disabled(false);

@@ -242,6 +242,28 @@ TEST_F(LoginTest, StoresTheGroupsOfASingleSignOnIfTheyHaveChanged) {
   EXPECT_TRUE(with_groups({}).groups.empty());
 }
 
+TEST_F(LoginTest, ConfirmsTheAccountOfASingleSignOnOnceADay) {
+  const auto confirmed_at_login = [&] {
+    EXPECT_TRUE(sign_on("1", "mei"));
+    return node.services().user_directory->find_user("mei")->confirmed_at;
+  };
+  const Timestamp first = confirmed_at_login();
+  node.clock().advance(std::chrono::hours(23));
+  EXPECT_EQ(confirmed_at_login(), first);
+  node.clock().advance(std::chrono::hours(1));
+  EXPECT_EQ(confirmed_at_login(), first + std::chrono::hours(24));
+}
+
+TEST_F(LoginTest, EnablesAnExpiredUserAtTheNextSingleSignOn) {
+  ASSERT_TRUE(sign_on("1", "mei"));
+  log::Command expiry;
+  expiry.mutable_put_user()->set_name("mei");
+  expiry.mutable_put_user()->set_disabled(true);
+  expiry.mutable_put_user()->set_disabled_by_directory(true);
+  node.must_propose(std::move(expiry));
+  EXPECT_TRUE(authenticate(sign_on("1", "mei").value()));
+}
+
 TEST_F(LoginTest, RedeemsACodeForOneLoginOfAnEnabledUser) {
   ASSERT_TRUE(sign_on("1", "mei"));
   const identity::LoginCode login_code{.server_url = "https://config.example",

@@ -31,7 +31,7 @@ const User* find_sso_user(const ServiceContext& services, const std::string& acc
 Result<User> require_sso_user(const ServiceContext& services, const std::string& account) {
   const User* const found = find_sso_user(services, account);
   if (found == nullptr) return fail(errors::SsoUserDeleted{});
-  if (found->disabled) {
+  if (found->disabled && !found->disabled_by_directory) {
     return fail(errors::SsoUserDisabled{.name = found->name});
   }
   return *found;
@@ -57,11 +57,13 @@ Task<Result<>> create_sso_user(ServiceContext& services, const RequestContext& c
   co_return Result<>{};
 }
 
-Task<Result<CommitResult>> update_sso_user(ServiceContext& services, const RequestContext& ctx, const std::string& user,
+Task<Result<CommitResult>> update_sso_user(ServiceContext& services, const RequestContext& ctx, const User& user,
                                            const SsoIdentity& identity) {
   log::Command command;
   log::PutUser& payload = *command.mutable_put_user();
-  payload.set_name(user);
+  payload.set_name(user.name);
+  payload.set_confirm(true);
+  if (user.disabled_by_directory) payload.set_disabled(false);
   payload.set_expected_account(sso_account_id(identity));  // another user may have got the name meanwhile
   payload.set_display_name(identity.display_name);
   log::PutUser::Groups& groups = *payload.mutable_groups();
@@ -88,7 +90,8 @@ void audit_sso_failure(ServiceContext& services, const RequestContext& ctx, cons
 Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity) {
   RequestContext system = with_system_caller(ctx);
   // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
-  if (const auto proof = co_await ensure_fresh_state(services, {}, ctx.deadline)) proof->attach_to(system);
+  const auto proof = co_await ensure_fresh_state(services, {}, ctx.deadline);
+  if (proof) proof->attach_to(system);
   const std::string account = sso_account_id(identity);
   if (!validate_text_field(services.limits, identity.display_name, "display name") ||
       !validate_display_text(identity.display_name, "display name")) {
@@ -99,8 +102,13 @@ Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestCon
     CO_TRYV(co_await create_sso_user(services, system, identity, account));
   }
   CO_TRY(User user, require_sso_user(services, account));
-  if (user.display_name == identity.display_name && user.groups == identity.groups) co_return user;
-  CO_TRYV(co_await update_sso_user(services, system, user.name, identity));
+  const bool is_unchanged =
+      !user.disabled && user.display_name == identity.display_name && user.groups == identity.groups;
+  if (is_unchanged && (!proof || services.clock.wall_time() - user.confirmed_at < kAccountConfirmationInterval))
+    co_return user;
+  const Result<CommitResult> updated = co_await update_sso_user(services, system, user, identity);
+  // A confirmation that is not stored now will be at the next login.
+  if (!updated && !is_unchanged) co_return fail(updated.error());
   co_return require_sso_user(services, account);
 }
 

@@ -20,9 +20,9 @@ struct SsoIdentity {
   std::vector<std::string> groups;
 };
 
-// Returns the user for `identity`, updating its display name and groups. Users are matched by issuer and subject, so
-// they keep their name if it changes at the provider. The first login creates the user, without a password. Fails with
-// permission_denied if the name is then taken, or if the user is disabled.
+// Returns the user for `identity`, updating its display name, groups and time of confirmation. Users are matched by
+// issuer and subject, so they keep their name if it changes at the provider. The first login creates the user, without
+// a password. Fails with permission_denied if the name is then taken, or if an administrator has disabled the user.
 Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity);
 
 // Calls provision_sso_user() and issues a token. Renewal cannot extend this login.

@@ -25,12 +25,13 @@ struct StoredUser {
   std::string account;
   std::vector<std::string> groups;
   bool disabled_by_directory = false;
+  Timestamp confirmed_at{};
 };
 
 std::optional<StoredUser> find_user(Database& db, const std::string& name) {
   RowCursor rows = db.query(
-      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, disabled_by_directory "
-      "FROM user WHERE name = ?",
+      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, disabled_by_directory, "
+      "confirmed FROM user WHERE name = ?",
       name);
   if (!rows.next()) return std::nullopt;
   return StoredUser{.display_name = rows.get_string(0),
@@ -39,7 +40,8 @@ std::optional<StoredUser> find_user(Database& db, const std::string& name) {
                     .token_epoch = rows.get_uint(3),
                     .account = rows.get_string(4),
                     .groups = LineListCodec::parse(rows.get_string_view(5)),
-                    .disabled_by_directory = rows.get_bool(6)};
+                    .disabled_by_directory = rows.get_bool(6),
+                    .confirmed_at = rows.get_timestamp(7)};
 }
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
@@ -64,9 +66,14 @@ void add_user(ApplyContext& context, const std::string& name, const std::string&
               const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.get_or_assign_revision();
-  context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name,
+  context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0, ?)", name, display_name,
                      Blob{password_hash}, disabled, context.command.time_ms(), token_epoch,
-                     context.get_or_assign_revision(), account);
+                     context.get_or_assign_revision(), account, account.empty() ? 0 : context.command.time_ms());
+  context.apply_state.pending_changes.identity_changed = true;
+}
+
+void confirm_account(ApplyContext& context, const std::string& user) {
+  context.db.execute("UPDATE user SET confirmed = ? WHERE name = ? AND account <> ''", context.command.time_ms(), user);
   context.apply_state.pending_changes.identity_changed = true;
 }
 
@@ -164,6 +171,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
       (!before || before->account != op.expected_account() || (before->disabled && !before->disabled_by_directory))) {
     return fail(errors::UserChangedMeanwhile{.user = op.name()});
   }
+  if (op.has_expected_confirmed_ms() && (!before || before->confirmed_at != from_unix_ms(op.expected_confirmed_ms())))
+    return fail(errors::UserChangedMeanwhile{.user = op.name()});
   if (!before) {
     const std::string& account = op.account();
     if (op.password_hash().empty() && account.empty())
@@ -186,7 +195,11 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   const bool by_directory = op.has_disabled() ? disabled && op.disabled_by_directory() : before->disabled_by_directory;
   if (!new_password && display_name == before->display_name && disabled == before->disabled &&
       groups == before->groups && by_directory == before->disabled_by_directory) {
-    context.audit_no_op();
+    if (op.confirm()) {
+      confirm_account(context, op.name());
+    } else {
+      context.audit_no_op();
+    }
     return {};
   }
   if (disabled && !before->disabled) {
@@ -199,6 +212,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   if (new_password)
     context.db.execute("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{op.password_hash()},
                        op.name());
+  // An administrator who enables a user vouches for the account, or the leader would disable it again at once.
+  if (op.confirm() || (!disabled && before->disabled)) confirm_account(context, op.name());
   if (groups != before->groups) store_groups(context, op.name(), groups);
   // Old tokens of a user must not become valid again when the user is enabled.
   if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, op.name());
@@ -240,7 +255,11 @@ Result<> apply(ApplyContext& context, const log::SetPassword& op) {
     return fail(errors::PasswordChangedMeanwhile{.user = op.name()});
   }
   if (op.reset() && before.disabled) {
-    return fail(errors::ResetUserDisabled{.user = op.name()});
+    if (!before.disabled_by_directory) return fail(errors::ResetUserDisabled{.user = op.name()});
+    // Otherwise nobody could log in once the identity provider is gone, and has let the last administrator expire.
+    context.db.execute("UPDATE user SET disabled = 0, disabled_by_directory = 0 WHERE name = ?", op.name());
+    confirm_account(context, op.name());
+    bump_owned_subscription_revisions(context, op.name());
   }
   context.db.execute("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
                      Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0,

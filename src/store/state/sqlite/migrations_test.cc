@@ -60,6 +60,27 @@ TEST_F(Migrations, UndoOnlyTheStepThatFailsAndContinueThere) {
   EXPECT_EQ(motto(), "ab");
 }
 
+TEST_F(Migrations, KeepWhatAccessKeysReadAndDateAccountsFromTheirLastLogin) {
+  {
+    Database database(file, Database::OpenMode::write);
+    ASSERT_TRUE(migrate_schema(database, file, kLatestCommandVersion, schema_migrations().first(2)));
+  }
+  execute(
+      "INSERT INTO access_key VALUES ('ck_1', '', '', 'shop', '', '', NULL, 0, 'lead', 0, 1, x'', 'viewer', 1, 0, '', "
+      "0, 0);"
+      "INSERT INTO user (name, display_name, password_hash, disabled, created, token_epoch, revision, account) VALUES "
+      "('local', '', x'', 0, 1, 1, 1, ''), ('sso', '', x'', 0, 1, 1, 1, 'a'), ('ldap', '', x'', 0, 1, 1, 1, 'ldap:b');"
+      "INSERT INTO attempt VALUES (1, 5, 'sso', '', '', 'login', 'sso', 'done', '', '', 1, '', ''), "
+      "(2, 9, 'local', '', '', 'login', 'local', 'done', '', '', 1, '', '')");
+  ASSERT_TRUE(open_with({}));
+  Database database(file, Database::OpenMode::write);
+  EXPECT_EQ(database.query_uint("SELECT shared_secrets FROM access_key"), 1u);
+  EXPECT_EQ(database.query_uint("SELECT confirmed FROM user WHERE name = 'local'"), 0u);
+  EXPECT_EQ(database.query_uint("SELECT confirmed FROM user WHERE name = 'sso'"), 5u);
+  EXPECT_EQ(database.query_uint("SELECT confirmed FROM user WHERE name = 'ldap'"), 9u)
+      << "it was checked until the end";
+}
+
 TEST_F(Migrations, RefuseAFileThatANewerVersionHasMigrated) {
   ASSERT_TRUE(open_with({kAddsMotto}));
   const auto refused = State::open(file);

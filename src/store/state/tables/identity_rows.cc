@@ -26,7 +26,7 @@ constexpr auto kUserTable = make_table<User, 1>(
     column("created", &User::created_at), column("token_epoch", &User::token_epoch),
     column("revision", &User::revision), column("account", &User::external_account),
     column<LineListCodec>("group_names", &User::groups), column("password_reset", &User::password_reset_at),
-    column("disabled_by_directory", &User::disabled_by_directory));
+    column("disabled_by_directory", &User::disabled_by_directory), column("confirmed", &User::confirmed_at));
 
 // Without `paused`.
 constexpr auto kAccessKeyTable = make_table<AccessKey, 1>(

@@ -99,7 +99,7 @@ function useColumns(showPassword: (name: string, password: string) => void): Col
           <Text size="xs" c="dimmed" truncate title={user.display_name}>
             {user.display_name}
           </Text>
-          {user.disabled && <Badge color="gray">{t(user.disabled_by_directory ? "ldap_left" : "disabled")}</Badge>}
+          {user.disabled && <Badge color="gray">{t(user.disabled_by_directory ? "account_left" : "disabled")}</Badge>}
           {user.locked_until && (
             <Badge color="caution" title={t("locked_explanation")}>
               {t("locked")}
