@@ -156,6 +156,8 @@ def test_rejects_tokens_that_are_forged_or_not_valid_here(node, admin, issuer, a
     assert set(issuer.requests) <= {"/.well-known/openid-configuration", "/keys", "/token"}
     for token in (good, issuer.token(sub=app, nbf=None), issuer.token(sub=app, seconds=DAY, nbf=None, iat=None)):
         Client(node, token).get("/v1/whoami", expect=200)
+    groups = [f"acme/some-group/sub-group-{number}" for number in range(400)]
+    Client(node, issuer.token(sub=app, groups_direct=groups)).get("/v1/whoami", expect=200)
 
 
 def test_a_rejection_names_the_claim_only_to_the_owner(node, admin, issuer, app):

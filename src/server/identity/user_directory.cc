@@ -16,7 +16,8 @@
 namespace cc::identity {
 namespace {
 
-constexpr std::size_t kMaxAuthorizationBytes = 8192;
+// The token of a CI job can list hundreds of groups. This leaves room for the other headers of a request.
+constexpr std::size_t kMaxAuthorizationBytes = 24u << 10;
 
 std::unexpected<Error> unauthenticated_error() {
   return fail(errors::CredentialNotAccepted{});
@@ -176,7 +177,9 @@ Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, st
 Result<VerifiedCredential> UserDirectory::verify_credential(std::string_view authorization, std::string_view client_ip,
                                                             Timestamp now) const {
   if (authorization.empty()) return VerifiedCredential{};
-  if (authorization.size() > kMaxAuthorizationBytes || !is_bearer(authorization)) return unauthenticated_error();
+  if (authorization.size() > kMaxAuthorizationBytes)
+    return fail(errors::CredentialTooLong{.size = authorization.size(), .limit = kMaxAuthorizationBytes});
+  if (!is_bearer(authorization)) return unauthenticated_error();
   std::string_view bearer = authorization.substr(authorization.find(' ') + 1);
   while (bearer.starts_with(' '))
     bearer.remove_prefix(1);

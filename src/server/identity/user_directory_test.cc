@@ -84,7 +84,7 @@ TEST_F(DirectoryTest, AcceptsTheBearerSchemeInAnyCase) {
   expect_refused("Basic " + bare);
   expect_refused("Bearer");
   expect_refused("Bearer ");
-  expect_refused("Bearer " + std::string(100'000, 'A'));
+  expect_refused("Bearer " + std::string(20'000, 'A'));
 }
 
 TEST_F(DirectoryTest, RejectsARevokedTokenButNotOthersOfTheUser) {
@@ -167,6 +167,11 @@ TEST_F(DirectoryTest, RejectsUnknownAccessKeys) {
   expect_refused("Bearer " + key.id);
   expect_refused("Bearer " + key.plaintext + "0");
   expect_refused("Bearer " + generate_access_key().plaintext);
+}
+
+TEST_F(DirectoryTest, SaysThatATokenIsTooLong) {
+  EXPECT_THAT(directory().authenticate("Bearer " + std::string(25'000, 'a'), "", kRequestTime).error(),
+              HasReason("credential_too_long"));
 }
 
 TEST_F(DirectoryTest, AllowsAnonymousReadsOnlyIfConfigured) {
