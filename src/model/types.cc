@@ -213,4 +213,13 @@ std::string ConfigAddress::to_string() const {
   return text;
 }
 
+void mark_unloadable(Release& release, std::string_view cause) {
+  release.load_error =
+      std::make_shared<const Error>(errors::ConfigUnloadable{.address = release.address_text, .cause = cause});
+  release.content = "";
+  release.size_bytes = 0;
+  release.revealed_copy = nullptr;
+  release.gray_releases = nullptr;
+}
+
 }  // namespace cc

@@ -122,11 +122,17 @@ struct Release : ReleaseInfo {
   // The gray releases of the config, which some instances get instead. Null if there are none.
   std::shared_ptr<const GrayReleases> gray_releases = nullptr;
   std::string gray_name{};  // The gray release that this content belongs to, or empty.
+  // Set if the node could not load the config. It then has no content and no gray releases, and reading it fails with
+  // this error until a new release repairs it.
+  std::shared_ptr<const Error> load_error = nullptr;
   // Returns true if reading `content` requires Permission::reveal.
   bool requires_reveal_permission() const { return (is_secret || is_revealed) && !deleted; }
   bool operator==(const Release&) const = delete;  // The inherited operator would ignore the content.
 };
 using ReleasePtr = std::shared_ptr<const Release>;
+
+// Sets Release::load_error, and drops all contents. `cause` is shown to everyone who may read the config.
+void mark_unloadable(Release& release, std::string_view cause);
 
 // Unpublished content of a config, which applications do not see.
 struct Draft {

@@ -4,11 +4,15 @@
 #include <array>
 #include <cerrno>
 #include <memory>
+#include <optional>
+#include <ranges>
 
 #include <archive.h>
 #include <archive_entry.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "base/async/check_stop.h"
 #include "base/crypto/crypto.h"
 #include "base/system/thread_priority.h"
 #include "server/backup/corruption_error.h"
@@ -401,6 +405,40 @@ Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::st
   return found;
 }
 
+namespace {
+
+// Reads all that a node reads when it starts. Fails with the names of the configs that it could not serve.
+Result<> load_like_a_node(const Path& state_file, std::string_view encryption_key, const std::string& backup,
+                          const std::stop_token& stop) {
+  constexpr std::size_t kMaxNamedConfigs = 10;
+  TRY(const auto state, state::State::open(state_file, {}, stop));
+  TRYV(state->read_identity_data());
+  TRYV(state->read_schemas());
+  TRYV(state->read_name_mappings());
+  // A backup that is not encrypted as a whole can be verified without the key, except for its secrets.
+  TRY(const std::string wrapped, state->read_wrapped_keyring());
+  std::optional<encryption::Keyring> keyring;
+  if (!wrapped.empty() && encryption::can_unwrap_keyring(wrapped, encryption_key)) {
+    TRY(keyring, encryption::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
+  }
+  std::vector<std::string> unloadable;
+  TRY(const auto reader, state->open_release_reader());
+  TRYV(reader->read_all([&](Release& stored, std::string_view) {
+    ReleasePtr release = std::make_shared<const Release>(std::move(stored));
+    if (keyring) release = encryption::decrypt_release_or_mark(&*keyring, release);
+    if (release->load_error) unloadable.push_back(release->address_text);
+    throttle_background_work();
+    return check_not_stopped(stop);
+  }));
+  if (unloadable.empty()) return {};
+  return fail(errors::BackupHasUnloadableConfigs{
+      .backup = backup,
+      .count = unloadable.size(),
+      .addresses = fmt::to_string(fmt::join(unloadable | std::views::take(kMaxNamedConfigs), ", "))});
+}
+
+}  // namespace
+
 Result<Manifest> verify_backup(const StorageFileRef& file, std::string_view encryption_key, VerifyLevel level,
                                const Path& scratch_dir, const ProgressCallback& on_progress,
                                const ArchiveDumpVerifier& dump_verifier, const std::stop_token& stop) {
@@ -412,6 +450,7 @@ Result<Manifest> verify_backup(const StorageFileRef& file, std::string_view encr
       extract_backup(file, encryption_key, temp.state_file(), on_progress, reads_dump ? temp.dump_file() : Path()));
   TRY(const state::StateSummary contents, state::verify_state(temp.state_file(), stop));
   if (!(contents == manifest.state_summary)) return corruption_error(file.location(), errors::CorruptionCounts{});
+  TRYV(load_like_a_node(temp.state_file(), encryption_key, file.location(), stop));
   if (reads_dump) TRYV(dump_verifier(manifest, temp.dump_file()));
   return manifest;
 }

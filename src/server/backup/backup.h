@@ -77,7 +77,7 @@ Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::st
 enum class VerifyLevel {
   checksums,  // reads the file to its end, and verifies the checksum of each part
   rows,       // also opens the state, reads every row, and verifies the checksum of each content and the counts in the
-              // manifest
+              // manifest, and loads the state as a node does
 };
 using ArchiveDumpVerifier = std::function<Result<>(const Manifest& manifest, const Path& dump)>;
 // Verifies the backup and returns its manifest. At VerifyLevel::rows, also passes the archive dump, if any, to

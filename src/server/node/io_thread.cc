@@ -492,6 +492,7 @@ IoThread::Stats IoThread::stats() const {
   return {.watcher_count = view_.waiter_count() - std::min(nacos_waiters, view_.waiter_count()) +
                            (nacos_clients_ ? nacos_clients_->client_count() : 0),
           .config_count = view_.config_count(),
+          .unloadable_count = view_.unloadable_count(),
           .content_bytes = view_.content_bytes(),
           .revision = view_.revision()};
 }

@@ -121,7 +121,7 @@ class IoThread {
   void join();
 
   struct Stats {
-    std::size_t watcher_count = 0, config_count = 0;
+    std::size_t watcher_count = 0, config_count = 0, unloadable_count = 0;
     std::uint64_t content_bytes = 0;
     Revision revision = 0;
   };

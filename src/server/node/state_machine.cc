@@ -5,6 +5,7 @@
 
 #include "base/mutex.h"
 #include "base/system/resources.h"
+#include "server/node/logger.h"
 #include "server/service/access/user_directory_builder.h"
 #include "server/service/secrets/content_encryption.h"
 #include "store/encryption/inline_values.h"
@@ -35,14 +36,18 @@ constexpr unsigned kMaxLoadThreads = 4;
 // This many configs load in under 100 ms. A node with more serves while it loads them.
 constexpr std::size_t kMaxEagerLoadConfigs = 10'000;
 
-Result<view::PackedReleasePtr> decrypt_and_pack(const encryption::Keyring* keyring, Release& release,
-                                                std::string_view frame) {
-  if (!release.gray_releases && !is_encrypted(release.content.unchecked_bytes()) &&
+view::PackedReleasePtr decrypt_and_pack(const encryption::Keyring* keyring, const ReleasePtr& release) {
+  const ReleasePtr decrypted = encryption::decrypt_release_or_mark(keyring, release);
+  if (decrypted->load_error) kLog.error("cannot serve a config", {{"reason", *decrypted->load_error}});
+  return view::PackedRelease::pack(decrypted);
+}
+
+// Saves an allocation for the many releases that have nothing to decrypt.
+view::PackedReleasePtr decrypt_and_pack(const encryption::Keyring* keyring, Release& release, std::string_view frame) {
+  if (!release.load_error && !release.gray_releases && !is_encrypted(release.content.unchecked_bytes()) &&
       !encryption::has_encrypted_values(release.content.unchecked_bytes()))
     return view::PackedRelease::pack(std::move(release), frame);
-  TRY(const ReleasePtr decrypted,
-      encryption::decrypt_release(keyring, std::make_shared<const Release>(std::move(release))));
-  return view::PackedRelease::pack(decrypted);
+  return decrypt_and_pack(keyring, std::make_shared<const Release>(std::move(release)));
 }
 
 }  // namespace
@@ -85,7 +90,7 @@ Result<> StateMachine::add_all_releases(StateUpdate& update, LoadErrorCallback o
                      on_load_error](std::size_t part) -> Result<view::ShardLoader::Releases> {
     view::ShardLoader::Releases releases;
     const Result<> read = reader->read_shard(part, [&](Release& release, std::string_view frame) -> Result<> {
-      TRY(releases.emplace_back(), decrypt_and_pack(keyring.get(), release, frame));
+      releases.push_back(decrypt_and_pack(keyring.get(), release, frame));
       return {};
     });
     if (read) return releases;
@@ -208,8 +213,7 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
   update->logins = changes.logins;
   for (const ConfigChangeEvent& event : changes.events) {
     if (!with_releases) break;
-    TRY(const ReleasePtr decrypted, encryption::decrypt_release(keyring_.get(), event.release));
-    update->releases.push_back(view::PackedRelease::pack(decrypted));
+    update->releases.push_back(decrypt_and_pack(keyring_.get(), event.release));
   }
   update->unlocked_users = changes.unlocked_users;
   update->deleted_environments = changes.deleted_environments;
@@ -225,6 +229,15 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
 }
 
 void StateMachine::update_node_stats(const state::ChangeSet& changes) {
+  for (const state::FailedCommand& failed : changes.failed_commands) {
+    kLog.error("a command has hit a bug, and was undone", {{"index", failed.index},
+                                                           {"action", failed.action},
+                                                           {"target", failed.target},
+                                                           {"actor", failed.actor},
+                                                           {"request_id", failed.request_id},
+                                                           {"reason", failed.cause}});
+    ++node_stats_.failed_command_count;
+  }
   if (changes.events.empty() && changes.deleted_environments.empty()) return;
   const MutexLock lock(node_stats_.mutex);
   for (const ConfigChangeEvent& event : changes.events) {

@@ -96,6 +96,7 @@ Result<> ChangeDescriber::describe_release(ChangeEvent& change, const Deadline& 
   change.comment = found.after->comment;
   change.rolled_back_from = found.after->rolled_back_from;
   if (change.record_count > 1 || found.is_secret || !found.before || found.after->deleted) return {};
+  if (found.before->load_error || found.after->load_error) return {};
   const auto compare = [&] {
     return compare_keys(*found.before, found.after->format, found.after->content.unchecked_bytes());
   };

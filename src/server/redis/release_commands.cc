@@ -16,6 +16,7 @@ void queue_change_message(Connection& redis, const KeyBuilder& key_builder, cons
 }  // namespace
 
 void queue_release_write(Connection& redis, const KeyBuilder& key_builder, const Release& release) {
+  if (release.load_error) return;  // An earlier content is better than none.
   const std::string content = key_builder.content_key(release.address_text),
                     meta = key_builder.meta_key(release.address_text);
   redis.queue_command({"DEL", content, meta});  // including changes by other clients

@@ -27,6 +27,10 @@
 namespace cc::service {
 namespace {
 
+std::string format_address(const log::ConfigAddress& address) {
+  return fmt::format("{}/{}/{}/{}", address.environment(), address.application(), address.cluster(), address.name());
+}
+
 // Adds whether the change may have been made.
 Error add_outcome_advice(Error error, std::string_view idempotency_key) {
   if (consensus::is_definitely_not_applied(error)) return std::move(error).with_advice(errors::NothingWasChanged{});
@@ -71,8 +75,7 @@ std::string command_audit_budget(const RequestContext& ctx, const log::Command& 
 void record_gray_secret_access(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
   if (ctx.caller->kind != identity::Caller::Kind::user) return;
   const auto record_access = [&](const log::ConfigAddress& key) {
-    const std::string config =
-        fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name());
+    const std::string config = format_address(key);
     const view::PackedRelease* const published = services.view.find_packed(config);
     if (published == nullptr || published->gray_releases() == nullptr) return;
     const auto is_hidden = [&](const ReleasePtr& gray) {
@@ -89,6 +92,23 @@ void record_gray_secret_access(const ServiceContext& services, const RequestCont
   if (command.put_gray_release().has_content()) record_access(command.put_gray_release().address());
 }
 
+// Fills in log::Command::unloadable_configs.
+void add_unloadable_configs(const view::ConfigView& view, log::Command& command) {
+  const auto add = [&](const log::ConfigAddress& address) {
+    const view::PackedRelease* const release = view.find_packed(format_address(address));
+    if (release == nullptr || !release->is_unloadable()) return;
+    log::Command::UnloadableConfig& config = *command.add_unloadable_configs();
+    config.set_address(std::string(release->address()));
+    config.set_revision(release->revision());
+  };
+  for (const log::PublishConfigs* publish : {&command.publish_configs(), &command.publish_change_request().configs()}) {
+    for (const log::PublishConfigs::Item& item : publish->configs())
+      add(item.address());
+  }
+  if (command.has_roll_back_config()) add(command.roll_back_config().address());
+  if (command.has_delete_config()) add(command.delete_config().address());
+}
+
 // The outcome of a dry run that was accepted.
 log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Command& command,
                                   const log::Outcome& checked) {
@@ -96,10 +116,7 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
   *outcome.mutable_dependents() = checked.dependents();
   *outcome.mutable_rollout()->mutable_addresses() = checked.rollout().addresses();
   outcome.set_revision(services.view.revision());
-  const auto add = [&](const log::ConfigAddress& key) {
-    outcome.add_would_publish(
-        fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
-  };
+  const auto add = [&](const log::ConfigAddress& key) { outcome.add_would_publish(format_address(key)); };
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs()) {
     // The preview of a rollback says which gray releases end.
     if (!item.remove() && item.abandon_gray_revisions().empty()) add(item.address());
@@ -142,6 +159,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
     CO_TRYV(co_await check_ci_pipeline_conflicts(services, ctx, command));
   if (ctx.emergency_reason.empty() && !services.user_directory->publish_rules().rollout_teams_by_environment.empty())
     co_await add_rollout_hints(services, ctx, command);
+  if (services.view.unloadable_count() != 0) add_unloadable_configs(services.view, command);
   record_gray_secret_access(services, ctx, command);
   for (std::string& config : list_revealed_unpublished_addresses(ctx))
     command.add_revealed_configs(std::move(config));

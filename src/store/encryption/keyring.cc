@@ -505,6 +505,22 @@ Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release) {
   return result;
 }
 
+ReleasePtr decrypt_release_or_mark(const Keyring* keyring, const ReleasePtr& release) {
+  const auto mark = [&](std::string_view cause) {
+    auto marked = std::make_shared<Release>(*release);
+    mark_unloadable(*marked, cause);
+    return marked;
+  };
+  try {
+    Result<ReleasePtr> decrypted = decrypt_release(keyring, release);
+    return decrypted ? *std::move(decrypted) : mark(decrypted.error().message);
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const std::exception&) {  // Its message could quote the content.
+    return mark("its encrypted values cannot be substituted");
+  }
+}
+
 Result<Draft> decrypt_draft(const Keyring* keyring, Draft draft) {
   if (!is_encrypted(draft.content)) return draft;
   TRY(DecryptedContent decrypted, decrypt_content(keyring, draft.address, draft.content));

@@ -150,6 +150,8 @@ Error missing_data_key_error(std::string_view encryption_context);
 // A missing data key for the release's environment is not an error here. Secret content and the content of
 // `revealed_copy` then still satisfy is_encrypted(), and whoever reads them gets missing_data_key_error().
 Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release);
+// Like decrypt_release(), but a failure only marks this release as unloadable. REQUIRES: `release` is not null.
+ReleasePtr decrypt_release_or_mark(const Keyring* keyring, const ReleasePtr& release);
 // Decrypts a secret draft, but not its inline values. Fails like Keyring::decrypt(), or if it needs a null `keyring`.
 Result<Draft> decrypt_draft(const Keyring* keyring, Draft draft);
 

@@ -7,6 +7,9 @@
 // kLatestCommandVersion, and later changes share that number until the next tag. Builds between two tags need not be
 // compatible.
 //
+// Any change to a command's result needs a new version. That includes the fix for a command that fails with
+// errors::CommandFailed: a node that applied an old entry successfully would diverge from those on which it has failed.
+//
 // There are two kinds of gates:
 // * service::require_command_version() rejects a new command before it is proposed. Rolling upgrades start from the
 //   previous release, so the change that raises kLatestCommandVersion deletes the previous version's gates.

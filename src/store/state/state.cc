@@ -3,6 +3,8 @@
 #include <atomic>
 #include <optional>
 #include <utility>
+#include <variant>
+#include <vector>
 
 #include <fmt/format.h>
 #include <sqlite3.h>
@@ -38,7 +40,17 @@ struct State::Impl {
   std::unique_ptr<Database> database;
   std::unique_ptr<Checkpointer> checkpointer;  // of `database`
   std::optional<ApplyState> apply_state;       // absent after a rollback
-  std::string last_command;                    // of the open transaction; only its checksum is stored
+
+  // The commands of the open transaction. To undo a command that has failed halfway, the transaction is rolled back and
+  // the others are applied again. A savepoint would slow down every command, and defeat DeferredWrites.
+  struct Entry {
+    LogIndex index = 0;
+    std::string command;
+    std::optional<DeterministicFailure> failure{};
+  };
+  std::vector<Entry> uncommitted;
+  std::size_t taken_count = 0;  // how many of them take_changes() has covered
+
   bool opened_before = false;        // from then on, closing another descriptor of the files would release their locks
   bool failed = false;               // only roll_back() is allowed
   std::atomic<bool> in_use = false;  // see ExclusiveUseGuard
@@ -52,6 +64,8 @@ struct State::Impl {
     database.reset();
   }
   Result<> begin();
+  ApplyResult apply_entry(const Entry& entry);
+  Result<> replay_transaction();
   void set_committed(AppliedPosition position) {
     const MutexLock lock(mutex);
     committed = std::move(position);
@@ -143,8 +157,34 @@ Result<> State::Impl::begin() {
     return {};
   }
   database->execute_script("BEGIN IMMEDIATE");
+  uncommitted.clear();
+  taken_count = 0;
   if (!apply_state) apply_state = read_apply_state(*database);
   return {};
+}
+
+ApplyResult State::Impl::apply_entry(const Entry& entry) {
+  ApplyResult result = apply_command(*database, *apply_state, options, entry.index, entry.command,
+                                     entry.failure ? &*entry.failure : nullptr);
+  if (const std::string* const outcome = std::get_if<std::string>(&result)) {
+    apply_state->position.applied_index = entry.index;
+    extend_running_hash(*apply_state, *outcome);
+  }
+  return result;
+}
+
+// Returns to the state after the last entry of `uncommitted`.
+Result<> State::Impl::replay_transaction() {
+  const std::uint64_t expected_hash = apply_state->position.running_hash;
+  database->roll_back();
+  database->execute_script("BEGIN IMMEDIATE");
+  apply_state = read_apply_state(*database);
+  for (std::size_t count = 0; const Entry& entry : uncommitted) {
+    if (!std::holds_alternative<std::string>(apply_entry(entry))) break;
+    if (++count == taken_count) apply_state->pending_changes = {};
+  }
+  if (apply_state->position.running_hash == expected_hash) return {};
+  return fail(Code::internal, "applying the entries of the open transaction again gave different results");
 }
 
 State::State(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -173,17 +213,22 @@ Result<std::string> State::apply(LogIndex index, std::string_view encoded_comman
   auto outcome = catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
     if (impl_->failed) return rollback_required_error();
     TRYV(impl_->begin());
-    ApplyState& apply_state = *impl_->apply_state;
     // This is an error, not a CHECK, because the disk can cause it: a failed commit may still have reached the file.
-    if (index <= apply_state.position.applied_index) {
-      return fail(Code::internal, fmt::format("entry {} of the log was to be applied again; the state is at {}", index,
-                                              apply_state.position.applied_index));
+    if (const LogIndex applied = impl_->apply_state->position.applied_index; index <= applied) {
+      return fail(Code::internal,
+                  fmt::format("entry {} of the log was to be applied again; the state is at {}", index, applied));
     }
-    TRY(std::string encoded, apply_command(*impl_->database, apply_state, impl_->options, encoded_command));
-    apply_state.position.applied_index = index;
-    extend_running_hash(apply_state, encoded);
-    impl_->last_command = encoded_command;
-    return encoded;
+    // At most three rounds: the handler, the record of its failure, and an outcome that writes nothing.
+    for (Impl::Entry entry{.index = index, .command = std::string(encoded_command)};;) {
+      ApplyResult result = impl_->apply_entry(entry);
+      if (auto* const local = std::get_if<LocalFailure>(&result)) return fail(std::move(local->error));
+      if (auto* const encoded = std::get_if<std::string>(&result)) {
+        impl_->uncommitted.push_back(std::move(entry));
+        return std::move(*encoded);
+      }
+      entry.failure = std::get<DeterministicFailure>(std::move(result));
+      TRYV(impl_->replay_transaction());
+    }
   });
   if (!outcome) impl_->failed = true;
   return outcome;
@@ -204,6 +249,7 @@ ChangeSet State::take_changes() {
     const AppliedPosition current = applied_position();
     return {.revision = current.revision, .command_version = current.command_version};
   }
+  impl_->taken_count = impl_->uncommitted.size();
   ChangeSet changes = std::exchange(impl_->apply_state->pending_changes, {});
   changes.revision = impl_->apply_state->position.revision;
   changes.command_version = impl_->apply_state->position.command_version;
@@ -220,7 +266,8 @@ Result<> State::commit() {
     const AppliedPosition& after = impl_->apply_state->position;
     CHECK(after.applied_index > before.applied_index, after.applied_index, before.applied_index);
     CHECK(after.revision >= before.revision, after.revision, before.revision);
-    impl_->apply_state->position.last_command_crc = crc32(std::exchange(impl_->last_command, {}));
+    impl_->apply_state->position.last_command_crc = crc32(impl_->uncommitted.back().command);
+    impl_->uncommitted.clear();
     write_applied_position(*impl_->database, impl_->apply_state->position);
     impl_->database->execute_script("COMMIT");
     impl_->checkpointer->on_commit();

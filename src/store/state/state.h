@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -45,6 +46,13 @@ struct RevokedToken {
   Timestamp expires_at;
 };
 
+// A command that was undone because applying it hit a bug. Its outcome is errors::CommandFailed.
+struct FailedCommand {
+  LogIndex index = 0;
+  std::string action, target, actor, request_id;  // as in its audit record
+  std::string cause;                              // for the node's log
+};
+
 // What a batch of commands changed. The node uses it to update its in-memory data.
 struct ChangeSet {
   std::vector<ConfigChangeEvent> events;  // in order of revision
@@ -60,8 +68,9 @@ struct ChangeSet {
   std::vector<std::string> unlocked_users;
   std::vector<std::string> deleted_environments;
   std::vector<std::string> write_probe_ids;  // ids of log::WriteProbe
-  Revision revision = 0;                     // latest revision after the batch
-  std::uint32_t command_version = 0;         // the version that the cluster may use from now on
+  std::vector<FailedCommand> failed_commands;
+  Revision revision = 0;              // latest revision after the batch
+  std::uint32_t command_version = 0;  // the version that the cluster may use from now on
 };
 
 // Describes how much of the log a state has applied.
@@ -100,6 +109,10 @@ struct StateOptions {
   // The latest command version that this node can apply. Newer states, snapshots and commands are rejected.
   std::uint32_t supported_command_version = max_supported_command_version();
 
+  // For tests: a command with the request ID "fail-write-N" throws at its Nth write. Any client could cause that, so it
+  // is off unless the environment variable CC_TEST_INJECT_FAILURES is set.
+  bool inject_failures = std::getenv("CC_TEST_INJECT_FAILURES") != nullptr;
+
   // The limits below affect the state, so they must be equal on all nodes.
 
   // How long the outcome of a request is kept for retries, measured by a logical clock (apply/idempotency_store.h).
@@ -134,7 +147,9 @@ class State {
 
   // Applies one command, opening a transaction if needed, and returns the encoded log::Outcome. `index` must be greater
   // than that of the previous command. A rejection (conflict, not_found, …) is an outcome, not an error, and is
-  // committed like any other. After an error (disk full, I/O) the caller must call roll_back().
+  // committed like any other. So is a bug that the command hits on every node: its writes are undone, and its outcome
+  // is errors::CommandFailed. An error is always local to this node (disk, memory, a page checksum, an unknown
+  // command); the caller must then call roll_back().
   Result<std::string> apply(LogIndex index, std::string_view encoded_command);
 
   // Returns a hash of the outcomes of all commands, including uncommitted ones. It is equal on all nodes at the same
@@ -159,7 +174,8 @@ class State {
   Result<NameMappings> read_name_mappings();
   Result<PurgeWatermark> get_purge_watermark();
 
-  // Commits the open transaction, if any. After an error the caller must call roll_back().
+  // Commits the open transaction, if any. Take its changes before the next apply(), which may discard them. After an
+  // error the caller must call roll_back().
   Result<> commit();
   // Discards the open transaction and any changes not yet taken. A failed commit may still have reached the file, so
   // resume from position().

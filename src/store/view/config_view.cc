@@ -148,7 +148,7 @@ struct ConfigView::Impl {
   WaitLists addresses, prefixes;
   std::map<std::size_t, std::size_t> prefix_lengths;  // The number of entries in `prefixes` with each length.
   std::set<std::pair<Revision, Waiter*>> awaiting;    // waiters for a revision
-  std::size_t config_count = 0, waiter_count = 0;
+  std::size_t config_count = 0, unloadable_count = 0, waiter_count = 0;
   std::uint64_t content_bytes = 0;
 };
 
@@ -190,6 +190,7 @@ void ConfigView::Impl::update_stats(const PackedRelease& release, bool add) {
   CHECK(add || (config_count > 0 && content_bytes >= release.content_size()), release.address(), config_count,
         content_bytes);
   config_count += add ? 1 : std::size_t(-1);
+  if (release.is_unloadable()) unloadable_count += add ? 1 : std::size_t(-1);
   content_bytes += add ? release.content_size() : -release.content_size();
 }
 
@@ -202,7 +203,9 @@ Result<> ConfigView::Impl::merge_shard(std::size_t shard) {
     next = std::next(by_address.insert(next, release));
     RevisionIndex& order = revision_index(*release);
     order.emplace_hint(order.end(), release->last_change_revision(), release.get());
-    if (!release->is_deleted()) content_bytes += release->content_size();
+    if (release->is_deleted()) continue;
+    content_bytes += release->content_size();
+    if (release->is_unloadable()) ++unloadable_count;
   }
   loading->is_merged[shard] = true;
   return {};
@@ -339,7 +342,7 @@ void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revis
   impl_->gray_by_change.clear();
   impl_->unpacked_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kUnpackedCacheSize));
   impl_->replaced_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kReplacedCacheSize));
-  impl_->config_count = 0;
+  impl_->config_count = impl_->unloadable_count = 0;
   impl_->content_bytes = 0;
   std::vector<RevisionIndex::value_type> by_revision;
   by_revision.reserve(releases.size());
@@ -475,6 +478,9 @@ const PackedRelease* ConfigView::find_packed(std::string_view address) const {
 
 std::size_t ConfigView::config_count() const {
   return impl_->config_count;
+}
+std::size_t ConfigView::unloadable_count() const {
+  return impl_->unloadable_count;
 }
 std::size_t ConfigView::waiter_count() const {
   return impl_->waiter_count;

@@ -111,7 +111,8 @@ class ConfigView {
   const PackedRelease* find_packed(std::string_view address) const;
   std::size_t config_count() const;  // Excludes tombstones.
   std::size_t waiter_count() const;
-  std::uint64_t content_bytes() const;  // While loading, counts only the shards merged so far.
+  std::uint64_t content_bytes() const;   // While loading, counts only the shards merged so far.
+  std::size_t unloadable_count() const;  // Configs with a Release::load_error, in the shards merged so far.
   // Returns, in constant time, a counter that increases whenever a config under `prefix` is created, changed or
   // deleted, or its gray releases change. It also increases for other configs of the same application, and on hash
   // collisions.

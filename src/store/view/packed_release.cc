@@ -66,7 +66,7 @@ std::string pack_details(const ReleaseInfo& info) {
 bool can_be_packed(const Release& release) {
   const bool has_checksums = release.md5.size() == 2 * kMd5Size && release.sha256.size() == 2 * kSha256Size;
   return (has_checksums || release.deleted) && !release.revealed_copy && !release.is_revealed &&
-         !release.gray_releases && release.gray_name.empty() &&
+         !release.gray_releases && release.gray_name.empty() && !release.load_error &&
          std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max();
 }
 
@@ -84,6 +84,7 @@ PackedRelease::PackedRelease(const Release& release, Storage storage)
       secret_(release.is_secret),
       is_from_apollo_(release.declared_type == kApolloNamespaceConfigType),
       has_gray_releases_(release.gray_releases != nullptr),
+      is_unloadable_(release.load_error != nullptr),
       has_optional_fields_(has_details(release)),
       revision_(release.revision),
       storage_(std::move(storage)) {}

@@ -45,6 +45,7 @@ class PackedRelease {
   std::uint64_t content_size() const;
   bool has_encrypted_values() const;  // Returns true if the release has a `revealed_copy`.
   bool is_revealed() const;
+  bool is_unloadable() const { return is_unloadable_; }  // see Release::load_error
   // Returns null if the config has no gray releases.
   const GrayReleases* gray_releases() const;
   // Returns the revision of the last change to the release or to its gray releases.
@@ -97,7 +98,7 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> ref_count_ = 0;
   std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool has_gray_releases_ : 1;
+  bool has_gray_releases_ : 1, is_unloadable_ : 1;
   bool has_optional_fields_ : 1;  // Rarely used fields are appended to the trailing data.
   Revision revision_;
   Storage storage_;

@@ -169,6 +169,7 @@ void add_counters(monitoring::ExpositionBuilder& page, const NodeStats& counters
   page.add("config_center_apply_duration_seconds", counters.apply_latency.snapshot());
   page.add("config_center_log_write_duration_seconds", counters.write_latency.snapshot());
   page.add("config_center_applied_commands_total", static_cast<double>(counters.applied_command_count.load()));
+  page.add("config_center_failed_commands_total", static_cast<double>(counters.failed_command_count.load()));
 }
 
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
@@ -300,6 +301,7 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
   page.add("config_center_info", 1, {{"version", CC_VERSION}, {"node_id", sources.settings.raft.node_id.text()}});
   page.add("config_center_watchers", static_cast<double>(watchers));
   page.add("config_center_configs", static_cast<double>(stats.config_count));
+  page.add("config_center_unloadable_configs", static_cast<double>(stats.unloadable_count));
   page.add("config_center_config_bytes", static_cast<double>(stats.content_bytes));
   page.add("config_center_index_lag", static_cast<double>(sources.node_stats.search_index_lag.load()));
   page.add("config_center_revision", static_cast<double>(stats.revision));

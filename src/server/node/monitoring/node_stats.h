@@ -14,8 +14,9 @@ namespace cc::node {
 struct NodeStats {
   monitoring::Histogram commit_latency, write_latency, apply_latency;  // filled by the log thread
   std::atomic<std::uint64_t> applied_command_count{0};
-  std::atomic<std::uint64_t> search_index_lag{1};  // nonzero until server/node/index_updater.h has measured it
-  std::atomic<bool> is_ldap_sync_failing{false};   // server/node/leader/ldap_user_sync.h
+  std::atomic<std::uint64_t> failed_command_count{0};  // see state::FailedCommand
+  std::atomic<std::uint64_t> search_index_lag{1};      // nonzero until server/node/index_updater.h has measured it
+  std::atomic<bool> is_ldap_sync_failing{false};       // server/node/leader/ldap_user_sync.h
 
   Mutex mutex;
   std::map<std::string, std::uint64_t> publishes_by_environment GUARDED_BY(mutex);

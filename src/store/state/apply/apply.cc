@@ -7,9 +7,11 @@
 #include <sqlite3.h>
 
 #include "base/check.h"
+#include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/errors.h"
+#include "store/state/errors.h"
 #include "store/state/outcome_error.h"
 #include "store/state/restore/timeline.h"
 
@@ -149,31 +151,31 @@ Result<std::string> replay_outcome(const log::Outcome& outcome) {
   return fail(std::move(error));
 }
 
-}  // namespace
+// Returns the write that a test wants to fail, or 0. See StateOptions::inject_failures.
+std::uint64_t injected_failure_number(const log::Command& command) {
+  constexpr std::string_view kPrefix = "fail-write-";
+  const std::string_view id = command.request_id();
+  return id.starts_with(kPrefix) ? parse_uint(id.substr(kPrefix.size()), "write").value_or(0) : 0;
+}
 
-Result<std::string> apply_command(Database& database, ApplyState& apply_state, const StateOptions& options,
-                                  std::string_view bytes) {
-  alignas(8) std::array<char, 2048> memory;  // enough for a typical publish
-  google::protobuf::Arena arena(memory.data(), memory.size());
-  log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
-  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return fail(errors::LogEntryInvalid{});
-  // Ignoring it would make this node's state differ from that of the others.
-  if (command.operation_case() == log::Command::OPERATION_NOT_SET ||
-      declared_version(command) > options.supported_command_version) {
-    return fail(errors::CommandUnknown{});
-  }
-
-  ApplyContext context(database, apply_state, options, command);
-  auto previous = apply_state.idempotency_store.find(database, options, command);
+// Applies the command or, if there is a `rejection`, records that as its outcome. Returns the encoded log::Outcome.
+std::string apply_once(ApplyContext& context, std::string_view bytes, Result<> rejection) {
+  Database& database = context.db;
+  ApplyState& apply_state = context.apply_state;
+  const log::Command& command = context.command;
+  auto previous = apply_state.idempotency_store.find(database, context.options, command);
   if (previous && *previous) {
     log::Outcome& outcome = **previous;
     outcome.set_is_duplicate(true);
     return outcome.SerializeAsString();
   }
   const bool id_used_before = !previous;
-  if (id_used_before) context.set_audit_action(AuditAction::request, command.idempotency_key());
+  if (id_used_before) {
+    context.set_audit_action(AuditAction::request, command.idempotency_key());
+    rejection = fail(std::move(previous).error());
+  }
   const std::uint64_t audited_before = apply_state.last_audit_id;
-  Result<> result = id_used_before ? Result<>(fail(std::move(previous).error())) : dispatch(context);
+  const Result<> result = rejection ? dispatch(context) : std::move(rejection);
   if (result) record_encryption_key_use(context);
   if (can_change_rules(command)) apply_state.change_rules = ChangeRulesCache();
   if (!result) {
@@ -189,12 +191,59 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
   apply_state.audit_quotas.enforce_limits(context, audited_before);
   // A reused key must keep its original outcome, and an outdated command will be retried under the same key.
   if (!id_used_before && !context.is_command_outdated)
-    apply_state.idempotency_store.insert(database, options, command, outcome);
+    apply_state.idempotency_store.insert(database, context.options, command, outcome);
   return outcome;
 }
 
+std::string reject_failed_command(ApplyContext& context, LogIndex index, std::string_view bytes,
+                                  const DeterministicFailure& failure) {
+  const log::Command& command = context.command;
+  context.apply_state.pending_changes.failed_commands.push_back({.index = index,
+                                                                 .action = std::string(to_string(failure.action)),
+                                                                 .target = failure.target,
+                                                                 .actor = command.actor(),
+                                                                 .request_id = command.request_id(),
+                                                                 .cause = failure.cause});
+  const Error error = errors::CommandFailed{.index = index};
+  if (!failure.is_recordable) return error_to_outcome(error).SerializeAsString();
+  context.set_audit_action(failure.action, failure.target);
+  return apply_once(context, bytes, fail(error));
+}
+
+}  // namespace
+
+ApplyResult apply_command(Database& database, ApplyState& apply_state, const StateOptions& options, LogIndex index,
+                          std::string_view bytes, const DeterministicFailure* failure) {
+  alignas(8) std::array<char, 2048> memory;  // enough for a typical publish
+  google::protobuf::Arena arena(memory.data(), memory.size());
+  log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
+  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    return LocalFailure{errors::LogEntryInvalid{}};
+  // Ignoring it would make this node's state differ from that of the others.
+  if (command.operation_case() == log::Command::OPERATION_NOT_SET ||
+      declared_version(command) > options.supported_command_version) {
+    return LocalFailure{errors::CommandUnknown{}};
+  }
+
+  ApplyContext context(database, apply_state, options, command);
+  database.inject_write_failure(options.inject_failures && failure == nullptr ? injected_failure_number(command) : 0);
+  try {
+    std::string outcome =
+        failure == nullptr ? apply_once(context, bytes, {}) : reject_failed_command(context, index, bytes, *failure);
+    database.inject_write_failure(0);
+    return outcome;
+  } catch (const std::exception& exception) {
+    database.inject_write_failure(0);
+    if (is_local_failure(exception)) throw;
+    return DeterministicFailure{.action = context.audit_action(),
+                                .target = context.audit_target(),
+                                .cause = exception.what(),
+                                .is_recordable = failure == nullptr};
+  }
+}
+
 Result<std::string> dry_run_command(Database& database, std::string_view bytes) {
-  constexpr int kPrimaryCode = 0xff;
+  constexpr int kPrimaryCodeMask = 0xff;
   CHECK(sqlite3_db_readonly(database.handle(), "main") == 1);  // otherwise the command would change this node's state
   log::Command command;
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
@@ -211,7 +260,7 @@ Result<std::string> dry_run_command(Database& database, std::string_view bytes) 
     TRYV(dispatch(context));
   } catch (const SQLite::Exception& exception) {
     // Handlers check everything before their first write, so reaching a write means that the command is accepted.
-    if ((exception.getErrorCode() & kPrimaryCode) != SQLITE_READONLY) throw;
+    if ((exception.getErrorCode() & kPrimaryCodeMask) != SQLITE_READONLY) throw;
   }
   return context.outcome.SerializeAsString();
 }

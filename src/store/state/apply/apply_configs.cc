@@ -201,6 +201,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
     ensure_application_and_cluster(context, address.environment, address.application, address.cluster);
     context.outcome.set_created(true);
   }
+  if (planned.repairs) discard_gray_releases(context, planned.release.address_text);
   if (planned.draft) context.db.execute("DELETE FROM draft WHERE key = ?", planned.release.address_text);
   planned.release.provenance_json = context.release_provenance(planned.release.address_text);
   const bool deleted = planned.release.deleted;

@@ -1,5 +1,5 @@
 // The command handlers and their shared context. A handler validates everything before its first write, so a rejection,
-// returned as an Error, changes nothing. SQLite errors are thrown and abort the transaction.
+// returned as an Error, changes nothing. An exception undoes the command: see apply.h.
 #pragma once
 
 #include <cstdint>

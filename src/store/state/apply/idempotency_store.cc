@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <sqlite3.h>
-
 #include "store/proto/command.pb.h"
 #include "store/state/apply/errors.h"
 
@@ -74,7 +72,7 @@ Result<std::optional<log::Outcome>> IdempotencyStore::find(Database& database, c
       sequence_by_key_hash_.find(hash_idempotency_key(effective_idempotency_key(command), command.actor()));
   if (found == sequence_by_key_hash_.end()) return std::nullopt;
   RowCursor rows = database.query("SELECT fingerprint, outcome, clock FROM answered WHERE sequence = ?", found->second);
-  if (!rows.next()) throw SQLite::Exception("the outcome of an earlier request is missing", SQLITE_CORRUPT);
+  if (!rows.next()) throw InvariantViolation("the outcome of an earlier request is missing");
   if (is_expired(found->second, LogicalTime(rows.get_uint(2)), logical_time(command), options)) return std::nullopt;
   if (!is_same_request(command, rows.get_uint(0))) {
     return fail(errors::IdempotencyKeyReused{.key = effective_idempotency_key(command)},
@@ -83,7 +81,7 @@ Result<std::optional<log::Outcome>> IdempotencyStore::find(Database& database, c
   log::Outcome outcome;
   const std::string_view bytes = rows.get_string_view(1);
   if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
+    throw InvariantViolation("the outcome of an earlier request cannot be read");
   }
   return outcome;
 }

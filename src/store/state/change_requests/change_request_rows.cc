@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <sqlite3.h>
-
 #include "store/state/apply/json_text.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/tables/release_rows.h"
@@ -17,7 +15,7 @@ constexpr int kMaxStoredEvents = 2000;  // for each change request
 template <class Message>
 void parse_body(std::string_view bytes, Message& out) {
   if (!out.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    throw SQLite::Exception("a change request cannot be read", SQLITE_CORRUPT);
+    throw InvariantViolation("a change request cannot be read");
 }
 
 ProposedConfig to_proposed_config(const log::ChangeItem& item) {

@@ -39,7 +39,7 @@ void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const Fe
       "release.id">(db, after);
   std::uint64_t bytes = 0;
   while (rows.next()) {
-    const ReleasePtr release = read_release(db, rows, rows.get_string(kReleaseColumnCount));
+    const ReleasePtr release = read_release_or_mark(db, rows, rows.get_string(kReleaseColumnCount));
     bytes += release->content.size();
     if (batch.releases.size() == options.max_releases || (!batch.releases.empty() && bytes > options.max_bytes)) return;
     batch.end_position.release_id = rows.get_uint(kReleaseIdColumn);
@@ -141,7 +141,7 @@ Result<FeedPosition> ChangeFeed::for_each_published_config(const std::function<R
         ", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(*db);
     while (rows.next())
       TRYV(visitor({.id = rows.get_uint(kReleaseIdColumn),
-                    .release = read_release(*db, rows, rows.get_string(kReleaseColumnCount))}));
+                    .release = read_release_or_mark(*db, rows, rows.get_string(kReleaseColumnCount))}));
     return read_head_position(*db);
   });
 }

@@ -97,7 +97,7 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const
         "c.release WHERE c.key = ? AND release.revision <= ? ORDER BY release.version DESC, release.id DESC LIMIT 2">(
         db, address, revision);
     while (rows.next()) {
-      ReleasePtr release = read_release(db, rows, address);
+      ReleasePtr release = read_release_or_mark(db, rows, address);
       change.is_secret = change.is_secret || release->is_secret || rows.get_bool(kReleaseColumnCount);
       if (release->revision == revision) {
         change.after = std::move(release);

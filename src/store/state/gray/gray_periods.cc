@@ -5,7 +5,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/apply_context.h"
@@ -123,9 +122,8 @@ ReleasePtr find_gray_content(Database& db, const std::string& address, Revision 
   release->provenance_json = rows.get_string(11);
   release->size_bytes = release->content.size();
   if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
-    throw SQLite::Exception(
-        fmt::format("the content of the gray release {} of {} is not what was given", release->gray_name, address),
-        SQLITE_CORRUPT);
+    throw InvariantViolation(
+        fmt::format("the content of the gray release {} of {} is not what was given", release->gray_name, address));
   }
   return release;
 }

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/json_text.h"
@@ -19,7 +18,7 @@ namespace {
 
 template <class T>
 T value_or_throw(Result<T> read) {
-  if (!read) throw SQLite::Exception(read.error().message, SQLITE_CORRUPT);
+  if (!read) throw InvariantViolation(read.error().message);
   return *std::move(read);
 }
 
@@ -77,9 +76,8 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
   if (gray.sha256 == published.sha256) release->encrypted_data_key = published.encrypted_data_key;
   release->gray_name = gray.name;
   if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
-    throw SQLite::Exception(fmt::format("the content of the gray release {} of {} is not what was given", gray.name,
-                                        published.address_text),
-                            SQLITE_CORRUPT);
+    throw InvariantViolation(fmt::format("the content of the gray release {} of {} is not what was given", gray.name,
+                                         published.address_text));
   }
   return release;
 }
@@ -109,11 +107,11 @@ Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
 }  // namespace
 
 void GrayCodec::read(const RowCursor& rows, int index, GrayRule& value) {
-  value = value_or_throw(parse_gray_rule(rows.get_string_view(index)));
+  value = parse_gray_rule(rows.get_string_view(index)).value_or(GrayRule{});
 }
 
 void GrayCodec::read(const RowCursor& rows, int index, GraySteps& value) {
-  value = value_or_throw(parse_gray_steps(rows.get_string_view(index)));
+  value = parse_gray_steps(rows.get_string_view(index)).value_or(GraySteps{});
 }
 
 void sort_by_precedence(std::vector<GrayRelease>& releases) {
@@ -173,11 +171,16 @@ GrayGroup find_gray_group(Database& database, const std::string& address, const 
 std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const Release& published) {
   auto history = find_history(database, published.address_text);
   if (!history) return nullptr;
+  for (RowCursor rows = database.query("SELECT rule, steps FROM gray_release WHERE key = ?", published.address_text);
+       rows.next();) {
+    if (!parse_gray_rule(rows.get_string_view(0)) || !parse_gray_steps(rows.get_string_view(1)))
+      throw InvariantViolation("the rule or the steps of a gray release cannot be parsed");
+  }
   std::vector<ReleasePtr> contents;
   for (const GrayRelease& entry : find_gray_releases(database, published.address_text))
     contents.push_back(load_gray_content(database, entry, published));
   if (contents.size() != history->latest().assignments.size())
-    throw SQLite::Exception("the gray releases of " + published.address_text + " are corrupt", SQLITE_CORRUPT);
+    throw InvariantViolation("the gray releases do not match their history");
   return std::make_shared<const GrayReleases>(published.address_text, *std::move(history), std::move(contents));
 }
 
@@ -259,6 +262,15 @@ void end_request_gray_releases(ApplyContext& context, const std::string& address
   for (const GrayRelease& entry : ending)
     delete_gray_release(context, entry, GrayOutcome::abandoned);
   if (!ending.empty()) notify_gray_change(context, address);
+}
+
+void discard_gray_releases(ApplyContext& context, const std::string& address) {
+  for (const GrayRelease& entry : find_gray_releases(context.db, address)) {
+    context.audit_change(AuditAction::gray_abandon, address, to_audit_json(entry),
+                         R"({"reason":"the config could not be loaded"})");
+    delete_gray_release(context, entry, GrayOutcome::abandoned);
+  }
+  delete_history(context, address);
 }
 
 void renotify_gray_releases(ApplyContext& context) {

@@ -15,7 +15,8 @@
 
 namespace cc::state {
 
-// read() throws SQLite::Exception if the text is corrupt.
+// Text that cannot be parsed is read as an empty value, so that one config cannot break the lists of all gray releases.
+// It is never served: load_gray_releases() rejects it.
 struct GrayCodec {
   static void read(const RowCursor& rows, int index, GrayRule& value);
   static void read(const RowCursor& rows, int index, GraySteps& value);
@@ -80,6 +81,7 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned);
 void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request);
 
 // The gray releases for the views, in addition to the published release; null: all instances get the published release.
+// Throws InvariantViolation if the rows are inconsistent.
 std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const Release& published);
 
 // Must be called after rows of gray_release were changed: stores which instance gets which content from now on, and
@@ -92,6 +94,8 @@ Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray);
 // end. See add_release() for `promoted_content_id`.
 std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
                                                          Revision promoted_content_id);
+// Abandons all gray releases of a config, even if they cannot be loaded. The command must then add a release for it.
+void discard_gray_releases(ApplyContext& context, const std::string& address);
 // After a restore, notifies each instance again, because it may have received later content.
 void renotify_gray_releases(ApplyContext& context);
 

@@ -50,6 +50,12 @@ std::unexpected<Error> rollout_in_progress_error(const GrayRelease& running) {
               to_json_string({{"rule", "steps"}, {"address", running.address}, {"rollout", running.name}}));
 }
 
+bool is_unloadable(const log::Command& command, const PlannedRelease& planned) {
+  return is_published(planned.before) && std::ranges::any_of(command.unloadable_configs(), [&](const auto& config) {
+           return config.address() == planned.release.address_text && config.revision() == planned.before->revision;
+         });
+}
+
 // Why steps would show nothing; empty if they are needed.
 std::string_view find_immediate_reason(const PlannedRelease& planned) {
   if (!is_published(planned.before)) return "new";
@@ -123,6 +129,12 @@ Result<> RolloutGate::plan(std::span<PlannedRelease> plans) {
 Result<> RolloutGate::plan_config(PlannedRelease& planned) {
   const Release& release = planned.release;
   const std::string& address = release.address_text;
+  // No instance can read the config, so there is nothing that steps could protect.
+  if (is_unloadable(context_.command, planned)) {
+    planned.repairs = true;
+    planned.unchanged = false;
+    return check_change_allowed(context_, release.address);
+  }
   const bool has_rule = required_steps(release.address) != nullptr;
   const std::optional<GrayRelease> running = find_running_rollout(context_, address);
   // Also if it is unchanged: the rollout would replace the content that the caller wants.

@@ -35,6 +35,7 @@ struct PlannedRelease {
   std::optional<Authorship> authorship{};
 
   // Set by RolloutGate::plan().
+  bool repairs = false;                 // see log::Command::unloadable_configs
   bool rolls_out = false;               // it gets no release now
   std::string_view immediate_reason{};  // as in log::PublishResult
 };

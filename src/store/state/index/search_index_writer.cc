@@ -66,7 +66,7 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
       ReleasePtr release;
       if (!ids.get_bool(3)) {
         RowCursor row = select_releases<" FROM release WHERE id = ?">(state, id);
-        if (row.next()) release = read_release(state, row, ids.get_string_view(1));
+        if (row.next()) release = read_release_or_mark(state, row, ids.get_string_view(1));
       }
       std::optional<std::string_view> content;
       if (release) content = release->content.unchecked_bytes();

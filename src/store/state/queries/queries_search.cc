@@ -174,10 +174,10 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
   if (config.is_secret && (filter.exclude_secrets || filter.search_target == SearchTarget::plaintext_passwords))
     return std::nullopt;
   if (!reads_content) return config;
-  const ReleasePtr stored = config.is_secret && !decrypt_secrets ? nullptr : read_release(db, row, address);
+  const ReleasePtr stored = config.is_secret && !decrypt_secrets ? nullptr : read_release_or_mark(db, row, address);
   std::optional<std::string> decrypted;
-  const std::string* content = stored ? &stored->content.unchecked_bytes() : nullptr;
-  if (stored && config.is_secret && filter.decrypt_content) {
+  const std::string* content = stored && !stored->load_error ? &stored->content.unchecked_bytes() : nullptr;
+  if (content != nullptr && config.is_secret && filter.decrypt_content) {
     decrypted = filter.decrypt_content(address, config.number, *content);
     content = decrypted ? &*decrypted : nullptr;
   }

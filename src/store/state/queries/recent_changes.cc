@@ -157,7 +157,8 @@ class ChangeLogReader {
 
   ReleasePtr release_with_id(std::uint64_t id, const std::string& address) {
     RowCursor rows = select_releases<" FROM release WHERE release.id = ?">(db_, id);
-    return rows.next() ? read_release(db_, rows, address) : nullptr;
+    const ReleasePtr release = rows.next() ? read_release_or_mark(db_, rows, address) : nullptr;
+    return release && !release->load_error ? release : nullptr;
   }
 
   void add_releases(std::uint64_t first, std::uint64_t count, RevisionSummary& change) {

@@ -4,7 +4,6 @@
 #include <map>
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -100,7 +99,7 @@ Release load_latest_live_release(ApplyContext& context, const std::string& addre
   RowCursor rows = select_releases<
       " FROM release WHERE release.config = ? AND release.deleted = 0 ORDER BY release.version DESC LIMIT 1">(
       context.db, config);
-  if (!rows.next()) throw SQLite::Exception("there is no release of " + address, SQLITE_CORRUPT);
+  if (!rows.next()) throw InvariantViolation("there is no release of " + address);
   return *read_release(context.db, rows, address);
 }
 

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sqlite3.h>
 
 #include "base/check.h"
 #include "base/crypto/crypto.h"
@@ -62,7 +61,7 @@ void add_outcomes(Digest& digest, Database& database) {
   for (RowCursor rows = database.query("SELECT outcome FROM answered ORDER BY sequence"); rows.next();) {
     const std::string_view bytes = rows.get_string_view(0);
     if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-      throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
+      throw InvariantViolation("the outcome of an earlier request cannot be read");
     strip_unreplicated_fields(outcome);
     digest.add(outcome.SerializeAsString());
   }

@@ -72,12 +72,8 @@ TEST_F(Corrupt, DoesNotServeAlteredContentInAnIntactPage) {
   state.reset();
   execute("UPDATE release SET content = CAST(replace(CAST(content AS TEXT), ': 7', ': 8') AS BLOB)");
   reopen();
-  const auto reader = state->open_release_reader();
-  const Result<> loaded =
-      reader ? (*reader)->read_all([](const Release&, std::string_view) { return Result<>(); }) : fail(reader.error());
-  ASSERT_FALSE(loaded);
-  EXPECT_EQ(loaded.error().code, Code::corruption);
-  EXPECT_THAT(loaded.error().message, HasSubstr(kTestConfigAddress));
+  EXPECT_TRUE(find_release(kTestConfigAddress)->load_error);
+  EXPECT_TRUE(find_release(kTestConfigAddress)->content.empty());
   EXPECT_EQ(queries.get_release(make_address(kTestConfigAddress), 1).error().code, Code::corruption);
 }
 

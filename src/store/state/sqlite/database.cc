@@ -1,5 +1,7 @@
 #include "store/state/sqlite/database.h"
 
+#include <system_error>
+
 #include <fmt/format.h>
 #include <sqlite3.h>
 
@@ -10,6 +12,7 @@ namespace cc::state {
 namespace {
 
 constexpr int kBusyTimeoutMs = 5000;
+constexpr int kPrimaryCode = 0xff;  // of an extended result code
 
 // The Raft log makes commits durable: it is synced on a majority before a command is applied here, and replays what
 // this file lacks. So synchronous=NORMAL is enough in WAL mode: it never damages the file, and a power failure can only
@@ -77,12 +80,14 @@ bool Database::is_writing() const {
 }
 
 void Database::defer_insert(std::string_view table, std::initializer_list<ColumnValue> row) {
+  count_write();
   deferred_writes_.insert(table, row);
   if (!is_writing()) deferred_writes_.flush_all();
 }
 
 void Database::defer_update(std::string_view table, std::string_view sql, const std::string& row_key,
                             std::initializer_list<std::uint64_t> values) {
+  count_write();
   deferred_writes_.update(table, sql, row_key, values);
   if (!is_writing()) deferred_writes_.flush_all();
 }
@@ -96,8 +101,26 @@ bool Database::in_transaction() const {
   return sqlite3_get_autocommit(handle()) == 0;
 }
 
+bool is_local_failure(const std::exception& exception) {
+  const auto* const sqlite = dynamic_cast<const SQLite::Exception*>(&exception);
+  if (sqlite == nullptr) {
+    return dynamic_cast<const std::bad_alloc*>(&exception) != nullptr ||
+           dynamic_cast<const std::system_error*>(&exception) != nullptr;
+  }
+  if (sqlite->getErrorCode() < 0) return false;  // SQLiteCpp has detected a misuse, such as reading a missing column
+  switch (sqlite->getErrorCode() & kPrimaryCode) {
+    case SQLITE_ERROR:  // of a statement, such as an integer overflow or malformed JSON
+    case SQLITE_CONSTRAINT:
+    case SQLITE_MISMATCH:
+    case SQLITE_RANGE:
+    case SQLITE_TOOBIG:
+      return false;
+    default:
+      return true;
+  }
+}
+
 Error sqlite_exception_to_error(const SQLite::Exception& exception, const Path& file) {
-  constexpr int kPrimaryCode = 0xff;
   const std::string name = file.string();
   const std::string_view cause = exception.what();
   switch (exception.getErrorCode() & kPrimaryCode) {

@@ -1,10 +1,11 @@
-// A thin wrapper around SQLite. Within src/store/state, SQLite errors are thrown as SQLite::Exception. The public entry
-// points convert them to Errors with catch_sqlite_errors().
+// A thin wrapper around SQLite. Within src/store/state, SQLite errors are thrown as SQLite::Exception, and our own
+// mistakes as InvariantViolation. The public entry points convert both to Errors with catch_sqlite_errors().
 #pragma once
 
 #include <concepts>
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -21,6 +22,13 @@
 #include "store/state/sqlite/errors.h"
 
 namespace cc::state {
+
+// Thrown if rows that were read from intact pages contradict each other, or cannot be parsed. Unlike a fault of the
+// disk, this happens on every node that has the same rows. The message must not contain the content of a config.
+class InvariantViolation : public std::logic_error {
+ public:
+  using std::logic_error::logic_error;
+};
 
 inline std::int64_t to_unix_ms(Timestamp time) {
   return time.time_since_epoch().count();
@@ -89,6 +97,7 @@ class Database {
   // Runs a write and returns the number of changed rows. `sql` must be a literal, as for query().
   template <std::size_t N, class... Values>
   int execute(const char (&sql)[N], const Values&... values) {
+    count_write();
     SQLite::Statement& statement = cached_statement(sql);
     const RowCursor reset_after(statement);
     int index = 0;
@@ -114,12 +123,18 @@ class Database {
   // Undoes the transaction, if there is one, including its deferred writes.
   void roll_back();
 
+  // For tests: makes the `number`th execute() or deferred write from now on throw InvariantViolation. 0 cancels that.
+  void inject_write_failure(std::uint64_t number) { writes_until_failure_ = number; }
+
   bool in_transaction() const;
   sqlite3* handle() const { return database_.getHandle(); }
 
  private:
   SQLite::Statement& cached_statement(const char* sql);
   bool is_writing() const;
+  void count_write() {
+    if (writes_until_failure_ != 0 && --writes_until_failure_ == 0) throw InvariantViolation("injected failure");
+  }
 
   template <std::integral Number>
   static void bind_copy(SQLite::Statement& statement, int index, Number value) {
@@ -150,18 +165,25 @@ class Database {
   SQLite::Database database_;
   std::unordered_map<const char*, SQLite::Statement> statement_cache_;
   DeferredWrites deferred_writes_{handle()};
+  std::uint64_t writes_until_failure_ = 0;
 };
+
+// Returns true if the exception comes from this node's disk, memory or operating system, so that other nodes may not
+// see it. Any other exception follows from the command and the rows alone.
+bool is_local_failure(const std::exception& exception);
 
 // Converts an SQLite exception to an Error that includes advice for the operator.
 Error sqlite_exception_to_error(const SQLite::Exception& exception, const Path& file);
 
-// Runs `operation`, which returns a Result, and converts SQLite exceptions and std::bad_alloc to Errors.
+// Runs `operation`, which returns a Result, and converts the exceptions of this layer and std::bad_alloc to Errors.
 template <class Operation>
 auto catch_sqlite_errors(const Path& file, Operation&& operation) -> decltype(operation()) {
   try {
     return operation();
   } catch (const SQLite::Exception& exception) {
     return fail(sqlite_exception_to_error(exception, file));
+  } catch (const InvariantViolation& violation) {
+    return fail(errors::StateInconsistent{.cause = std::string_view(violation.what())});
   } catch (const std::bad_alloc&) {
     return fail(errors::StateOutOfMemory{.file = file.string()});
   }

@@ -9,6 +9,7 @@
 #include <sqlite3.h>
 
 #include "base/check.h"
+#include "store/state/sqlite/database.h"
 
 namespace cc::state {
 namespace {
@@ -91,7 +92,8 @@ void DeferredWrites::throw_if_error(int code) {
   if (code == SQLITE_OK) return;
   const SQLite::Exception failure(connection_, code);
   discard_all();
-  throw SQLite::Exception(failure);
+  if (is_local_failure(failure)) throw SQLite::Exception(failure);
+  throw SQLite::Exception(failure.what(), SQLITE_CORRUPT);
 }
 
 void DeferredWrites::flush(PendingInserts& inserts) {

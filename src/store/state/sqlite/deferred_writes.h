@@ -45,6 +45,10 @@ struct ColumnValue {
 // Not thread-safe. The connection must outlive this object. Values are copied, but table names and SQL texts are not,
 // so they must be literals. After an SQLite::Exception only some rows may have been written, so the caller must roll
 // back the transaction.
+//
+// A deferred write cannot fail its command, which may already be acknowledged. So it must be valid whatever the command
+// contains: its key comes from a counter, and its table has no other constraint on values. If one is violated anyway,
+// the file disagrees with the counters, which is reported as SQLITE_CORRUPT.
 class DeferredWrites {
  public:
   explicit DeferredWrites(sqlite3* connection) : connection_(connection) {}

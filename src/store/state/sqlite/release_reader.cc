@@ -18,10 +18,15 @@ Result<> read_shard_rows(Database& database, const std::string& start, const Rel
       ", c.key, c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key >= ? ORDER BY "
       "c.key LIMIT ?">(database, start, ReleaseReader::kConfigsPerShard);
   while (rows.next()) {
-    read_release(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
+    read_release_or_mark(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
     release.create_revision = rows.get_uint(kReleaseColumnCount + 1);
     release.consul_flags = rows.get_uint(kReleaseColumnCount + 2);
-    release.gray_releases = any_gray ? load_gray_releases(database, release) : nullptr;
+    try {
+      release.gray_releases = any_gray && !release.load_error ? load_gray_releases(database, release) : nullptr;
+    } catch (const std::exception& exception) {
+      if (is_local_failure(exception)) throw;
+      mark_unloadable(release, exception.what());
+    }
     TRYV(visitor(release, contents.cached_zstd_frame(rows.get_uint(kReleaseIdColumn))));
   }
   return {};

@@ -34,7 +34,9 @@ class ReleaseReader {
   // `release` is reused between calls, and the visitor may move from its members. `zstd_frame` is the content as
   // compressed by zstd_compress() if it is stored that way, and empty otherwise.
   using ReleaseVisitor = std::function<Result<>(Release& release, std::string_view zstd_frame)>;
-  // Calls `visitor` in address order until it returns an error. Blocks until a connection is free.
+  // Calls `visitor` in address order until it returns an error. A config whose rows are inconsistent is visited with
+  // Release::load_error; only a local failure, such as a corrupt page, ends the read. Blocks until a connection is
+  // free.
   Result<> read_shard(std::size_t shard_index, const ReleaseVisitor& visitor);
   Result<> read_all(const ReleaseVisitor& visitor);
 

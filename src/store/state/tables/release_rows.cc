@@ -5,7 +5,6 @@
 
 #include <fmt/compile.h>
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/audit_quotas.h"
@@ -32,6 +31,12 @@ std::string describe_release(const auto& release, std::string_view format, std::
   if (rolled_back_from) fmt::format_to(out, R"(,"rolled_back_from":{})", *rolled_back_from);
   text.push_back('}');
   return fmt::to_string(text);
+}
+
+void throw_if_unloadable(const Release& release) {
+  if (!release.load_error) return;
+  throw InvariantViolation(
+      fmt::format("release {} of {} does not match its checksum", release.number, release.address_text));
 }
 
 // Skips releases that still have to be archived.
@@ -75,14 +80,20 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
 }
 
 std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address) {
-  auto release = std::make_shared<Release>();
-  CompressedContentReader content_reader(db);
-  read_release(content_reader, cursor, address, *release);
+  auto release = read_release_or_mark(db, cursor, address);
+  throw_if_unloadable(*release);
   return release;
 }
 
-void read_release(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
-                  Release& release) {
+std::shared_ptr<Release> read_release_or_mark(Database& db, const RowCursor& cursor, std::string_view address) {
+  auto release = std::make_shared<Release>();
+  CompressedContentReader content_reader(db);
+  read_release_or_mark(content_reader, cursor, address, *release);
+  return release;
+}
+
+void read_release_or_mark(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
+                          Release& release) {
   const ConfigAddressParts parts = split_config_address(address);
   release.address.environment = parts.environment;
   release.address.application = parts.application;
@@ -96,12 +107,10 @@ void read_release(CompressedContentReader& content_reader, const RowCursor& curs
       release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
-  // SQLite detects only corruption of its own structures.
-  if (!release.deleted && sha256_hex(release.content.unchecked_bytes()) != release.sha256) {
-    throw SQLite::Exception(
-        fmt::format("the content of {} release {} is not what was published", release.address_text, release.number),
-        SQLITE_CORRUPT);
-  }
+  // The page checksums cover only the way to the disk and back.
+  release.load_error = nullptr;
+  if (!release.deleted && sha256_hex(release.content.unchecked_bytes()) != release.sha256)
+    mark_unloadable(release, fmt::format("release {} does not match its checksum", release.number));
 }
 
 void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor) {
@@ -111,7 +120,8 @@ void for_each_release(Database& db, const std::function<bool(const Release&)>& v
       ", c.key FROM release CROSS JOIN config c ON c.number = release.config "
       "ORDER BY release.config DESC, release.version DESC, release.id DESC">(db);
   while (rows.next()) {
-    read_release(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
+    read_release_or_mark(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
+    throw_if_unloadable(release);
     if (!visitor(release)) return;
   }
 }

@@ -27,13 +27,16 @@ template <SqlLiteral Suffix>
 }
 constexpr int kReleaseColumnCount = decltype(kReleaseTable)::kColumnCount + 2;
 constexpr int kReleaseIdColumn = kReleaseColumnCount - 1;
-// Reads the current row of select_releases(). Always read contents this way, because they may be compressed. Throws an
-// SQLite::Exception with SQLITE_CORRUPT if the content does not match its checksum.
+// Reads the current row of select_releases(). Always read contents this way, because they may be compressed. Throws
+// InvariantViolation if the content does not match its checksum.
 std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address);
+// Like read_release(), but sets Release::load_error instead of throwing. For work that goes on without that content.
+std::shared_ptr<Release> read_release_or_mark(Database& db, const RowCursor& cursor, std::string_view address);
 // Like the above, but reuses the memory of `release`.
-void read_release(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
-                  Release& release);
-// Calls `visitor` for every release, config by config and latest first, until it returns false.
+void read_release_or_mark(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
+                          Release& release);
+// Calls `visitor` for every release, config by config and latest first, until it returns false. Throws like
+// read_release().
 void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor);
 
 // Returns true if the config has a later release in the same revision. Migrations create such releases, and clients
