@@ -75,9 +75,10 @@ json::value encode_record(const RecordDescriptor& descriptor, const void* value)
   const auto fields = bind_fields(FieldDescriptor::Location::body, descriptor, value);
   json::object out(fields.size());
   for (const BoundField& bound : fields) {
-    if (auto encoded = encode_field(bound)) out.emplace(bound.field.name, *std::move(encoded));
-    if (!bound.field.writes_former_name) continue;
-    if (auto encoded = encode_field(bound)) out.emplace(bound.field.former_name, *std::move(encoded));
+    auto encoded = encode_field(bound);
+    if (!encoded) continue;
+    const json::value& member = out.emplace(bound.field.name, *std::move(encoded)).first->value();
+    if (bound.field.writes_former_name) out.emplace(bound.field.former_name, json::value(member));
   }
   return out;
 }
