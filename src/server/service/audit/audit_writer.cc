@@ -29,6 +29,18 @@ constexpr std::size_t kMaxRejectionsPerOwner = 100;  // with their own target, i
 constexpr std::size_t kMaxAuditTextBytes = 1024;
 static_assert(kMaxAuditTextBytes > SizeLimits{}.max_address_bytes(), "a record must have space for a whole key");
 
+// Releases the caller's lock until the end of the scope, which an exception may cause.
+class __attribute__((scoped_lockable)) ScopedUnlock {
+ public:
+  explicit ScopedUnlock(Mutex& mutex) __attribute__((release_capability(mutex))) : mutex_(mutex) { mutex_.unlock(); }
+  ~ScopedUnlock() __attribute__((release_capability())) { mutex_.lock(); }
+  ScopedUnlock(const ScopedUnlock&) = delete;
+  ScopedUnlock& operator=(const ScopedUnlock&) = delete;
+
+ private:
+  Mutex& mutex_;
+};
+
 std::string sanitize_audit_text(std::string_view text) {
   return escape_unprintable(text, kMaxAuditTextBytes);
 }
@@ -328,11 +340,12 @@ void AuditWriter::write(const std::vector<JournalRecord>& records) {
   std::vector<DoneCallback> waiting = std::exchange(pending_callbacks_, {});
   const bool tests_disk = write_failed_ && reveals.empty();
   writing_since_ = SteadyTime::clock::now();
-  mutex_.unlock();
   Result<> written;
-  if (!records.empty() || tests_disk) written = journal_.append(records, propose_from_memory);
-  if (!reveals.empty()) written = journal_.append(reveals, drop);
-  mutex_.lock();
+  {
+    const ScopedUnlock unlock(mutex_);
+    if (!records.empty() || tests_disk) written = journal_.append(records, propose_from_memory);
+    if (!reveals.empty()) written = journal_.append(reveals, drop);
+  }
   writing_since_.reset();
   if (!written && !write_failed_)
     kLog.error("cannot write the audit journal; users get no secrets", {{"reason", written.error()}});
@@ -346,10 +359,9 @@ void AuditWriter::write(const std::vector<JournalRecord>& records) {
     recent_records_.clear();
     expiry_queue_.clear();
   }
-  mutex_.unlock();
+  const ScopedUnlock unlock(mutex_);
   for (DoneCallback& on_done : waiting)
     on_done(written ? Result<>() : Result<>(fail(errors::AuditDiskFails{})));
-  mutex_.lock();
 }
 
 std::string audit_rate_limit_key(const RequestContext& ctx, bool is_emergency) {
