@@ -193,6 +193,26 @@ groups:
           description: "The difference was not repaired. Clients may get different responses from the nodes."
           runbook_url: /docs/runbooks.html#configcenternodesdiffer
 
+      - alert: ConfigCenterCommandFailed
+        expr: max by (job) (increase(config_center_failed_commands_total[1h])) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A change has hit a bug in config-center, and was undone"
+          description: "Other changes are not affected. For who tried what: config-center audit --outcome internal"
+          runbook_url: /docs/runbooks.html#configcentercommandfailed
+
+      - alert: ConfigCenterConfigUnloadable
+        expr: config_center_unloadable_configs > 0
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The node on {{ $labels.host }} cannot load some configs"
+          description: "Configs whose reads fail there: {{ $value }}. The node's log names them. Publish them again, or roll them back."
+          runbook_url: /docs/runbooks.html#configcenterconfigunloadable
+
       - alert: ConfigCenterDiskLow
         expr: config_center_disk_free_bytes < 2 * config_center_disk_free_min_bytes
         for: 1m

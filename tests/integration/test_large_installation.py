@@ -8,6 +8,7 @@ import pytest
 from harness.accounts import make_key
 from harness.client import Client, config_path, log_in, releases_path
 from harness.command import Command
+from harness.errors import has_reason
 from harness.node import wait_until
 from harness.state_file import edited_state
 
@@ -95,26 +96,18 @@ def test_large_node_responds_completely_from_its_first_request(make_node):
     assert admin.read(keys[-2]).text == "changed"
 
 
-def test_large_node_repairs_corruption_that_it_finds_after_its_start(make_node):
+def test_config_that_a_large_node_cannot_load_after_its_start_fails_alone(make_node):
     node = make_node()
-    admin = log_in(node)
-    keys = publish_index_backlog(admin)
+    keys = publish_index_backlog(log_in(node))
     node.stop()
     with edited_state(node) as state:
         state.execute("UPDATE release SET content = x'30' WHERE id = (SELECT max(id) FROM release)")
-    node.settings["server_port"] = node.port
-    node.start(wait=False)
+    admin = log_in(node.start())
 
-    def has_config():
-        try:
-            response = Client(node, admin.token, validate=False).get(config_path(keys[-1]))
-        except OSError:
-            return False
-        assert response.status >= 500 or response.text == keys[-1], response
-        return response.status == 200
-
-    wait_until(has_config, "the node has rebuilt its state", 120)
-    assert (node.data / "damaged-state").is_dir()
+    assert has_reason(admin.get(config_path(keys[-1]), expect=500), "config_unloadable", address=keys[-1])
+    assert admin.read(keys[-2]).text == keys[-2]
+    admin.publish(keys[-1], keys[-1])
+    assert admin.read(keys[-1]).text == keys[-1]
 
 
 def test_many_secret_contents_are_searched_only_in_a_named_application(make_node, tmp_path):

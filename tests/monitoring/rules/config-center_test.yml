@@ -364,6 +364,45 @@ tests:
     alert_rule_test:
       - {eval_time: 3m, alertname: ConfigCenterNodesDiffer, exp_alerts: []}
       - {eval_time: 4m, alertname: ConfigCenterNodesDiffer, exp_alerts: []}
+  - name: 'ConfigCenterCommandFailed fires: one command, five minutes ago'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_failed_commands_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x4 1x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConfigCenterCommandFailed
+        exp_alerts:
+          - exp_labels: {job: 'config-center', severity: 'warning'}
+            exp_annotations:
+              summary: 'A change has hit a bug in config-center, and was undone'
+              description: 'Other changes are not affected. For who tried what: config-center audit --outcome internal'
+              runbook_url: '/docs/runbooks.html#configcentercommandfailed'
+  - name: 'ConfigCenterCommandFailed is silent: before, and more than an hour later'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_failed_commands_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x4 1x70'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ConfigCenterCommandFailed, exp_alerts: []}
+      - {eval_time: 70m, alertname: ConfigCenterCommandFailed, exp_alerts: []}
+  - name: 'ConfigCenterConfigUnloadable fires: two configs'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_unloadable_configs{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x2 2x12'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConfigCenterConfigUnloadable
+        exp_alerts:
+          - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The node on app1 cannot load some configs'
+              description: "Configs whose reads fail there: 2. The node's log names them. Publish them again, or roll them back."
+              runbook_url: '/docs/runbooks.html#configcenterconfigunloadable'
+  - name: 'ConfigCenterConfigUnloadable is silent: they were published again'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_unloadable_configs{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '2x2 0x6'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ConfigCenterConfigUnloadable, exp_alerts: []}
   - name: 'ConfigCenterDiskLow fires: less than twice the limit'
     interval: 1m
     input_series:

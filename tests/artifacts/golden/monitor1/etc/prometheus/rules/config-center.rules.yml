@@ -210,6 +210,28 @@ groups:
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternodesdiffer"
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenternodesdiffer"
 
+      - alert: ConfigCenterCommandFailed
+        expr: max by (job) (increase(config_center_failed_commands_total[1h])) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A change has hit a bug in config-center, and was undone"
+          description: "Other changes are not affected. For who tried what: config-center audit --outcome internal"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentercommandfailed"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcentercommandfailed"
+
+      - alert: ConfigCenterConfigUnloadable
+        expr: config_center_unloadable_configs > 0
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The node on {{ $labels.host }} cannot load some configs"
+          description: "Configs whose reads fail there: {{ $value }}. The node's log names them. Publish them again, or roll them back."
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterconfigunloadable"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterconfigunloadable"
+
       - alert: ConfigCenterDiskLow
         expr: config_center_disk_free_bytes < 2 * config_center_disk_free_min_bytes
         for: 1m

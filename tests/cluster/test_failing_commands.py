@@ -1,0 +1,59 @@
+"""A command that hits a bug fails alone: all nodes undo it, and go on."""
+
+import itertools
+
+from harness import api_operations as api
+from harness.client import config_path
+from harness.errors import has_reason
+from harness.node import wait_until
+
+CONFIG = "dev/shop/default/a.txt"
+NOT_COMMANDS = api.MEMBERSHIP_OPERATIONS | api.DATABASE_OPERATIONS | api.COOKIE_OPERATIONS | api.LOGOUT_OPERATIONS
+
+
+def inject_failures(node):
+    node.stop()
+    node.variables["CC_TEST_INJECT_FAILURES"] = "1"
+    node.start()
+
+
+def test_a_failure_at_each_write_of_each_change_leaves_three_equal_nodes(make_cluster):
+    cluster = make_cluster()
+    for node in cluster:
+        inject_failures(node)
+    cluster.wait_converged()
+    admin, clients, failures = cluster.client(1), itertools.cycle(map(cluster.client, (1, 2, 3))), 0
+    for n, ((method, template), operation) in enumerate(api.SAMPLE_REQUESTS.items()):
+        is_read = method in ("GET", "HEAD") or template in api.READ_ONLY_PATHS
+        if is_read or (method, template) in NOT_COMMANDS:
+            continue
+        request = operation.kwargs(n, operation.prepare(admin, n))
+        for write in itertools.count(1):
+            request["headers"]["X-Request-Id"] = f"fail-write-{write}"
+            response = next(clients).send(method, **request)
+            if response.status != 500:
+                break
+            assert has_reason(response, "command_failed"), response
+            failures += 1
+        assert response.status < 300 and write > 1, (method, template, response)
+
+    admin.publish(CONFIG, b"still possible")
+    cluster.wait_converged()
+    assert [node.metrics()["config_center_failed_commands_total"] for node in cluster] == [failures] * 3
+    assert len(admin.items("/v1/audit", outcome="internal")) == failures
+    cluster.stop()
+    cluster.start()
+    cluster.wait_converged()
+    assert cluster.client(2).read(CONFIG).body == b"still possible"
+
+
+def test_node_on_which_alone_a_command_fails_fetches_the_state_again(make_cluster):
+    cluster = make_cluster()
+    inject_failures(cluster[3])
+    leader = cluster.wait_leader(other_than=3)
+
+    cluster.client(leader).put(config_path(CONFIG), b"made", headers={"X-Request-Id": "fail-write-2"}, expect=201)
+
+    wait_until(lambda: (cluster[3].data / "damaged-state/reason").exists(), "it has set its state aside")
+    cluster.wait_converged()
+    assert cluster.client(3).read(CONFIG, consistency="strong").body == b"made"
