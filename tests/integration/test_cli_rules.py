@@ -370,11 +370,12 @@ def test_no_filter_by_a_person_responds_to_a_mistyped_one(run, all_commands):
 
 def test_names_that_may_exist_later_get_a_warning(run):
     for words in (
-        "key add shpo",
         "user grant admin viewer --application shpo --dry-run",
         "watch prod/shpo --timeout 1ms",
+        "key add shpo",
     ):
         assert re.search(r'warning: .*"shpo".*; did you mean "(prod/)?shop"\?', run(*words.split()).stderr)
+    run("app", "delete", "shpo", "--yes")  # the access key has created it
 
 
 def test_a_response_from_the_default_cluster_warns_of_a_mistyped_one(run):

@@ -143,7 +143,8 @@ def test_no_team_takes_over_the_clients_that_spell_an_application_in_other_case(
     cli("apply", plan)
     wang = as_user(admin, "wang")
     wang.put("/v1/applications/SHOP", {"team": "FIN"}, expect=403)
-    wang.put("/v1/applications/PAY", {"team": "FIN"}, expect=201)
+    wang.put("/v1/applications/PAY", {"team": "FIN"}, expect=403)
+    admin.put("/v1/applications/PAY", {"team": "FIN"}, expect=201)
     assert read_as_apollo(node, "prod", "SHOP/default/application")["db"] == "db-1"
 
 

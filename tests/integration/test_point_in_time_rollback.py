@@ -253,9 +253,9 @@ def test_reports_what_a_deleted_application_has_lost_and_which_schema_rejects(ad
     earlier = admin.publish(address, b"a: 1\n")["revision"]
     admin.delete(config_path(address), expect=200)
     admin.delete(f"/v1/applications/{app}", expect=200)
+    assert reasons(preview(admin, scope=f"dev/{app}", to=earlier)) == ["deleted_application"]
     admin.put(f"/v1/schemas/*/{app}/*/a.yaml", {"required": ["b"]}, expect=201)
     seen = preview(admin, scope=f"dev/{app}", to=earlier)
-    assert reasons(seen) == ["deleted_application"]
     assert has_reason(seen["refusal"], "rollback_against_schema", patterns=[f"*/{app}/*/a.yaml"])
 
 

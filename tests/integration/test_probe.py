@@ -25,6 +25,7 @@ def probe(tmp_path):
 def test_works_whatever_users_have_done_and_leaves_nothing(make_node, probe):
     node = make_node(security_jwt_secret=SECRET)
     admin = log_in(node)
+    admin.delete("/v1/mappings/nacos-namespace/public", expect=(200, 204))
     admin.delete("/v1/environments/dev", expect=(200, 204))
     admin.put("/v1/environments/prod", {"approvals": 2}, expect=200)
     node.restart(limits_requests_per_address=1)  # also writes the audit record of the login

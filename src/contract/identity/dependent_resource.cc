@@ -11,7 +11,7 @@ RecordDescriptor describe(TypeTag<DependentResource> tag) {
       member<&T::kind>("kind", "sessions: all logins, watches and streams")
           .with_schema(
               R"({"enum": ["sessions", "access_key", "subscription", "scheduled_publish", "approval", "gray_steps",
-                           "config", "draft", "gray_release", "role", "schema", "mapping"]})"),
+                           "config", "draft", "gray_release", "role", "schema"]})"),
       member<&T::name>("name", "The name or ID; for scheduled_publish and approval the number of the change request"),
       member<&T::scope>("scope",
                         "ENVIRONMENT/APPLICATION with * for all, the environment of a change request, or the config of "

@@ -132,13 +132,9 @@ Result<> validate_cluster_name(const ConfigClusterRef& cluster, const SizeLimits
   return validate_name(cluster.name, "cluster", limits.max_name_bytes);
 }
 
-// Whether releases or audit records of a deleted application with this name can still be read. Its deletion has the
-// latest of its audit records.
-Task<Result<bool>> has_history(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
-  CO_TRY(const bool published,
-         co_await query_state(services, ctx, WorkKind::sql_query,
-                              [&](const state::Queries& queries) { return queries.has_releases(name); }));
-  if (published) co_return true;
+// Whether the audit records of a deleted application with this name can still be read. Its deletion is the latest of
+// them. The state cannot decide this, because they may be in the archive.
+Task<Result<bool>> has_audit_history(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
   const AuditFilter deletion{
       .action = std::string(to_string(AuditAction::application_delete)), .target = name, .outcome = "done"};
   CO_TRY(const auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
@@ -158,7 +154,7 @@ Task<Result<>> authorize_new_application(ServiceContext& services, const Request
     CO_TRYV(validate_new_name(payload.name(), "application", services.limits.max_name_bytes));
     CO_TRY(const auto existing, co_await find_application(services, ctx, payload.name()));
     if (!existing) {
-      CO_TRY(was_deleted, co_await has_history(services, ctx, payload.name()));
+      CO_TRY(was_deleted, co_await has_audit_history(services, ctx, payload.name()));
       if (!was_deleted) co_return Result<>();
     }
   }
@@ -169,22 +165,16 @@ Task<Result<>> authorize_new_application(ServiceContext& services, const Request
 }
 
 // All applications read the shared one, and the administrators of its team may publish there. So creating it in a
-// team, or changing its team, requires the permission for all applications.
+// team, or changing its team, requires the permission for all applications. Its name is a setting, so the state cannot
+// know that other spellings of it are not free.
 Result<> authorize_shared_application(ServiceContext& services, const RequestContext& ctx,
                                       const PutApplicationRequest& change) {
-  if (change.name != services.user_directory->auth_policy().shared_application) return {};
+  if (!equals_ignore_case(change.name, services.user_directory->auth_policy().shared_application)) return {};
   const identity::TeamByApplication& teams = *services.user_directory->application_teams();
   const auto it = teams.find(change.name);
   const std::string team = it == teams.end() ? std::string() : it->second;
   if (change.team.value_or(team) == team) return {};
   return authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, change.name);
-}
-
-// Apollo's clients find `shop` also as `SHOP`, so a new application with that name would take them over.
-Result<> authorize_case_variant(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
-  const std::string other(services.user_directory->canonical_application_name(name));
-  if (other.empty() || other == name) return {};
-  return authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, name, "", other);
 }
 
 // The role `emergency` for a team covers each application that joins it, so moving one there is like granting the role.
@@ -546,9 +536,8 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
   payload.set_update_only(!is_manager && changes_only_access(request));
   if (!is_manager && !payload.update_only()) {
     CO_TRYV(co_await authorize_new_application(services, ctx, payload));
-    payload.set_create_only(true);  // another user may create it before this is committed
+    payload.set_create_only(true);  // the state decides whether the name is free
   }
-  if (!payload.update_only()) CO_TRYV(authorize_case_variant(services, ctx, request.name));
   CO_TRYV(authorize_team_change(services, ctx, request, payload.create_only()));
   CO_TRYV(validate_new_name(request.name, "application", services.limits.max_name_bytes));
   if (!payload.team().empty()) CO_TRYV(validate_new_name(payload.team(), "team", services.limits.max_name_bytes));

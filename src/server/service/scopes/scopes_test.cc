@@ -245,6 +245,8 @@ TEST_F(ScopesTest, LetsOnlyAnAdministratorOfAllApplicationsGiveTheSharedOneATeam
     return put_app(node.make_context(ann), {.name = "application", .team = team});
   };
   EXPECT_EQ(ann_puts_it_in("sales").error().code, Code::permission_denied);
+  EXPECT_EQ(put_app(node.make_context(ann), {.name = "Application", .team = "sales"}).error().code,
+            Code::permission_denied);
   ASSERT_TRUE(put_app(node.admin_context(), {.name = "application", .team = "sales"}));
   EXPECT_TRUE(ann_puts_it_in("sales"));
   EXPECT_EQ(ann_puts_it_in("games").error().code, Code::permission_denied);
@@ -273,9 +275,6 @@ TEST_F(ScopesTest, HidesTheHistoryOfADeletedApplicationFromOtherTeams) {
   ASSERT_TRUE(put_app(node.admin_context(), {.name = "ledger", .team = "finance"}));
   ASSERT_TRUE(put_app(node.admin_context(), {.name = "payroll", .team = "finance"}));
   publish("ledger");
-  EXPECT_TRUE(node.queries().has_releases("ledger").value());
-  for (const char* other : {"payroll", "ledge", "dev", "default", "a"})
-    EXPECT_FALSE(node.queries().has_releases(other).value()) << other;
   for (const char* name : {"ledger", "payroll"}) {
     ASSERT_TRUE(node.run(delete_application(node.services(), node.admin_context(), {name})));
     const auto refused = put_in_sales(name);
@@ -283,7 +282,8 @@ TEST_F(ScopesTest, HidesTheHistoryOfADeletedApplicationFromOtherTeams) {
     EXPECT_EQ(refused.error().code, Code::permission_denied);
     EXPECT_THAT(refused.error(), HasReason("application_name_has_history"));
   }
-  EXPECT_TRUE(put_in_sales("ledger2"));
+  for (const char* other : {"ledger2", "ledge", "dev", "default", "a"})
+    EXPECT_TRUE(put_in_sales(other)) << other;
   EXPECT_TRUE(put_app(node.admin_context(), {.name = "ledger", .team = "sales"}));
 }
 

@@ -115,6 +115,7 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
       return {};
     }
     if (!context.command.has_put_environment()) TRYV(check_environment_exists(context, release.address.environment));
+    TRYV(check_application_name(context, release.address.application));
   }
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, planned.before));
   if (item.remove()) {
@@ -283,6 +284,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   const auto before = find_latest_release(context, address);
   if (!before) return fail(errors::ConfigNotFound{.key = address});
   TRYV(check_environment_exists(context, release.address.environment));
+  TRYV(check_application_name(context, release.address.application));
   if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, before));
   {
     RowCursor rows =

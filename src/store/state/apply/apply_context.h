@@ -168,13 +168,13 @@ Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 // Stores the records of `op`, skipping those already stored from the same journal.
 void store_audit_records(ApplyContext& context, const log::RecordAudit& op);
 
-// These three store and audit a change without any check. A restore uses them, because the rules of two states together
-// can exceed the limits of a command.
+// These three store and audit a change without any check, and create the applications that it names. A restore uses
+// them, because the rules of two states together can exceed the limits of a command.
 void store_environment(ApplyContext& context, const std::optional<Environment>& before, const Environment& after);
 void store_team_rules(ApplyContext& context, const std::string& team, const TeamRules& before, const TeamRules& after);
 void store_schema(ApplyContext& context, const std::string& pattern, const std::string& content);
 
-// Adds or replaces a mapping, without checks and without an audit record.
+// Adds or replaces a mapping, without checks and without an audit record. Creates the application that it leads to.
 void store_name_mapping(ApplyContext& context, const log::PutMapping& op);
 
 // Replaces the keyring and increments its generation.
@@ -195,6 +195,12 @@ Result<> check_content_encryption(ApplyContext& context, const std::string& addr
 // deletion, which becomes their last message.
 void end_subscriptions(ApplyContext& context, const std::string& environment, const std::string& application);
 
+// Deletes the schemas whose patterns name an environment or application that is being deleted; pass "" for the other
+// one.
+void delete_schemas(ApplyContext& context, const std::string& environment, const std::string& application);
+// Fails with conflict, naming the mappings, if any leads to this environment or application; pass "" for the other one.
+Result<> check_not_mapped(ApplyContext& context, const std::string& environment, const std::string& application);
+
 // Rejects the command as outdated if the config has a schema newer than `checked_revision`, the latest schema revision
 // when the content was validated. The proposer then validates the content again.
 Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision);
@@ -206,6 +212,10 @@ Result<> check_environment_exists(ApplyContext& context, const std::string& name
 Result<> check_team_exists(ApplyContext& context, const std::string& name);
 // Updates the team's revision and makes the node reload it. Call it after changing its members, grants or rules.
 void bump_team_revision(ApplyContext& context, const std::string& name);
+// Fails if the application does not exist, and its name differs from that of another one only in case, unless the
+// actor administers all applications. A command that names an application calls this among its checks, and
+// ensure_application() among its writes. Both accept "", which stands for all applications.
+Result<> check_application_name(ApplyContext& context, const std::string& name);
 // Creates the application if needed.
 void ensure_application(ApplyContext& context, const std::string& name);
 // Creates the application and the cluster if needed. The environment must exist.

@@ -22,6 +22,7 @@
 #include "store/state/sqlite/table_statements.h"
 #include "store/state/tables/draft_rows.h"
 #include "store/state/tables/environment_rows.h"
+#include "store/state/tables/grant_rows.h"
 #include "store/state/tables/rule_columns.h"
 
 namespace cc::state {
@@ -236,6 +237,34 @@ std::optional<Environment> find_environment(Database& db, const std::string& nam
   return find_row<kEnvironmentTable, "WHERE name = ?">(db, name);
 }
 
+bool application_exists(Database& db, const std::string& name) {
+  return db.query("SELECT 1 FROM application WHERE name = ?", name).next();
+}
+
+// Returns true if the state has a release or tombstone of the application.
+bool has_releases(Database& db, const std::string& application) {
+  // Deleted configs keep their row. Their environment may be gone too, so enumerate environments from the addresses.
+  const auto first_address_from = [&](const std::string& text) {
+    RowCursor rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
+    return rows.next() ? rows.get_string(0) : std::string();
+  };
+  for (std::string address = first_address_from(""); !address.empty();) {
+    const std::string environment(split_config_address(address).environment),
+        prefix = fmt::format("{}/{}/", environment, application);
+    if (first_address_from(prefix).starts_with(prefix)) return true;
+    address = first_address_from(environment + static_cast<char>('/' + 1));
+  }
+  return false;
+}
+
+// Succeeds if a new application with this name would take over neither the clients nor the history of another one.
+Result<> check_application_name_is_free(ApplyContext& context, const std::string& name) {
+  if (application_exists(context.db, name)) return fail(errors::ApplicationExists{.name = name});
+  TRYV(check_application_name(context, name));
+  if (has_releases(context.db, name)) return fail(errors::ApplicationNameHasHistory{.name = name});
+  return {};
+}
+
 // Removes past freeze times when the others are changed.
 Result<std::vector<FreezeWindow>> merge_freezes(const ApplyContext& context, const log::PutEnvironment& op,
                                                 std::vector<FreezeWindow> freezes) {
@@ -318,6 +347,7 @@ Result<> check_application_deletion(ApplyContext& context, const log::DeleteAppl
         return fail(errors::ApplicationHasChangeRequest{.number = request.number, .name = op.name()});
     }
   }
+  TRYV(check_not_mapped(context, "", op.name()));
   const Revision latest = add_application_dependents_to_outcome(context, op.name());
   std::set<std::string> removed;
   for (const log::PublishConfigs::Item& item : op.configs().configs())
@@ -366,6 +396,15 @@ std::vector<ConfigCluster> load_clusters(Database& db, const std::string& enviro
   return found;
 }
 
+std::vector<std::string> find_dangling_references(Database& db) {
+  std::vector<std::string> found;
+  for (RowCursor rows = db.query("SELECT kind, name, environment, application FROM dangling_reference"); rows.next();) {
+    found.push_back(fmt::format("{} {} refers to {}/{}", rows.get_string_view(0), rows.get_string_view(1),
+                                rows.get_string_view(2), rows.get_string_view(3)));
+  }
+  return found;
+}
+
 Result<> check_environment_exists(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM environment WHERE name = ?", name).next()) return {};
   const auto existing = list_environment_names(context.db);
@@ -373,8 +412,17 @@ Result<> check_environment_exists(ApplyContext& context, const std::string& name
       .name = name, .names = existing.empty() ? MessageArg(errors::NoEnvironmentsYet{}) : existing});
 }
 
+Result<> check_application_name(ApplyContext& context, const std::string& name) {
+  if (name.empty() || application_exists(context.db, name)) return {};
+  if (!context.db.query("SELECT 1 FROM application WHERE name = ? COLLATE NOCASE", name).next()) return {};
+  // Nacos tells such groups apart, so a migration can need both.
+  const std::vector<Grant> grants = load_effective_grants(context.db, context.command.actor());
+  if (is_granted(context.db, grants, Permission::manage_applications, "", "")) return {};
+  return fail(errors::ApplicationNameDiffersInCase{.name = name});
+}
+
 void ensure_application(ApplyContext& context, const std::string& name) {
-  if (context.db.query("SELECT 1 FROM application WHERE name = ?", name).next()) return;
+  if (name.empty() || application_exists(context.db, name)) return;
   save_record<kApplicationTable>(context, new_record<Application>(context, name));
   context.audit_change(AuditAction::application_create, name, "", "{}");
 }
@@ -440,12 +488,16 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
     context.audit_no_op();
     return {};
   }
+  for (const std::string& application : after.exempt_applications)
+    TRYV(check_application_name(context, application));
   TRYV(apply_embedded_publish(context, op.configs()));
   store_environment(context, before, after);
   return {};
 }
 
 void store_environment(ApplyContext& context, const std::optional<Environment>& before, const Environment& after) {
+  for (const std::string& application : after.exempt_applications)
+    ensure_application(context, application);
   save_record<kEnvironmentTable>(context, after);
   const Environment earlier = before.value_or(Environment{});
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
@@ -494,7 +546,9 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   if (!before) return check_environment_exists(context, op.name());
   TRYV(require_empty(count_with_prefix(context.db, op.name() + "/"), errors::NamedEnvironment{.name = op.name()}));
   TRYV(require_no_change_requests(context, op.name()));
+  TRYV(check_not_mapped(context, op.name(), ""));
   context.db.execute("DELETE FROM environment WHERE name = ?", op.name());
+  delete_schemas(context, op.name(), "");
   context.apply_state.pending_changes.deleted_environments.push_back(op.name());
   const int teams = context.db.execute(
       "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
@@ -530,7 +584,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   const auto before = find_application(context.db, op.name());
   context.set_audit_action(
       before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create, op.name());
-  if (before && op.create_only()) return fail(errors::ApplicationExists{.name = op.name()});
+  if (op.create_only()) TRYV(check_application_name_is_free(context, op.name()));
   if (!before && op.update_only()) return fail(errors::NoApplicationToChange{.name = op.name()});
   if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
   for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
@@ -581,6 +635,13 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
   context.db.execute("DELETE FROM cluster WHERE application = ?", op.name());
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + op.name() + "/");
   context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.name());
+  delete_schemas(context, "", op.name());
+  for (Environment& environment : load_environments(context.db)) {
+    const std::string previous = describe(environment);
+    if (std::erase(environment.exempt_applications, op.name()) == 0) continue;
+    save_record<kEnvironmentTable>(context, environment);
+    context.audit_change(AuditAction::environment_update, environment.name, previous, describe(environment));
+  }
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
                      context.get_or_assign_revision(), op.name());
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
@@ -608,6 +669,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
                            fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
   if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.audit_target()});
   TRYV(check_environment_exists(context, op.environment()));
+  TRYV(check_application_name(context, op.application()));
   context.outcome.set_created(!before);
   ConfigCluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
   if (op.has_description()) after.description = op.description();

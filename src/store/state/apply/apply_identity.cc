@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/scope_message.h"
 #include "model/workload_rule.h"
@@ -142,7 +143,13 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   context.apply_state.position.cluster_id = op.cluster_id();
   context.apply_state.position.command_version = std::max(context.apply_state.position.command_version, op.version());
   if (!op.keyring().empty()) put_keyring(context, op.keyring());
-  for (const std::string& name : op.environments()) {
+  std::vector<std::string> environments(op.environments().begin(), op.environments().end());
+  for (const log::PutMapping& mapping : op.mappings()) {
+    if (mapping.kind() == to_string(NameMappingKind::nacos_namespace) &&
+        std::ranges::count(environments, mapping.target()) == 0)
+      environments.push_back(mapping.target());
+  }
+  for (const std::string& name : environments) {
     context.db.execute("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
                        name, context.get_or_assign_revision(), context.command.time_ms());
   }
@@ -158,7 +165,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   context.outcome.set_created(true);
   context.audit_change(
       "", to_json_string({{"administrator", op.admin_name()},
-                          {"environments", boost::json::array(op.environments().begin(), op.environments().end())}}));
+                          {"environments", boost::json::array(environments.begin(), environments.end())}}));
   return {};
 }
 
@@ -296,6 +303,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
       context.audit_no_op();
       return {};
     }
+    ensure_application(context, grant.scope.application);
     context.db.execute("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", op.user(), op.role(), grant.scope.environment,
                        grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
@@ -314,6 +322,10 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
     return fail(errors::AccessKeyExists{.id = op.id()});
   if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
   if (op.delegated()) TRYV(check_delegated_key_quota(context));
+  for (const std::string& application : op.applications())
+    TRYV(check_application_name(context, application));
+  for (const std::string& application : op.applications())
+    ensure_application(context, application);
   std::optional<std::int64_t> expires;
   if (op.expires_ms() != 0) expires = op.expires_ms();
   const bool secrets = op.role().empty() && !op.exclude_secrets();

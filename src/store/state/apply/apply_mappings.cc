@@ -133,7 +133,23 @@ NameMappings load_name_mappings(Database& database) {
   return NameMappings(mappings);
 }
 
+// Deleting the mappings instead would give their clients the configs of whatever their names resolve to without them.
+Result<> check_not_mapped(ApplyContext& context, const std::string& environment, const std::string& application) {
+  constexpr std::size_t kMaxListedMappings = 10;
+  const bool is_environment = !environment.empty();
+  const std::string kind(to_string(is_environment ? NameMappingKind::nacos_namespace : NameMappingKind::nacos_group));
+  const std::string& target = is_environment ? environment : application;
+  std::vector<std::string> names;
+  RowCursor rows = context.db.query("SELECT name FROM name_mapping WHERE kind = ? AND target = ? ORDER BY name LIMIT ?",
+                                    kind, target, kMaxListedMappings);
+  while (rows.next())
+    names.push_back(rows.get_string(0));
+  if (names.empty()) return {};
+  return fail(errors::ScopeHasMappings{.target = target, .kind = kind, .names = names});
+}
+
 void store_name_mapping(ApplyContext& context, const log::PutMapping& op) {
+  if (op.kind() == to_string(NameMappingKind::nacos_group)) ensure_application(context, op.target());
   context.db.execute("INSERT OR REPLACE INTO name_mapping VALUES (?, ?, ?, ?)", op.kind(), op.name(), op.target(),
                      context.get_or_assign_revision());
   context.apply_state.pending_changes.mappings_changed = true;
@@ -143,6 +159,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& op) {
   context.set_audit_action(AuditAction::mapping_put, fmt::format("{}/{}", op.kind(), op.name()));
   TRY(const NameMappingKind kind, parse_mapping_kind(op.kind()));
   if (kind == NameMappingKind::nacos_namespace) TRYV(check_environment_exists(context, op.target()));
+  if (kind == NameMappingKind::nacos_group) TRYV(check_application_name(context, op.target()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
   if (before == op.target()) {
     context.audit_no_op();

@@ -176,6 +176,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
     }
     if (team.grants.size() >= kMaxGrantsPerTeam)
       return fail(errors::TooManyGrantsOfTeam{.name = team.name, .limit = kMaxGrantsPerTeam});
+    ensure_application(context, scope.application);
     context.db.execute("INSERT INTO team_grant VALUES (?, ?, ?, ?, ?)", team.name, op.role(), scope.environment,
                        scope.application, scope.team);
   }

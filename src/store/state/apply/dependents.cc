@@ -269,12 +269,10 @@ Revision add_application_dependents_to_outcome(ApplyContext& context, const std:
   list("subscription", db.query("SELECT name, iif(environment = '', '*', environment) || '/' || ?1, 'ended', made FROM "
                                 "subscription WHERE application = ?1 AND until = 0 ORDER BY name",
                                 application));
-  list("schema", db.query("SELECT pattern, '', 'kept', 0 FROM json_schema WHERE instr(pattern, '/' || ?1 || '/') = "
-                          "instr(pattern, '/') ORDER BY pattern",
-                          application));
-  list("mapping", db.query("SELECT kind || '/' || name, '', 'kept', 0 FROM name_mapping WHERE kind = 'nacos-group' AND "
-                           "target = ? ORDER BY name",
-                           application));
+  list("schema",
+       db.query("SELECT pattern, '', 'ended', revision FROM json_schema WHERE instr(pattern, '/' || ?1 || '/') = "
+                "instr(pattern, '/') ORDER BY pattern",
+                application));
   return latest;
 }
 

@@ -98,6 +98,7 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
   if (item.address().environment() != environment) {
     return fail(errors::ChangeRequestSpansEnvironments{.key = address, .environment = environment});
   }
+  TRYV(check_application_name(context, item.address().application()));
   const auto current = find_latest_release(context, address);
   if (item.remove() && !is_published(current)) return fail(errors::ConfigNotFound{.key = address});
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, current));
@@ -525,6 +526,8 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& op) {
     purge_old_requests(context, request.number);
     context.outcome.set_created(true);
   }
+  for (const log::ChangeItem& item : op.items())
+    ensure_application(context, item.address().application());
   if (op.has_title()) request.body.set_title(op.title());
   if (op.has_description()) request.body.set_description(op.description());
   if (replaces) {

@@ -18,7 +18,8 @@ AccessScope scope_from_proto(const log::Scope& scope);
 
 std::string grant_to_audit_json(const Grant& grant);
 
-// Fails with not_found unless the scope's environment and team exist. Its application may be created later.
+// Fails with not_found unless the scope's environment and team exist. For its application, see
+// check_application_name().
 Result<> check_scope_exists(ApplyContext& context, const AccessScope& scope);
 
 }  // namespace cc::state

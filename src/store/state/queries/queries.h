@@ -235,8 +235,6 @@ class Queries {
   // Returns "" if the revision has no comment in that scope, or was purged.
   Result<std::string> get_revision_comment(Revision revision, const std::string& environment,
                                            const std::string& application) const;
-  // Returns true if the application ever published a config, even if it has since been deleted.
-  Result<bool> has_releases(const std::string& application) const;
   // Returns the patterns for all applications first, if any, and the rest sorted by application.
   Result<std::vector<EnvironmentSpecificKeyPatterns>> list_environment_key_patterns() const;
   // An empty `environment` or `application` matches any.

@@ -76,23 +76,6 @@ Result<std::string> Queries::get_revision_comment(Revision revision, const std::
   });
 }
 
-Result<bool> Queries::has_releases(const std::string& application) const {
-  return query([&](Database& db) -> Result<bool> {
-    // Deleted configs keep their row. Their environment may be gone too, so enumerate environments from the addresses.
-    const auto first_address_from = [&](const std::string& text) {
-      RowCursor rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
-      return rows.next() ? rows.get_string(0) : std::string();
-    };
-    for (std::string address = first_address_from(""); !address.empty();) {
-      const std::string environment(split_config_address(address).environment),
-          prefix = fmt::format("{}/{}/", environment, application);
-      if (first_address_from(prefix).starts_with(prefix)) return true;
-      address = first_address_from(environment + static_cast<char>('/' + 1));
-    }
-    return false;
-  });
-}
-
 Result<std::vector<EnvironmentSpecificKeyPatterns>> Queries::list_environment_key_patterns() const {
   return query([](Database& db) -> Result<std::vector<EnvironmentSpecificKeyPatterns>> {
     return load_rows<kEnvironmentKeysTable, "ORDER BY application">(db);

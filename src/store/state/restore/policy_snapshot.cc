@@ -162,8 +162,6 @@ void merge_schemas(ApplyContext& context, const PolicySnapshot& snapshot) {
     if (RowCursor rows = context.db.query("SELECT content FROM json_schema WHERE pattern = ?", pattern); rows.next())
       backup = rows.get_string(0);
     if (backup == later) continue;
-    if (const std::string application(scope.application); snapshot.applications.contains(application))
-      ensure_application(context, application);
     store_schema(context, pattern, backup.empty() ? later : require_both_schemas(backup, later));
   }
 }

@@ -131,11 +131,28 @@ Result<> check_schemas_unchanged(ApplyContext& context, const std::string& addre
   return {};
 }
 
+void delete_schemas(ApplyContext& context, const std::string& environment, const std::string& application) {
+  std::vector<std::string> patterns;
+  for (RowCursor rows = context.db.query("SELECT pattern FROM json_schema ORDER BY pattern"); rows.next();) {
+    const ConfigAddressParts scope = split_config_address(rows.get_string_view(0));
+    if (environment.empty() ? scope.application == application : scope.environment == environment)
+      patterns.push_back(rows.get_string(0));
+  }
+  for (const std::string& pattern : patterns) {
+    const StoredSchema schema = find_schema(context.db, pattern).value_or(StoredSchema{});
+    context.db.execute("DELETE FROM json_schema WHERE pattern = ?", pattern);
+    context.audit_change(AuditAction::schema_delete, pattern, describe_schema(schema.revision, schema.content), "");
+  }
+  if (!patterns.empty()) mark_schemas_changed(context);
+}
+
 Result<> apply(ApplyContext& context, const log::PutSchema& op) {
   const std::string& pattern = op.pattern();
   context.set_audit_action(AuditAction::schema_put, pattern);
   const std::string environment(split_config_address(pattern).environment);
   if (!environment.contains('*')) TRYV(check_environment_exists(context, environment));
+  const std::string application(pattern_application(pattern));
+  if (application != "*") TRYV(check_application_name(context, application));
   const auto before = find_schema(context.db, pattern);
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
   if (before && before->content == op.content()) {
@@ -150,6 +167,8 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
 
 void store_schema(ApplyContext& context, const std::string& pattern, const std::string& content) {
   const auto before = find_schema(context.db, pattern);
+  if (const std::string application(pattern_application(pattern)); application != "*")
+    ensure_application(context, application);
   const Revision revision = context.get_or_assign_revision();
   context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
                      context.command.actor(), context.command.time_ms(), content);

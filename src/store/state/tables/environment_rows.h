@@ -21,4 +21,8 @@ void for_each_application(Database& db, const std::string& after_name, const std
 // An empty `environment` or `application` matches any.
 std::vector<ConfigCluster> load_clusters(Database& db, const std::string& environment, const std::string& application);
 
+// Describes each row of the view `reference` that names a missing environment or application. No command may leave one.
+// Reads all configs and access keys, as committed.
+std::vector<std::string> find_dangling_references(Database& db);
+
 }  // namespace cc::state

@@ -16,7 +16,6 @@ const messages = defineMessages("delete_application", {
   en: {
     title: "Delete application {{app}}",
     also_deleted: "This also deletes",
-    kept: "Not deleted: {{names}}",
     help: "The history is kept. A rollback can restore the configs, but nothing else.",
     in_use_one: "{{count}} instance would lose {{key}}",
     in_use_other: "{{count}} instances would lose {{key}}",
@@ -33,7 +32,6 @@ const messages = defineMessages("delete_application", {
   zh: {
     title: "删除应用 {{app}}",
     also_deleted: "以下内容将一并删除",
-    kept: "不会删除：{{names}}",
     help: "历史会保留。回滚可以恢复配置，但不能恢复其他内容。",
     in_use_other: "{{count}} 个实例将失去 {{key}}",
     may_have_more: "可能还有更多实例：有节点未响应，或刚刚启动。",
@@ -86,8 +84,7 @@ export default function DeleteApplicationDialog({ app, onClose }: { app: string;
   const previewData = preview.error ? undefined : preview.data;
   const error = preview.error ?? remove.error;
   const isRejected = isRuleViolation(error);
-  const deleted = previewData?.dependents?.filter(({ effect }) => effect !== "kept") ?? [];
-  const retained = previewData?.dependents?.filter(({ effect }) => effect === "kept") ?? [];
+  const deleted = previewData?.dependents ?? [];
   const warnings = [
     ...(previewData?.in_use ?? []).map(({ address, instances }) => t("in_use", { key: address, count: instances })),
     ...(previewData?.may_have_more_instances ? [t("may_have_more")] : []),
@@ -113,7 +110,6 @@ export default function DeleteApplicationDialog({ app, onClose }: { app: string;
             </List>
           </div>
         )}
-        {retained.length > 0 && <Text size="sm">{t("kept", { names: retained.map(formatDependent).join(", ") })}</Text>}
         <Text size="sm" c="dimmed">
           {t("help")}
         </Text>
