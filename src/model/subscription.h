@@ -61,6 +61,7 @@ struct Subscription {
   // True while the user who set the receiver's address lacks permission to manage the subscription. Changes are
   // skipped.
   bool paused = false;
+  std::string team{};  // The team of `application`, if it has one.
 };
 
 // The delivery record of one message.

@@ -30,11 +30,11 @@ void set_encoded_body(const service::ServiceContext& services, const http::Reque
 
 }  // namespace
 
-identity::QuotaOwner application_quota_owner(const ConfigAddress& address) {
+identity::QuotaOwner application_quota_owner(const service::ServiceContext& services, const ConfigAddress& address) {
   AccessKey key;
   key.environment = address.environment;
   key.applications = {address.application};
-  return identity::QuotaOwner::from_access_key(key);
+  return identity::QuotaOwner::from_access_key(key, *services.user_directory->application_teams());
 }
 
 void set_cached_body(const service::ServiceContext& services, http::Response& response,
@@ -92,7 +92,7 @@ Task<> compress_response(service::ServiceContext& services, const http::Request&
     // The caller is unknown here. A published release is compressed only once, so its application is charged. History
     // reads are unbounded, so they must not evict the application's responses or fill its queue.
     const identity::QuotaOwner owner = is_from_history ? identity::QuotaOwner::from_ip(request.remote_address)
-                                                       : application_quota_owner(release.address);
+                                                       : application_quota_owner(services, release.address);
     cached = (co_await service::get_or_build_response(services, owner, key, cost, build)).value_or(nullptr);
   }
   if (!cached || !cached->compressed) co_return;

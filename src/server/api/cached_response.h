@@ -24,7 +24,7 @@ struct CachedBodySpec {
 
 // Returns the owner of the application's access keys. If the caller is unknown, this owner is charged for work that is
 // done once per published release.
-identity::QuotaOwner application_quota_owner(const ConfigAddress& address);
+identity::QuotaOwner application_quota_owner(const service::ServiceContext& services, const ConfigAddress& address);
 
 // Completes `response`, which already has its status and headers, with the body in an encoding that the client accepts.
 // Bodies with secrets are never compressed: their size would help an attacker who controls another part to guess them.

@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "base/clock.h"
@@ -17,7 +16,6 @@
 
 namespace cc::identity {
 
-using TeamByApplication = std::unordered_map<std::string, std::string>;                          // application → team
 using EnvironmentsByApplication = std::map<std::string, std::vector<std::string>, std::less<>>;  // No list is empty.
 
 // Once built, a Caller is shared as an immutable CallerPtr, which any thread may read.

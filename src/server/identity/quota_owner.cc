@@ -6,11 +6,13 @@
 
 namespace cc::identity {
 
-QuotaOwner QuotaOwner::from_access_key(const AccessKey& key) {
+QuotaOwner QuotaOwner::from_access_key(const AccessKey& key, const TeamByApplication& teams) {
   if (key.delegated) return from_user(key.created_by);
+  if (key.applications.empty()) return QuotaOwner("env/" + key.environment);
   // With the environment: who administers the application only in dev must not use up anything that prod needs.
   const std::string prefix = key.environment.empty() ? "" : key.environment + "/";
-  return QuotaOwner(key.applications.empty() ? "env/" + key.environment : "app/" + prefix + key.applications.front());
+  const auto team = teams.find(key.applications.front());
+  return QuotaOwner(team != teams.end() ? "team/" + prefix + team->second : "app/" + prefix + key.applications.front());
 }
 
 QuotaOwner QuotaOwner::from_ip(std::string_view ip) {

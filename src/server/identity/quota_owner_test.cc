@@ -25,6 +25,17 @@ TEST(Owner, OfOtherKeysIsTheirApplicationWhoeverCreatedThem) {
   EXPECT_NE(shop, QuotaOwner::from_access_key({.environment = "shop"}));
 }
 
+TEST(Owner, OfTheKeysOfATeamIsTheTeamInEachEnvironment) {
+  const TeamByApplication teams{{"toy1", "interns"}, {"toy2", "interns"}, {"shop", "sales"}};
+  const auto of = [&](const char* environment, const char* application) {
+    return QuotaOwner::from_access_key({.applications = {application}, .environment = environment}, teams);
+  };
+  EXPECT_EQ(of("dev", "toy1"), of("dev", "toy2"));
+  EXPECT_NE(of("dev", "toy1"), of("prod", "toy1"));
+  EXPECT_NE(of("dev", "toy1"), of("dev", "shop"));
+  EXPECT_NE(of("dev", "toy1"), of("dev", "interns"));
+}
+
 TEST(Owner, OfAKeyOfOneEnvironmentHasNothingInOthers) {
   const auto in = [](const char* environment) {
     return QuotaOwner::from_access_key({.applications = {"shop"}, .environment = environment, .created_by = "ann"});

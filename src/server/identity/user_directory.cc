@@ -282,7 +282,7 @@ Caller UserDirectory::make_caller(const AccessKey& key) const {
           .application_teams = organization_->application_teams,
           .allow_anonymous_read = policy_.allow_anonymous_read,
           .shared_application = policy_.shared_application,
-          .access_key_quota_owner = QuotaOwner::from_access_key(key),
+          .access_key_quota_owner = QuotaOwner::from_access_key(key, *organization_->application_teams),
           .public_applications = organization_->public_applications};
 }
 

@@ -19,14 +19,14 @@ bool DeliveryJobLimiter::can_start(const Job& job) const {
     return found == runs.end() || found->second < reserved / 8;
   };
   return job_count_ < max_jobs_ - reserved ||
-         (has_few(jobs_by_origin_, job.receiver_origin) && has_few(jobs_by_application_, job.application));
+         (has_few(jobs_by_origin_, job.receiver_origin) && has_few(jobs_by_team_, job.team));
 }
 
 void DeliveryJobLimiter::record_start(const Job& job) {
   ++job_count_;
   if (job.is_failing) ++failing_job_count_;
   ++jobs_by_origin_[job.receiver_origin];
-  ++jobs_by_application_[job.application];
+  ++jobs_by_team_[job.team];
 }
 
 }  // namespace cc::notifications

@@ -2,7 +2,7 @@
 // That thread mostly waits for the receiver, so there can be many.
 //
 // Unresponsive receivers cannot exhaust the limit. Those whose latest attempt failed get at most half of it, and the
-// last quarter is reserved for first attempts of servers and applications with few active runs.
+// last quarter is reserved for first attempts of servers and teams with few active runs.
 #pragma once
 
 #include <cstddef>
@@ -20,8 +20,9 @@ class DeliveryJobLimiter {
  public:
   // The strings must outlive the limiter.
   struct Job {
-    std::string_view receiver_origin, application;
-    bool is_failing;  // the latest attempt has failed
+    std::string_view receiver_origin;
+    std::string_view team;  // or the application, if it has none
+    bool is_failing;        // the latest attempt has failed
   };
   explicit DeliveryJobLimiter(std::size_t max_jobs) : max_jobs_(max_jobs) {}
 
@@ -30,7 +31,7 @@ class DeliveryJobLimiter {
 
  private:
   std::size_t max_jobs_, job_count_ = 0, failing_job_count_ = 0;
-  std::map<std::string_view, std::size_t> jobs_by_origin_, jobs_by_application_;
+  std::map<std::string_view, std::size_t> jobs_by_origin_, jobs_by_team_;
 };
 
 }  // namespace cc::notifications

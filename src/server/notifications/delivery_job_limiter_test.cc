@@ -19,14 +19,14 @@ std::size_t fill_with_runs(DeliveryJobLimiter& limit, const DeliveryJobLimiter::
 
 TEST(RunLimits, AllowAThousandFirstAttemptsToOneServer) {
   DeliveryJobLimiter limit(max_concurrent_delivery_jobs(524'288));
-  EXPECT_GT(fill_with_runs(limit, {.receiver_origin = "chat", .application = "", .is_failing = false}), 1000u);
-  EXPECT_TRUE(limit.can_start({.receiver_origin = "other", .application = "shop", .is_failing = false}));
+  EXPECT_GT(fill_with_runs(limit, {.receiver_origin = "chat", .team = "", .is_failing = false}), 1000u);
+  EXPECT_TRUE(limit.can_start({.receiver_origin = "other", .team = "shop", .is_failing = false}));
 }
 
 TEST(RunLimits, LeaveRoomBesideFailingReceiversOfTheSameServer) {
   DeliveryJobLimiter limit(64);
-  EXPECT_EQ(fill_with_runs(limit, {.receiver_origin = "chat", .application = "shop", .is_failing = true}), 32u);
-  EXPECT_TRUE(limit.can_start({.receiver_origin = "chat", .application = "shop", .is_failing = false}));
+  EXPECT_EQ(fill_with_runs(limit, {.receiver_origin = "chat", .team = "shop", .is_failing = true}), 32u);
+  EXPECT_TRUE(limit.can_start({.receiver_origin = "chat", .team = "shop", .is_failing = false}));
 }
 
 TEST(RunLimits, LeaveRoomBesideAnApplicationWithManyServers) {
@@ -35,8 +35,8 @@ TEST(RunLimits, LeaveRoomBesideAnApplicationWithManyServers) {
     servers.push_back(std::to_string(i));
   DeliveryJobLimiter limit(64);
   for (const std::string& server : servers)
-    fill_with_runs(limit, {.receiver_origin = server, .application = "shop", .is_failing = false});
-  EXPECT_TRUE(limit.can_start({.receiver_origin = "chat", .application = "mail", .is_failing = false}));
+    fill_with_runs(limit, {.receiver_origin = server, .team = "shop", .is_failing = false});
+  EXPECT_TRUE(limit.can_start({.receiver_origin = "chat", .team = "mail", .is_failing = false}));
 }
 
 }  // namespace

@@ -249,9 +249,10 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   if (due.empty()) return;
   std::ranges::sort(due, {}, [](const Channel* item) { return item->next_run_at; });  // the longest wait first
   const auto to_run = [](const Channel& channel) {
+    const Subscription& subscription = channel.subscription;
     return DeliveryJobLimiter::Job{.receiver_origin = channel.receiver_server,
-                                   .application = channel.subscription.application,
-                                   .is_failing = channel.subscription.failure.attempt_count != 0};
+                                   .team = subscription.team.empty() ? subscription.application : subscription.team,
+                                   .is_failing = subscription.failure.attempt_count != 0};
   };
   DeliveryJobLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
   for (const auto& [name, channel] : channels_) {

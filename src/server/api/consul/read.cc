@@ -40,7 +40,7 @@ std::string value_json(const http::Request& request, const Release& release, boo
 Task<http::Response> cached_value_response(service::ServiceContext& services, http::Request& request,
                                            ReleasePtr release, bool pretty) {
   CachedBodySpec body{.cache_key = service::ResponseCacheKey(pretty ? "consul pretty value" : "consul value"),
-                      .quota_owner = application_quota_owner(release->address),
+                      .quota_owner = application_quota_owner(services, release->address),
                       .estimated_bytes = release->content.size(),
                       .build_body = [&] { return value_json(request, *release, pretty); }};
   body.cache_key.add_release(release.get());

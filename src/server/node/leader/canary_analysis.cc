@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "store/state/queries/queries.h"
 
 namespace cc::node {
 namespace {
@@ -478,9 +479,15 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate(const Cohort& co
   return evaluate_losses(cohort, false);
 }
 
-std::optional<CanaryFailure> CanaryAnalysis::find_failure() const {
+TeamLookup make_team_lookup(const state::Queries& queries) {
+  return [&queries](const std::string& application) {
+    return queries.get_application(application).value_or(Application{}).team;
+  };
+}
+
+std::optional<CanaryFailure> CanaryAnalysis::find_failure(const TeamLookup& find_team) const {
   std::optional<CanaryFailure> failure;
-  std::set<std::string_view> applications;
+  std::set<std::string> applications;
   bool has_credential = false;
   for (const Cohort& cohort : cohorts()) {  // the anonymous one is the last
     const auto finding = evaluate(cohort);
@@ -493,7 +500,13 @@ std::optional<CanaryFailure> CanaryAnalysis::find_failure() const {
       failure =
           CanaryFailure{.summary = fmt::format("{} {}", instance_names(finding->instances), finding->description)};
   }
-  if (failure) failure->is_conclusive = subject_.is_shared ? applications.size() >= 2 : has_credential;
+  const auto has_two_teams = [&] {
+    if (applications.size() < 2) return false;
+    const std::string team = find_team ? find_team(*applications.begin()) : "";
+    return team.empty() ||
+           std::ranges::any_of(applications, [&](const auto& other) { return find_team(other) != team; });
+  };
+  if (failure) failure->is_conclusive = subject_.is_shared ? has_two_teams() : has_credential;
   return failure;
 }
 

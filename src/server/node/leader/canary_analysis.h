@@ -9,6 +9,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -20,15 +21,24 @@
 #include "model/gray.h"
 #include "model/instance.h"
 
+namespace cc::state {
+class Queries;
+}
+
 namespace cc::node {
+
+// Returns the team of an application, or "" if it has none.
+using TeamLookup = std::function<std::string(const std::string& application)>;
+// `queries` must outlive the result.
+TeamLookup make_team_lookup(const state::Queries& queries);
 
 // Evidence that a content is bad.
 struct CanaryFailure {
   // Says which instances, and what they did: "shop-3 refused it". Without the reasons of their reports, so that a
   // message may carry it.
   std::string summary;
-  // False if it comes from anonymous callers, or about a shared config not from the access keys of two applications. It
-  // can then only pause.
+  // False if it comes from anonymous callers, or about a shared config not from the access keys of two teams. It can
+  // then only pause. An application without a team counts as one.
   bool is_conclusive = true;
 };
 
@@ -64,7 +74,8 @@ class CanaryAnalysis {
   // Takes all instances of the config. Call it every second or more often: the closer, the more exact.
   void observe(std::span<const ClientInstance> instances, const Round& round);
 
-  std::optional<CanaryFailure> find_failure() const;
+  // Without `find_team`, no application has a team.
+  std::optional<CanaryFailure> find_failure(const TeamLookup& find_team = {}) const;
   // A person has decided to go on: what has happened so far is no evidence any more.
   void dismiss_evidence();
 

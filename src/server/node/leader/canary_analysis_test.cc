@@ -139,7 +139,7 @@ TEST_F(CanaryAnalysisTest, AnonymousCallersOnlyPauseAndAPersonCanDismissThem) {
   EXPECT_FALSE(analysis_.find_failure());
 }
 
-TEST_F(CanaryAnalysisTest, NeedsTwoApplicationsAgainstASharedConfig) {
+TEST_F(CanaryAnalysisTest, NeedsTwoTeamsAgainstASharedConfig) {
   analysis_ = CanaryAnalysis({.content_id = kNew, .since_revision = kNew, .is_shared = true});
   add(2, "key:shop");
   add(1, "key:bank");
@@ -149,6 +149,10 @@ TEST_F(CanaryAnalysisTest, NeedsTwoApplicationsAgainstASharedConfig) {
     pass(seconds(1));
     EXPECT_EQ(analysis_.find_failure().value().is_conclusive, i == 2);
   }
+  const auto own_team = [](const std::string& application) { return "team of " + application; };
+  const auto same_team = [](const std::string&) { return std::string("interns"); };
+  EXPECT_TRUE(analysis_.find_failure(own_team).value().is_conclusive);
+  EXPECT_FALSE(analysis_.find_failure(same_team).value().is_conclusive);
 }
 
 TEST_F(CanaryAnalysisTest, AUserIsNoSecondApplication) {

@@ -65,10 +65,10 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Dependencies& 
   selected_at_ = std::move(chosen);
 }
 
-std::optional<CanaryFailure> GrayFleet::find_failure() const {
+std::optional<CanaryFailure> GrayFleet::find_failure(const TeamLookup& find_team) const {
   std::optional<CanaryFailure> found;
   for (const auto& [key, config] : configs_) {
-    auto failure = config.analysis.find_failure();
+    auto failure = config.analysis.find_failure(find_team);
     if (!failure || (found && (found->is_conclusive || !failure->is_conclusive))) continue;
     if (configs_.size() > 1) failure->summary = fmt::format("{}: {}", key, failure->summary);
     found = std::move(failure);

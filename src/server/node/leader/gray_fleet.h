@@ -33,7 +33,7 @@ class GrayFleet {
   // In place of observe(), while the gray release is paused and nothing happens.
   void mark_paused() { common_.paused = true; }
 
-  std::optional<CanaryFailure> find_failure() const;
+  std::optional<CanaryFailure> find_failure(const TeamLookup& find_team) const;
   // Whether service::ConfigInstancesSnapshot::is_empty() holds for all the configs.
   bool is_empty() const { return is_empty_; }
   // Whether an end of its instances would be noticed.

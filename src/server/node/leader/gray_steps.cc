@@ -98,7 +98,7 @@ bool GrayStepper::has_recent_activity(const std::vector<GrayRelease>& group) {
 }
 
 bool GrayStepper::stop_if_failing(const GrayRelease& release, const GrayFleet& fleet) {
-  const auto failure = fleet.find_failure();
+  const auto failure = fleet.find_failure(make_team_lookup(dependencies_.queries));
   if (!failure) return false;
   if (release.paused && !failure->is_conclusive) return true;
   kLog.warn("a gray release harms its instances, and is stopped",
@@ -106,10 +106,10 @@ bool GrayStepper::stop_if_failing(const GrayRelease& release, const GrayFleet& f
   if (failure->is_conclusive) {
     static_cast<void>(propose_end(release, false, failure->summary));
   } else {
-    static_cast<void>(
-        propose_step(release, {.hold = true,
-                               .problem = failure->summary + ". Anonymous callers, and one application that reads "
-                                                             "a shared config, can only pause it"}));
+    static_cast<void>(propose_step(
+        release, {.hold = true,
+                  .problem = failure->summary + ". Anonymous callers, and one team or application that reads "
+                                                "a shared config, can only pause it"}));
   }
   return true;
 }

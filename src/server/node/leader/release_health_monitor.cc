@@ -119,7 +119,8 @@ void ReleaseHealthMonitor::check_config(WatchedConfig& config) {
       {.now = now,
        .observation_window = config.was_applying ? kMaxMonitoredReleaseAge : CanaryAnalysis::kObservationWindow,
        .is_warming_up = fleet.is_warming_up});
-  if (const std::optional<CanaryFailure> failure = config.analysis->find_failure()) mark_failed(published, *failure);
+  if (const auto failure = config.analysis->find_failure(make_team_lookup(dependencies_.queries)))
+    mark_failed(published, *failure);
 }
 
 // If the proposal fails, the next turn repeats it.

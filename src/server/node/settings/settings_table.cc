@@ -514,10 +514,11 @@ std::vector<SettingDescriptor> make_table() {
                        return {};
                      }),
 
-      make_range_setting("limits.requests_per_user", "0",
-                         "average requests per second allowed per owner (a user and their delegated access keys, or an "
-                         "application in one environment), with short bursts of twice that. 0: unlimited",
-                         AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
+      make_range_setting(
+          "limits.requests_per_user", "0",
+          "average requests per second allowed per owner (a user and their delegated access keys, or a "
+          "team or an application without one, in one environment), with short bursts of twice that. 0: unlimited",
+          AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
       make_range_setting(
           "limits.requests_per_address", "0",
           "like limits.requests_per_user, but per IP address; behind a load balancer, set server.trusted_proxies. "

@@ -205,18 +205,20 @@ Result<> authorize_leaving_team_rules(ServiceContext& services, const RequestCon
 }
 
 // An application takes the rules and the members of its team. So it leaves or joins one only with the permission for
-// all applications of that team.
+// all applications of that team. Without a team it has quotas of its own, which no team may give to itself.
 Result<> authorize_team_change(ServiceContext& services, const RequestContext& ctx, const PutApplicationRequest& change,
                                bool is_new) {
   const std::string before(ctx.caller->application_team(change.name));
   const std::string after = change.team.value_or(before);
   if (before == after) return {};
+  if (after.empty())
+    return authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, change.name);
   for (const std::string* team : {&before, &after}) {
     if (team->empty()) continue;
     TRYV(authorize_for_team(services, ctx, Permission::manage_applications, AuditAction::application_put, change.name,
                             *team));
   }
-  return is_new || after.empty() ? Result<>() : authorize_team_emergency_roles(services, ctx, change.name, after);
+  return is_new ? Result<>() : authorize_team_emergency_roles(services, ctx, change.name, after);
 }
 
 // Whether the caller may see an environment or an application, with its rules. "": any.

@@ -137,6 +137,8 @@ TEST_F(ScopesTest, MovesAnApplicationOnlyWithThePermissionForBothTeams) {
   EXPECT_EQ(put_app(shop_user, {.name = "shop", .team = ""}).error().code, Code::permission_denied);
   const RequestContext sales_user = user("bob", {.role = Role::admin, .scope = {.team = "sales"}});
   EXPECT_EQ(put_app(sales_user, {.name = "shop", .team = "finance"}).error().code, Code::permission_denied);
+  EXPECT_EQ(put_app(sales_user, {.name = "shop", .team = ""}).error().code, Code::permission_denied)
+      << "it would get quotas of its own";
   node.change_grant("bob", {.role = Role::admin, .scope = {.team = "finance"}});
   EXPECT_TRUE(put_app(node.make_context(node.make_bearer_token("bob")), {.name = "shop", .team = "finance"}));
 }

@@ -54,18 +54,25 @@ std::string_view pattern_application(std::string_view pattern) {
   return application.contains('*') ? "*" : application;
 }
 
+// The applications of a team share one quota, because the team can create more of them.
 Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
+  const std::string application(pattern_application(pattern));
+  std::set<std::string, std::less<>> applications{application};
+  for (RowCursor rows = context.db.query(
+           "SELECT name FROM application WHERE team = (SELECT team FROM application WHERE name = ? AND team <> '')",
+           application);
+       rows.next();)
+    applications.insert(rows.get_string(0));
   std::uint64_t count = 1;
   for (RowCursor rows = context.db.query("SELECT pattern FROM json_schema WHERE pattern <> ?", pattern); rows.next();) {
-    if (pattern_application(rows.get_string_view(0)) != pattern_application(pattern)) continue;
+    if (!applications.contains(pattern_application(rows.get_string_view(0)))) continue;
     RowCursor content =
         context.db.query("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?", rows.get_string(0));
     ++count;
     size += content.next() ? content.get_uint(0) : 0;
   }
-  if (count <= kMaxSchemasPerApplication && size <= kMaxSchemaBytesPerApplication) return {};
-  return fail(errors::TooManySchemas{.limit = kMaxSchemasPerApplication,
-                                     .size = format_byte_size(kMaxSchemaBytesPerApplication)});
+  if (count <= kMaxSchemasPerTeam && size <= kMaxSchemaBytesPerTeam) return {};
+  return fail(errors::TooManySchemas{.limit = kMaxSchemasPerTeam, .size = format_byte_size(kMaxSchemaBytesPerTeam)});
 }
 
 void mark_schemas_changed(ApplyContext& context) {

@@ -92,12 +92,25 @@ TEST_F(ApplySchemas, KeepsPublishedConfigs) {
 }
 
 TEST_F(ApplySchemas, LimitsTheNumberOfSchemas) {
-  const std::string large(kMaxSchemaBytesPerApplication / 4, ' ');
+  const std::string large(kMaxSchemaBytesPerTeam / 4, ' ');
   for (const char* name : {"a", "b", "c"})
     run_ok(put_schema(std::string("dev/shop/default/") + name, large));
   EXPECT_THAT(run(put_schema("dev/shop/default/d", large + " ")), IsRejected(Code::exhausted));
   run_ok(put_schema("dev/shop/default/a", "{}"));
   run_ok(put_schema("dev/shop/default/d", large + " "));
+}
+
+TEST_F(ApplySchemas, GivesTheApplicationsOfATeamOneQuota) {
+  run_ok(commands.put_team("sales"));
+  for (const char* application : {"shop", "till"}) {
+    log::Command command = commands.make_command();
+    command.mutable_put_application()->set_name(application);
+    command.mutable_put_application()->set_team("sales");
+    run_ok(command);
+  }
+  run_ok(put_schema("dev/shop/default/a", std::string(kMaxSchemaBytesPerTeam, ' ')));
+  EXPECT_THAT(run(put_schema("dev/till/default/a")), IsRejected(Code::exhausted));
+  run_ok(put_schema("dev/mail/default/a"));
 }
 
 }  // namespace

@@ -33,8 +33,8 @@ struct SchemaSet {
 
 // Schemas are limited because every node keeps all of them in memory. Patterns that span applications share one extra
 // quota.
-inline constexpr std::uint64_t kMaxSchemasPerApplication = 1000;
-inline constexpr std::uint64_t kMaxSchemaBytesPerApplication = 16u << 20;
+inline constexpr std::uint64_t kMaxSchemasPerTeam = 1000;
+inline constexpr std::uint64_t kMaxSchemaBytesPerTeam = 16u << 20;
 
 // Returns all schemas, reading only those that are new or changed since `previous`.
 SchemaSet load_schemas(Database& database, const SchemaSet& previous);

@@ -68,11 +68,14 @@ Result<> validate_subscription(ApplyContext& context, const log::PutSubscription
   return {};
 }
 
-// Each scope has its own limit, so its administrators cannot exhaust another scope's quota.
+// Each scope has its own limit, so its administrators cannot exhaust another scope's quota. The
+// applications of a team share one, because the team can create more of them.
 Result<> check_subscription_quota(ApplyContext& context, const log::PutSubscription& op) {
   const std::uint64_t max = op.application().empty() ? 1000 : 250;
   RowCursor rows = context.db.query(
-      "SELECT count(*) FROM subscription WHERE environment = ? AND application = ? AND name <> ? AND until = 0",
+      "SELECT count(*) FROM subscription WHERE environment = ?1 AND name <> ?3 AND until = 0 AND (application = ?2 OR "
+      "application IN (SELECT name FROM application WHERE team = (SELECT team FROM application WHERE name = ?2 AND "
+      "team <> '')))",
       op.environment(), op.application(), op.name());
   if (!rows.next() || rows.get_uint(0) < max) return {};
   return fail(errors::TooManySubscriptions{.limit = max});

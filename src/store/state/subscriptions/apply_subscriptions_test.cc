@@ -50,6 +50,26 @@ class Subscriptions : public StateTest {
   }
 };
 
+TEST_F(Subscriptions, OfTheApplicationsOfATeamHaveOneQuota) {
+  run_ok(commands.put_team("sales"));
+  for (const char* application : {"shop", "till"}) {
+    log::Command command = commands.make_command();
+    command.mutable_put_application()->set_name(application);
+    command.mutable_put_application()->set_team("sales");
+    run_ok(command);
+  }
+  const auto subscribe = [&](const std::string& name, const char* environment, const char* application) {
+    log::Command command = put(name, environment);
+    command.mutable_put_subscription()->set_application(application);
+    return command;
+  };
+  for (int i = 0; i < 250; ++i)
+    apply(subscribe(std::to_string(i), "dev", "shop"));
+  EXPECT_THAT(run(subscribe("a", "dev", "till")), IsRejected(Code::exhausted));
+  run_ok(subscribe("a", "prod", "till"));
+  EXPECT_EQ(only().team, "sales");
+}
+
 TEST_F(Subscriptions, BeginWithTheNextEvent) {
   run_ok(commands.publish(kTestConfigAddress, "a: 1"));
   run_ok(put("a"));

@@ -14,7 +14,7 @@ namespace cc::state {
 #define CC_SUBSCRIPTION_COLUMNS                                                                                  \
   "name, environment, application, events, form, language, shows_values, address, secret, created_by, created, " \
   "revision, made, position, until, attempts, failing_since, failure, owner, " CC_SUBSCRIPTION_NEEDS_OWNER       \
-  ", " CC_SUBSCRIPTION_HAS_NO_OWNER
+  ", " CC_SUBSCRIPTION_HAS_NO_OWNER ", (SELECT a.team FROM application a WHERE a.name = subscription.application)"
 #define CC_DELIVERY_COLUMNS "first, last, changes, action, target, state, time, attempts, status, took, answer"
 
 // Reads a row selected with CC_SUBSCRIPTION_COLUMNS.
@@ -42,7 +42,8 @@ inline Subscription read_subscription(Database& database, const RowCursor& curso
           .failure = {.attempt_count = cursor.get_uint(15),
                       .first_failed_at = cursor.get_timestamp(16),
                       .reason = cursor.get_string(17)},
-          .paused = cursor.get_bool(19) && (cursor.get_bool(20) || has_lost_permission())};
+          .paused = cursor.get_bool(19) && (cursor.get_bool(20) || has_lost_permission()),
+          .team = cursor.get_string(21)};
 }
 
 // Reads a row selected with CC_DELIVERY_COLUMNS.
