@@ -94,6 +94,7 @@ struct RequestContext {
   std::optional<CiPipelineRun> ci_pipeline_run{};  // set if the contents come from files; see configs/pipeline_check.h
   // Records the secrets that the request reveals (see secrets/secret_access.h). Not owned. Null for background jobs.
   std::any* secret_accesses = nullptr;
+  mutable bool is_urgent = false;  // see UrgentScope in run_on_worker.h
 
   // Returns the owner whose quotas the request counts against.
   identity::QuotaOwner quota_owner() const {

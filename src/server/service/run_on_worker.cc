@@ -16,7 +16,7 @@ namespace {
 
 // Queue limits by type, for each I/O thread. A waiting task holds memory: a query some hundred bytes, a document its
 // content.
-constexpr std::array<unsigned, kWorkKindCount> kQueueCapacity{256, 32, 64, 64, 64, 32, 8, 64, 1024, 1024, 8};
+constexpr std::array<unsigned, kWorkKindCount> kQueueCapacity{256, 32, 64, 64, 64, 32, 8, 64, 1024, 1024, 8, 256, 32};
 
 }  // namespace
 
@@ -41,12 +41,18 @@ WorkerSlot::~WorkerSlot() {
   if (--owner_entry_->second == 0) usage_->slots_by_owner.erase(owner_entry_);
 }
 
+UrgentScope::UrgentScope(const RequestContext& ctx) : ctx_(ctx), was_urgent_(ctx.is_urgent) {
+  ctx.is_urgent = ctx.caller->has_permission_anywhere(Permission::publish) ||
+                  ctx.caller->has_permission_anywhere(Permission::edit_draft);
+}
+
 Error out_of_memory_error() {
   return errors::RequestOutOfMemory{};
 }
 
 Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
                               std::function<void(const Deadline&)> job) {
+  if (ctx.is_urgent) kind = ctx.dry_run ? WorkKind::urgent_preview : WorkKind::urgent;
   const identity::QuotaOwner owner = ctx.quota_owner();
   const auto index = static_cast<std::size_t>(kind);
   CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.worker_queue_usage[index], kQueueCapacity[index], owner));

@@ -40,6 +40,21 @@ class WorkerSlot {
   decltype(WorkerQueueUsage::slots_by_owner)::iterator owner_entry_;
 };
 
+// While it exists, the jobs of a request run in WorkKind::urgent, or in WorkKind::urgent_preview for a dry run,
+// whatever kind they ask for. Create one for a rollback or a stop, so that it never queues behind work that only
+// informs. It has no effect for a caller who can only read. `ctx` must outlive it.
+class UrgentScope {
+ public:
+  explicit UrgentScope(const RequestContext& ctx);
+  UrgentScope(const UrgentScope&) = delete;
+  UrgentScope& operator=(const UrgentScope&) = delete;
+  ~UrgentScope() { ctx_.is_urgent = was_urgent_; }
+
+ private:
+  const RequestContext& ctx_;
+  bool was_urgent_;
+};
+
 Error out_of_memory_error();
 
 // The non-template part of run_on_worker(), compiled only once. Succeeds only if `job` ran to completion.

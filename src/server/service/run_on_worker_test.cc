@@ -11,7 +11,11 @@
 #include "server/service/access/login.h"
 #include "server/service/access/users.h"
 #include "server/service/cluster/status.h"
+#include "server/service/configs/command_conversion.h"
 #include "server/service/configs/configs.h"
+#include "server/service/gray/gray.h"
+#include "server/service/history/history.h"
+#include "server/service/history/rollback.h"
 #include "server/service/test_node.h"
 
 namespace cc::service {
@@ -75,6 +79,40 @@ TEST_F(RunOnWorkerTest, ReturnsTheResultOfTheJob) {
 TEST_F(RunOnWorkerTest, ChecksumDoesNotWaitForSearches) {
   occupy_searches();
   EXPECT_TRUE(node.run(read_node_status(node.services(), ctx, {.include_checksum = true})).value().checksum);
+}
+
+TEST_F(RunOnWorkerTest, RollbacksAndStopsUseNoOtherQueue) {
+  const ConfigAddress address = ConfigAddress::parse("prod/shop/default/a.yaml").value();
+  for (const char* content : {"a: 1", "a: 2"}) {
+    log::Command command;
+    log::PublishConfigs::Item& item = *command.mutable_publish_configs()->add_configs();
+    to_proto(address, *item.mutable_address());
+    item.set_format("yaml");
+    item.set_content(content);
+    node.must_propose(command);
+  }
+  ServiceContext& services = node.services();
+  ASSERT_TRUE(node.run(
+      put_gray_release(services, node.admin_context(), {.address = address, .name = "canary", .content = "a: 3"})));
+  const auto fill = [&](WorkKind kind) {
+    services.worker_queue_usage[std::to_underlying(kind)].used_slots = 1'000'000;
+  };
+  for (WorkKind kind : {WorkKind::sql_query, WorkKind::scan, WorkKind::parse, WorkKind::archive_query,
+                        WorkKind::fan_out, WorkKind::validate, WorkKind::config_read})
+    fill(kind);
+
+  const contract::RollbackTarget target{.scope = address.to_string(), .release_number = 1};
+  EXPECT_FALSE(node.run(preview_rollback(services, ctx, target)).value().rejection);
+  node.create_user("reader", {{.role = Role::viewer, .scope = {}}});
+  const RequestContext reader = node.make_context(node.make_bearer_token("reader"));
+  EXPECT_THAT(node.run(preview_rollback(services, reader, target)).error(), HasReason("worker_queue_full"));
+
+  fill(WorkKind::urgent_preview);
+  EXPECT_EQ(node.run(check_gray_step(services, address.to_string(), "other")).error().code, Code::not_found);
+  EXPECT_TRUE(node.run(abandon_gray_release(services, node.admin_context(), address, "canary", "", {})));
+  EXPECT_TRUE(node.run(roll_back_configs(services, node.admin_context(), {.target = target})));
+  EXPECT_TRUE(node.run(roll_back_config(services, ctx, address, 2, "", {})));
+  EXPECT_FALSE(ctx.is_urgent);
 }
 
 TEST_F(RunOnWorkerTest, DoesNotStartAJobAfterItsDeadline) {

@@ -113,8 +113,7 @@ TestNode::TestNode() {
                .value();
   state_machine_ = std::make_unique<TestStateMachine>(*state_, io_);
   log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, *state_machine_).value();
-  queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db",
-                                              WorkerPools::kQueryThreads + WorkerPools::kScanThreads,
+  queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db", WorkerPools::thread_count(),
                                               [this](auto timeout) { return log_->flush(timeout); });
   audit_ = std::make_unique<AuditWriter>(directory_.path() / "audit", *log_, clock_,
                                          AuditLimits{.flush_interval = std::chrono::milliseconds(1)});

@@ -39,6 +39,10 @@ std::size_t pool_size(WorkKind kind) {
       return 4;
     case WorkKind::config_read:
       return kReadThreads;
+    case WorkKind::urgent:
+      return 6;
+    case WorkKind::urgent_preview:
+      return 3;
     case WorkKind::parse:
     case WorkKind::sso:
     case WorkKind::outbound_request:
@@ -49,6 +53,8 @@ std::size_t pool_size(WorkKind kind) {
 }
 
 std::size_t max_threads_per_owner(WorkKind kind) {
+  // A team has several owners, so two must not be enough to occupy these pools.
+  if (kind == WorkKind::urgent || kind == WorkKind::urgent_preview) return pool_size(kind) / 3;
   return pool_size(kind) - (kind == WorkKind::config_read ? kReservedReadThreads : 1);
 }
 
@@ -77,6 +83,13 @@ struct WorkerPools::Job {
   std::move_only_function<void()> resume;               // guarded by mutex_; null when it was taken
   std::optional<std::list<JobPtr>::iterator> position;  // in OwnerQueue::waiting_jobs; guarded by mutex_
 };
+
+std::size_t WorkerPools::thread_count() {
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < kWorkKindCount; ++i)
+    count += pool_size(static_cast<WorkKind>(i));
+  return count;
+}
 
 WorkerPools::WorkerPools() {
   for (std::size_t i = 0; i < kWorkKindCount; ++i)

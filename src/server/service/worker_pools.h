@@ -34,8 +34,10 @@ enum class WorkKind : unsigned char {
   validate,          // checking one small document: usually a few milliseconds
   config_read,       // parsing configs and building responses for applications: server/service/response_queue.h
   ldap,              // requests to the LDAP directory, which may be slow
+  urgent,            // all work of a rollback or a stop: see UrgentScope in server/service/run_on_worker.h
+  urgent_preview,    // all work of their previews and dry runs
 };
-inline constexpr std::size_t kWorkKindCount = 11;
+inline constexpr std::size_t kWorkKindCount = 13;
 
 // The slots in use in one worker queue of an I/O thread. See WorkerSlot.
 struct WorkerQueueUsage {
@@ -46,9 +48,11 @@ struct WorkerQueueUsage {
 // Shared by all I/O threads of a node. Thread-safe. Requests normally use it through run_on_worker().
 class WorkerPools {
  public:
-  // Threads that run SQL queries: each needs a connection.
   static constexpr std::size_t kQueryThreads = 4, kScanThreads = 2, kArchiveQueryThreads = 4;
   static constexpr std::size_t kPasswordHashThreads = 2, kLdapThreads = 4;
+
+  // Returns the number of threads in all pools. Any of them may need a connection to the state.
+  static std::size_t thread_count();
 
   WorkerPools();
 

@@ -299,6 +299,8 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
   ctx.instance = {};            // the main release, not a gray one
   ctx.idempotency_key.clear();  // one request can make several commands
   OpenApiRequest request{.services = services, .ctx = std::move(ctx), .http = http, .address = {}};
+  std::optional<service::UrgentScope> urgent;  // also for finding the environment and the release
+  if (route.action == AuditAction::config_rollback) urgent.emplace(request.ctx);
   NamespaceAddress& address = request.address;
   if (route.path.contains("{cluster}")) {
     address.application =

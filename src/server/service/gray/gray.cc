@@ -274,6 +274,8 @@ Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const 
   CO_TRYV(validate_text_field(services.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(validate_content_size(services.limits, *change.content, address.name));
   if (change.rule) CO_TRYV(validate_gray_rule(*change.rule));
+  std::optional<UrgentScope> urgent;
+  if (change.paused == true && !change.content) urgent.emplace(ctx);
   GrayChangeResult changed;
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -353,6 +355,7 @@ Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const
 Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx,
                                                  const ConfigAddress& address, std::string name, std::string comment,
                                                  std::optional<ExpectedRevision> expected) {
+  const UrgentScope urgent(ctx);
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_abandon, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   WarningsByAddress none;
@@ -365,6 +368,7 @@ Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const
 
 Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string address, std::string name) {
   CO_TRY(const RequestContext ctx, co_await make_system_context(services));
+  const UrgentScope urgent(ctx);  // the thread that waits for this also stops the gray releases that fail
   std::vector<ConfigAddress> addresses{ConfigAddress::from_parts(split_config_address(address))};
   CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, addresses.front(), name));
   if (gray.name.empty()) co_return gray_not_found_error(addresses.front(), name);

@@ -162,6 +162,7 @@ Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy,
 Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
                                              const ConfigAddress& address, ReleaseNumber target_release,
                                              std::string comment, std::optional<ExpectedRevision> expected_revision) {
+  const UrgentScope urgent(ctx);
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));

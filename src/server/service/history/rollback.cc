@@ -693,17 +693,18 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
                                                          RollbackTarget target) {
   RequestContext dry = ctx;
   dry.dry_run = true;
+  const UrgentScope urgent(dry);  // the command line and the console show a preview before each rollback
   CO_TRYV(authorize_in_any_scope(services, dry, Permission::read, AuditAction::config_rollback));
   // A node that is behind would find nothing to roll back.
   CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   CO_TRY(RollbackPlan plan, co_await plan_rollback(services, dry, target, std::nullopt));
   std::vector<ChangeRequest> scheduled;
-  CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
+  CO_TRYV(co_await query_state(services, dry, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
     TRY(scheduled, scheduled_requests(queries, make_visibility_filter(ctx, Permission::read_draft)));
     return warn_deleted_applications(queries, plan);
   }));
   contract::RollbackPreview preview{.revision = plan.revision, .unreverted_change_warnings = std::move(plan.warnings)};
-  CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
+  CO_TRYV(co_await run_on_worker(services, dry, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
     TRYV(summarize_plan(ctx, plan, deadline, preview));
     preview.gray_releases_to_abandon = list_ended_grays(*ctx.caller, plan);
     return {};
@@ -726,6 +727,7 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
 
 Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
                                               contract::RollbackRequest request) {
+  const UrgentScope urgent(ctx);
   const std::string prefix = rollback_prefix(request.target);
   const ConfigAddressParts scope = split_config_address(prefix);
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
@@ -743,6 +745,7 @@ Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const Re
 
 Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
                                                         contract::ProposeRollbackRequest request) {
+  const UrgentScope urgent(ctx);
   constexpr auto kAction = AuditAction::change_request_open;
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::edit_draft, kAction));
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, request.preview_revision));
