@@ -7,12 +7,11 @@
 #include "base/text/text.h"
 #include "documents/diff/abbreviate_values.h"
 #include "documents/diff/key_diff.h"
-#include "documents/formats/format.h"
 
 namespace cc {
 namespace {
 
-constexpr std::size_t kMaxSummarizedContentBytes = 256u << 10, kMaxSummarizedBytes = 4u << 20;
+constexpr std::size_t kMaxChangeBytes = 4u << 20;
 
 std::size_t total_change_bytes(const std::vector<ChangedKey>& changes) {
   std::size_t bytes = 0;
@@ -26,16 +25,13 @@ std::size_t total_change_bytes(const std::vector<ChangedKey>& changes) {
 
 void KeyDiffSummarizer::add_config(std::string_view address, ConfigFormat old_format, std::string_view before,
                                    ConfigFormat new_format, std::string_view after) {
-  const std::uint64_t limit = processed_bytes_ > kMaxSummarizedBytes ? 0 : kMaxSummarizedContentBytes;
-  const std::uint64_t old_cost = estimate_parse_cost(old_format, before, limit),
-                      new_cost = estimate_parse_cost(new_format, after, limit);
-  if (std::max(old_cost, new_cost) > limit) {
+  if (change_bytes_ > kMaxChangeBytes || !budget_.try_consume(old_format, before, new_format, after)) {
     add_omitted_config();
     return;
   }
   auto changes = diff_keys(old_format, before, new_format, after).value_or(std::vector<ChangedKey>());
-  processed_bytes_ += old_cost + new_cost + total_change_bytes(changes);
-  if (changes.empty() || processed_bytes_ > kMaxSummarizedBytes) {
+  change_bytes_ += total_change_bytes(changes);
+  if (changes.empty() || change_bytes_ > kMaxChangeBytes) {
     add_omitted_config();
     return;
   }

@@ -10,13 +10,14 @@
 #include <tuple>
 #include <vector>
 
+#include "documents/diff/diff_budget.h"
 #include "model/key_summary.h"
 #include "model/types.h"
 
 namespace cc {
 
-// To bound time and memory, it only compares contents of up to 256 KiB each and 4 MiB in total. Blocks while comparing.
-// Not thread-safe.
+// To bound time and memory, it only compares contents of up to 256 KiB, within a DiffBudget of 4 MiB. Blocks while
+// comparing. Not thread-safe.
 class KeyDiffSummarizer {
  public:
   // Adds the change of one config. Pass "" for a content that does not exist. The config is counted as unsummarized if
@@ -40,8 +41,8 @@ class KeyDiffSummarizer {
   std::vector<std::string> addresses_;
   std::map<Change, ChangeStats> stats_by_change_;
   std::uint32_t unsummarized_count_ = 0;
-  // Size of the compared contents and their changes. Aliases can make the changes larger than the content.
-  std::size_t processed_bytes_ = 0;
+  DiffBudget budget_{4u << 20, 256u << 10};
+  std::size_t change_bytes_ = 0;  // of the changes that were found, which aliases can make larger than the contents
 };
 
 }  // namespace cc

@@ -45,13 +45,20 @@ bool is_blank_text(std::string_view content) noexcept {
   return trim(content).empty();
 }
 
-std::uint64_t estimate_parse_cost(ConfigFormat format, std::string_view content, std::uint64_t max_cost) {
+DocumentCost measure_document(ConfigFormat format, std::string_view content) {
+  constexpr std::uint64_t kOrdinaryBytesPerKey = 32;
   FlattenedSize flat_size;
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  const bool is_measured = format != ConfigFormat::xml && content.size() <= max_cost &&
-                           find_invalid_utf8(content) == std::string_view::npos &&
-                           !find_syntax_error(format, content, flat_size);
-  return std::max<std::uint64_t>(content.size(), is_measured ? flat_size.bytes / kMaxFlatGrowth : 0);
+  if (format == ConfigFormat::xml || find_invalid_utf8(content) != std::string_view::npos ||
+      find_syntax_error(format, content, flat_size))
+    return {.parse = content.size(), .diff = content.size()};
+  const std::uint64_t parse = std::max<std::uint64_t>(content.size(), flat_size.bytes / kMaxFlatGrowth);
+  return {.parse = parse, .diff = std::max(parse, flat_size.key_count * kOrdinaryBytesPerKey)};
+}
+
+std::uint64_t estimate_parse_cost(ConfigFormat format, std::string_view content, std::uint64_t max_cost) {
+  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
+  return content.size() > max_cost ? content.size() : measure_document(format, content).parse;
 }
 
 bool is_cheap_to_parse(std::string_view content) noexcept {

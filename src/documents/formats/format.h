@@ -31,6 +31,12 @@ Result<> validate_syntax(ConfigFormat format, std::string_view content);
 // much. All parsing budgets use this unit. The result exceeds content.size() if the content expands a lot when
 // flattened. Parses the content unless it is larger than `max_cost`.
 std::uint64_t estimate_parse_cost(ConfigFormat format, std::string_view content, std::uint64_t max_cost);
+struct DocumentCost {
+  std::uint64_t parse = 0;  // estimate_parse_cost()
+  std::uint64_t diff = 0;   // in the same unit; at least what an ordinary document with as many flat keys costs
+};
+// Parses the content.
+DocumentCost measure_document(ConfigFormat format, std::string_view content);
 // Returns true if `content` is safe to parse on an I/O thread in any format, because it is short and has no aliases.
 bool is_cheap_to_parse(std::string_view content) noexcept;
 

@@ -242,6 +242,7 @@ class YamlChecker : public YAML::EventHandler {
   void add_node(std::size_t pos, std::size_t size, const FlattenedSize& flat_size, std::size_t depth, Key text,
                 bool is_scalar) {
     if (open_.empty()) {
+      flat_.key_count += flat_size.key_count;
       flat_.bytes += flat_size.bytes + 2 * FlattenedSize::kKeyOverheadBytes;  // a document has its own lists
       return;
     }

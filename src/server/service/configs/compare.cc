@@ -8,6 +8,8 @@
 #include "documents/diff/equal_sections.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
+#include "documents/formats/flattened_size.h"
+#include "documents/formats/format.h"
 #include "documents/keys/value_kind.h"
 #include "documents/promote/promote_text.h"
 #include "server/service/authorization.h"
@@ -217,8 +219,8 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   }
   const bool is_hidden = before.is_hidden || after.is_hidden, is_secret = before.is_secret || after.is_secret;
   // The end of a page must not tell the size of a hidden content.
-  const auto size = [&] { return is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release); };
-  const std::uint64_t read_cost = kPairCost + size() / kParseToReadCostRatio;
+  const std::uint64_t size = is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release);
+  const std::uint64_t read_cost = kPairCost + size / kParseToReadCostRatio;
   if (!is_hidden) strip_common_sections(ctx, before.release, after.release);
   ConfigDiff specific{
       .name = std::string(pair.name), .kind = ConfigDiffKind::keys_changed, .left_release = {}, .right_release = {}};
@@ -234,7 +236,15 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   } else if (before.release) {
     ++out.equal_count;
   }
-  return read_cost + size();
+  if (is_hidden) return read_cost;
+  if (!before.release || !after.release || before.release == after.release)
+    return read_cost + size_or_zero(before.release) + size_or_zero(after.release);
+  // Only aliases let a text have more keys than bytes. Measuring all other texts would parse them once more.
+  const auto diff_cost = [&](const Release& release) -> std::uint64_t {
+    const std::string& content = reveal_content(ctx, release);
+    return might_have_yaml_aliases(content) ? measure_document(release.format, content).diff : content.size();
+  };
+  return read_cost + diff_cost(*before.release) + diff_cost(*after.release);
 }
 
 // Fails with not_found for a mistyped name, which would otherwise show no differences. A cluster or config may be

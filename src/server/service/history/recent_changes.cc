@@ -8,7 +8,7 @@
 
 #include "base/text/text.h"
 #include "documents/diff/abbreviate_values.h"
-#include "documents/formats/format.h"
+#include "documents/diff/diff_budget.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/compare.h"
 #include "server/service/instances/instance_queries.h"
@@ -43,8 +43,7 @@ state::RecentChangeFilter make_change_filter(const identity::Caller& caller,
 }
 
 contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, const encryption::Keyring* keyring,
-                                                    std::uint64_t& remaining_bytes,
-                                                    const state::ChangedConfig& config) {
+                                                    DiffBudget& budget, const state::ChangedConfig& config) {
   const bool is_hidden = config.is_secret && !authorize_metadata_reveal(
                                                  ctx, ConfigAddress::from_parts(split_config_address(config.address)));
   auto summary =
@@ -55,16 +54,15 @@ contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, c
   auto after = encryption::decrypt_release(keyring, config.after);
   if (!before || !after) return summary;
   strip_common_sections(ctx, *before, *after);
-  const std::uint64_t cost = estimate_parse_cost((*before)->format, reveal_content(ctx, **before), remaining_bytes) +
-                             estimate_parse_cost((*after)->format, reveal_content(ctx, **after), remaining_bytes);
-  if (cost > remaining_bytes) return summary;
-  remaining_bytes -= cost;
+  if (!budget.try_consume((*before)->format, reveal_content(ctx, **before), (*after)->format,
+                          reveal_content(ctx, **after)))
+    return summary;
   summarize_key_changes(ctx, **before, **after, config.is_secret, kMaxKeysPerChange, summary);
   return summary;
 }
 
 contract::RecentChange describe_change(const RequestContext& ctx, const encryption::Keyring* keyring,
-                                       std::uint64_t& remaining_bytes, const state::RevisionSummary& change) {
+                                       DiffBudget& budget, const state::RevisionSummary& change) {
   contract::RecentChange response{.revision = change.revision,
                                   .time = change.time,
                                   .author = change.author,
@@ -86,7 +84,7 @@ contract::RecentChange describe_change(const RequestContext& ctx, const encrypti
   for (const std::string& scope : change.scopes | std::views::take(kMaxListedScopes))
     response.scopes.push_back(scope);
   for (const state::ChangedConfig& config : change.configs)
-    response.configs.push_back(summarize_config_change(ctx, keyring, remaining_bytes, config));
+    response.configs.push_back(summarize_config_change(ctx, keyring, budget, config));
   return response;
 }
 
@@ -156,9 +154,9 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& s
   const auto read = [&, keyring = services.keyring](const state::Queries& queries) -> Result<Response> {
     TRY(const auto found, queries.list_recent_changes(make_change_filter(*ctx.caller, query), query.page));
     Response response{.items = {}, .next_cursor = found.next_cursor};
-    std::uint64_t remaining_bytes = 4u << 20;  // of estimate_parse_cost(); the state knows only the sizes of the texts
+    DiffBudget budget(2u << 20);  // at most 65,000 keys; the state knows only the sizes of the texts
     for (const state::RevisionSummary& change : found.items) {
-      response.items.push_back(describe_change(ctx, keyring.get(), remaining_bytes, change));
+      response.items.push_back(describe_change(ctx, keyring.get(), budget, change));
       if (!change.has_releases && !change.gray_active) ended_gray_revisions.insert(change.revision);
     }
     return response;

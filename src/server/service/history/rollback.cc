@@ -10,7 +10,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
-#include "documents/formats/format.h"
+#include "documents/diff/diff_budget.h"
 #include "documents/merge/source_selection.h"
 #include "model/rollout.h"
 #include "server/service/authorization.h"
@@ -37,7 +37,7 @@ namespace {
 using contract::RollbackTarget;
 
 constexpr std::size_t kMaxPreviewConfigs = 1000, kMaxPreviewKeys = 50, kMaxPreviewNotes = 100;
-constexpr std::size_t kMaxPreviewConfigBytes = 512u << 10, kMaxPreviewBytes = 8u << 20;  // of contents that are parsed
+constexpr std::size_t kMaxPreviewConfigBytes = 256u << 10, kMaxPreviewBytes = 8u << 20;  // of contents that are parsed
 
 // One config of a rollback.
 struct RollbackItem {
@@ -561,7 +561,7 @@ ReleasePtr find_undone_release(const RequestContext& ctx, const RollbackItem& it
 
 Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, const Deadline& deadline,
                         contract::RollbackPreview& preview) {
-  std::size_t remaining_bytes = kMaxPreviewBytes;
+  DiffBudget budget(kMaxPreviewBytes, kMaxPreviewConfigBytes);
   for (const RollbackItem& item : plan.configs) {
     if (deadline.is_expired()) return fail(errors::CompareTimeout{});
     if (!item.has_changes(ctx)) continue;
@@ -574,12 +574,8 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
     if (!is_hidden && !current.deleted && item.restored) {
-      const std::size_t limit = std::min(kMaxPreviewConfigBytes, remaining_bytes);
-      const std::uint64_t bytes =
-          estimate_parse_cost(undone->format, reveal_content(ctx, *undone), limit) +
-          estimate_parse_cost(item.restored->format, reveal_content(ctx, *item.restored), limit);
-      if (bytes <= limit) {
-        remaining_bytes -= bytes;
+      if (budget.try_consume(undone->format, reveal_content(ctx, *undone), item.restored->format,
+                             reveal_content(ctx, *item.restored))) {
         if (is_listed)
           summarize_key_changes(ctx, *undone, *item.restored, item.is_secret() || undone->is_secret, kMaxPreviewKeys,
                                 summary);

@@ -20,15 +20,16 @@ std::string stable_key_name(const ChangedKey& row) {
 
 // The last release that changed each key, by its stable_key_name(). The first release of a config changes nothing.
 std::map<std::string, ReleaseInfo> find_last_key_changes(const RequestContext& ctx, const HistorySource& history,
-                                                         ReleasePtr newer, Revision after,
-                                                         std::uint64_t& remaining_read_bytes) {
+                                                         ReleasePtr newer, Revision after, DiffBudget& budget) {
   constexpr int kMaxReleases = 20;
   std::map<std::string, ReleaseInfo> changes;
   for (int i = 0; i < kMaxReleases && newer->number > 1 && newer->revision > after; ++i) {
-    if (remaining_read_bytes < newer->content.size() || history.deadline().is_expired()) break;
-    remaining_read_bytes -= newer->content.size();
+    if (history.deadline().is_expired()) break;
     const auto older = history.load_release(newer->address, newer->number - 1);
     if (!older || is_hidden_from_caller(ctx, *older->value)) break;
+    if (!budget.try_consume(older->value->format, reveal_content(ctx, *older->value), newer->format,
+                            reveal_content(ctx, *newer)))
+      break;
     const auto keys = diff_keys(older->value->format, reveal_content(ctx, *older->value), newer->format,
                                 reveal_content(ctx, *newer), history.deadline());
     for (const ChangedKey& entry : keys.value_or(std::vector<ChangedKey>()))
@@ -48,7 +49,7 @@ contract::PromotionTargetChange to_target_change(const ReleaseInfo& release) {
 }  // namespace
 
 void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& history, const PromotionJob& job,
-                               PromotedConfig& config, std::uint64_t& remaining_read_bytes) {
+                               PromotedConfig& config, DiffBudget& budget) {
   if (!config.has_changes() || !job.source || !job.target) return;
   const ReleasePtr source = job.source->unpack(), target = job.target->unpack();
   if (!can_flatten(target->format)) {
@@ -56,11 +57,11 @@ void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& h
     return;
   }
   if (config.keys.empty()) return;
-  const auto target_changes = find_last_key_changes(ctx, history, target, 0, remaining_read_bytes);
+  const auto target_changes = find_last_key_changes(ctx, history, target, 0, budget);
   Revision oldest = source->revision;
   for (const auto& [key, release] : target_changes)
     oldest = std::min(oldest, release.revision);
-  const auto source_changes = find_last_key_changes(ctx, history, source, oldest, remaining_read_bytes);
+  const auto source_changes = find_last_key_changes(ctx, history, source, oldest, budget);
   if (target_changes.empty()) return;
   std::map<std::string, const ReleaseInfo*> later;
   for (const ChangedKey& row : diff_keys(target->format, reveal_content(ctx, *target), source->format,

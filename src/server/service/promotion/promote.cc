@@ -223,7 +223,7 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
           return fail(errors::PromotionPreviewOutdated{});
         TRYV(planner.check_all_keys_matched());
         const HistorySource history(*ctx.caller, queries, nullptr, keyring.get(), deadline);
-        std::uint64_t budget = services.limits.max_transfer_bytes;
+        DiffBudget budget(2 * services.limits.max_transfer_bytes);  // most releases are in two pairs
         for (PromotedConfig& config : promotion.configs)
           mark_newer_target_changes(ctx, history, jobs.at(config.address.to_string()), config, budget);
         return {};
