@@ -28,6 +28,11 @@ std::string base64_member(const json::object& object, std::string_view name) {
   return from_base64(string_member(object, name)).value();
 }
 
+template <class Container>
+void read_strings(const json::object& object, std::string_view name, Container& out) {
+  out = json::value_to<Container>(object.at(name));
+}
+
 std::set<state::AccessControlSnapshot::RoleGrant> read_role_grants(const json::array& items) {
   std::set<state::AccessControlSnapshot::RoleGrant> grants;
   for (const json::value& item : items) {
@@ -80,10 +85,9 @@ state::AccessControlSnapshot read_access(const json::object& object) {
     access.access_keys_by_id[string_member(key, "id")] = {.encrypted_key = base64_member(key, "sealed"),
                                                           .encoded_applications = string_member(key, "applications")};
   }
-  for (const json::value& item : object.at("subscriptions").as_array())
-    access.subscription_hashes.insert(std::string(item.as_string()));
-  for (const json::value& item : object.at("anonymous_read").as_array())
-    access.anonymous_read_scopes.insert(std::string(item.as_string()));
+  read_strings(object, "subscriptions", access.subscription_hashes);
+  read_strings(object, "anonymous_read", access.anonymous_read_scopes);
+  read_strings(object, "shared_secrets", access.shared_secret_scopes);
   for (const json::value& item : object.at("withdrawn").as_array())
     access.withdrawn_change_request_numbers.insert(item.to_number<std::uint64_t>());
   for (const json::value& item : object.at("sent_back").as_array())
@@ -122,6 +126,7 @@ json::object access_to_json(const state::AccessControlSnapshot& access) {
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscription_hashes.begin(), access.subscription_hashes.end());
   out["anonymous_read"] = json::array(access.anonymous_read_scopes.begin(), access.anonymous_read_scopes.end());
+  out["shared_secrets"] = json::value_from(access.shared_secret_scopes);
   out["withdrawn"] =
       json::array(access.withdrawn_change_request_numbers.begin(), access.withdrawn_change_request_numbers.end());
   out["sent_back"] =
@@ -146,11 +151,6 @@ void read_change_rules(const json::object& object, std::string& environment, Rul
   rules.freezes = state::decode_freeze_windows(base64_member(object, "freezes"));
   if (const std::string steps = string_member(object, "steps"); !steps.empty())
     rules.steps = RequiredRolloutSteps::from_gray_steps(parse_gray_steps(steps).value());
-}
-
-template <class Container>
-void read_strings(const json::object& object, std::string_view name, Container& out) {
-  out = json::value_to<Container>(object.at(name));
 }
 
 state::PolicySnapshot read_policy(const json::object& object) {

@@ -227,7 +227,7 @@ Result<> restrict_teams(ApplyContext& context, const AccessControlSnapshot& snap
   return {};
 }
 
-Result<> restrict_anonymous_read(ApplyContext& context, const AccessControlSnapshot& snapshot) {
+Result<> restrict_applications(ApplyContext& context, const AccessControlSnapshot& snapshot) {
   for (const Application& application : load_applications(context.db)) {
     log::PutApplication op;
     op.set_name(application.name);
@@ -235,7 +235,11 @@ Result<> restrict_anonymous_read(ApplyContext& context, const AccessControlSnaps
       if (!snapshot.anonymous_read_scopes.contains(environment + "/" + application.name))
         op.add_deny_anonymous_read(environment);
     }
-    if (op.deny_anonymous_read_size() != 0) TRYV(apply(context, op));
+    for (const std::string& environment : application.shared_secret_environments) {
+      if (!snapshot.shared_secret_scopes.contains(environment + "/" + application.name))
+        op.add_deny_shared_secrets(environment);
+    }
+    if (op.deny_anonymous_read_size() != 0 || op.deny_shared_secrets_size() != 0) TRYV(apply(context, op));
   }
   return {};
 }
@@ -299,6 +303,8 @@ AccessControlSnapshot read_access_control_snapshot(Database& database, Revision 
   for (const Application& application : load_applications(database)) {
     for (const std::string& environment : application.anonymous_read_environments)
       snapshot.anonymous_read_scopes.insert(environment + "/" + application.name);
+    for (const std::string& environment : application.shared_secret_environments)
+      snapshot.shared_secret_scopes.insert(environment + "/" + application.name);
   }
   return snapshot;
 }
@@ -307,7 +313,7 @@ Result<> restrict_access_to_snapshot(ApplyContext& context, const AccessControlS
   TRYV(restrict_users(context, snapshot));
   TRYV(add_disabled_external_users(context, snapshot));
   TRYV(restrict_teams(context, snapshot));
-  TRYV(restrict_anonymous_read(context, snapshot));
+  TRYV(restrict_applications(context, snapshot));
   TRYV(restrict_access_keys(context, snapshot));
   TRYV(restrict_subscriptions(context, snapshot));
   TRYV(replay_verdict(context, "open", snapshot.sent_back_change_request_numbers, "send_back"));

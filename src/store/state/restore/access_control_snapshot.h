@@ -50,8 +50,9 @@ struct AccessControlSnapshot {
   std::set<std::uint64_t> withdrawn_change_request_numbers, sent_back_change_request_numbers;
   std::string wrapped_keyring;  // see store/encryption/keyring.h; empty if there is none
   std::set<TeamMembership> team_members{};
-  std::set<RoleGrant> team_grants{};              // `grantee` is the team that has the role
-  std::set<std::string> anonymous_read_scopes{};  // "environment/application"
+  std::set<RoleGrant> team_grants{};  // `grantee` is the team that has the role
+  // Application::anonymous_read_environments and shared_secret_environments, as "environment/application".
+  std::set<std::string> anonymous_read_scopes{}, shared_secret_scopes{};
 };
 
 // Reads the snapshot from the later state. Omits the password hashes of users unchanged since `backup_revision`.

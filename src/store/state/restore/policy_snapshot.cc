@@ -52,8 +52,7 @@ void merge_environments(ApplyContext& context, const PolicySnapshot& snapshot) {
     if (steps) {  // A state without steps exempts everybody, whatever its list says.
       if (!before.steps) after.exempt_applications = exempt;
       std::erase_if(after.exempt_applications, [&](const std::string& application) {
-        return std::ranges::find(exempt, application) == exempt.end() ||
-               (!before.steps && !find_application(context.db, application));
+        return std::ranges::find(exempt, application) == exempt.end();
       });
     }
     if (after != before) store_environment(context, before, after);

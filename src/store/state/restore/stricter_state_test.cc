@@ -104,8 +104,9 @@ class StricterState : public StateTest {
       case 6: {
         log::PutApplication& op = *command.mutable_put_application();
         op.set_name(pick(applications_));
-        std::string& environment = *(flip() ? op.add_allow_anonymous_read() : op.add_deny_anonymous_read());
-        environment = pick(environments_);
+        const std::string environment = pick(environments_);
+        *(flip() ? op.add_allow_anonymous_read() : op.add_deny_anonymous_read()) = environment;
+        *(flip() ? op.add_allow_shared_secrets() : op.add_deny_shared_secrets()) = environment;
         break;
       }
       case 7:
@@ -190,6 +191,7 @@ class StricterState : public StateTest {
     if (release && !release->deleted) EXPECT_EQ(is_encrypted(release->content.unchecked_bytes()), release->is_secret);
     const Application application = find_application(database, address.application).value_or(Application{});
     record("anonymous read", "", std::ranges::count(application.anonymous_read_environments, address.environment) == 0);
+    record("shared secrets", "", std::ranges::count(application.shared_secret_environments, address.environment) == 0);
     for (const std::string& user : users_) {
       const std::vector<Grant> grants = load_effective_grants(database, user);
       for (const Permission permission : {Permission::publish, Permission::reveal, Permission::manage_applications}) {
@@ -243,6 +245,7 @@ TEST_F(StricterState, RefusesAfterARestoreWhatEitherStateRefused) {
     state.reset();
     std::filesystem::rename(backup, file);
     reopen();
+    ASSERT_THAT(find_dangling_references(*open_read_connection(file)), testing::IsEmpty());
 
     for (const auto& [asked, is_refused] : probe()) {
       SCOPED_TRACE(fmt::format("round {}: {}: {}", round, asked.kind, asked.details));
