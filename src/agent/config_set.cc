@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/errors.h"
 #include "agent/logger.h"
 #include "base/text/text.h"
-#include "model/encrypted_content.h"
 
 namespace cc::agent {
 namespace {
@@ -40,15 +38,12 @@ api_client::DeltaBase delta_base(const ConfigSet& known_configs, const std::stri
 Result<FetchedConfig> read_config(ServerPool& servers, const std::string& address, Revision revision,
                                   const ConfigSet& known_configs) {
   const auto request = api_client::with_consistency(
-      api_client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_config_address(address))}),
+      api_client::make_request(contract::kReadConfig,
+                               {.address = ConfigAddress::from_parts(split_config_address(address)),
+                                .value_mode = contract::kValueModeDecrypted}),
       {.consistency = {}, .min_revision = std::to_string(revision)});
   TRY(http::ClientResponse response,
       api_client::read_with_delta(make_sender(servers), request, delta_base(known_configs, address)));
-  if (!response.header("X-Config-Masked").empty()) {
-    return fail(errors::AgentSecretDenied{.key = address});
-  }
-  // The program would take it for the password.
-  if (!find_encrypted_value(response.body).empty()) return fail(errors::AgentValueDenied{.key = address});
   return FetchedConfig{.address = address,
                        .format = parse_format(response.header("X-Config-Format")).value_or(ConfigFormat::text),
                        .revision = numeric_header(response, "X-Config-Revision"),

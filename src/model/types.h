@@ -119,6 +119,8 @@ struct Release : ReleaseInfo {
   // A copy with the inline encrypted values decrypted, for callers who may see them. Null if there are no such values.
   std::shared_ptr<const Release> revealed_copy = nullptr;
   bool is_revealed = false;  // True if this is another release's `revealed_copy`.
+  // True if a value is still "SEALED(…)" after decryption, for example because it was encrypted twice.
+  bool has_undecryptable_values = false;
   // The gray releases of the config, which some instances get instead. Null if there are none.
   std::shared_ptr<const GrayReleases> gray_releases = nullptr;
   std::string gray_name{};  // The gray release that this content belongs to, or empty.

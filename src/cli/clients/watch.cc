@@ -275,7 +275,11 @@ class ConfigWatcher {
     const CachedContent* const last = content_cache_.find(change.address);
     TRY(http::ClientResponse response,
         api_client::read_with_delta(
-            sender(), api_client::with_consistency(api_client::make_request(contract::kReadConfig, {address}), fresh),
+            sender(),
+            api_client::with_consistency(
+                api_client::make_request(contract::kReadConfig,
+                                         {.address = address, .value_mode = contract::kValueModeDecrypted}),
+                fresh),
             last != nullptr ? api_client::DeltaBase{.release_number = last->release_number, .content = last->content}
                             : api_client::DeltaBase{}));
     latest_read_revision_ = std::max(latest_read_revision_, api_client::response_revision(response).value_or(0));
@@ -293,11 +297,10 @@ class ConfigWatcher {
       fmt::print(stderr, "{}", tr("{} was deleted in the meantime; the deletion is reported next\n", address));
       return std::nullopt;
     }
-    if (!response) return fail(std::move(response).error());
-    if (!is_secret_masked(*response)) return *std::move(response);
-    // The command could write the mask to the file of a program.
-    if (options_.once) return fail(reveal_required_error(address));
-    fmt::print(stderr, "{}\n", reveal_required_error(address).message);
+    if (response) return *std::move(response);
+    // A secret that is withheld does not end the watch of the other configs.
+    if (options_.once || response.error().code != Code::permission_denied) return fail(std::move(response).error());
+    fmt::print(stderr, "{}: {}\n", address, localize_error(response.error()));
     return std::nullopt;
   }
 

@@ -55,7 +55,9 @@ Result<std::optional<std::string>> fetch_side_content(Session& session, const st
   if (!release_number) return std::optional<std::string>("");
   TRY(const ConfigAddress address, parse_config_address(name));
   TRY(http::ClientResponse response,
-      session.call(api_client::make_request(contract::kReadConfig, {address, release_number})));
+      session.call(api_client::make_request(
+          contract::kReadConfig,
+          {.address = address, .release_number = release_number, .value_mode = contract::kValueModeEncrypted})));
   if (!response.header("X-Config-Secret").empty()) return std::nullopt;
   return std::move(response.body);
 }

@@ -68,7 +68,9 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
   if (sides.base_release == "0") return sides;
   TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "release"));
   TRY(http::ClientResponse base,
-      session.call(api_client::make_request(contract::kReadConfig, {address, base_release})));
+      session.call(api_client::make_request(
+          contract::kReadConfig,
+          {.address = address, .release_number = base_release, .value_mode = contract::kValueModeEncrypted})));
   if (is_secret_masked(base)) return fail(reveal_required_error(address.to_string()));
   sides.base = std::move(base.body);
   return sides;

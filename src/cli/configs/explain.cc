@@ -207,8 +207,9 @@ Result<> run_blame(Session& session, const ExplainOptions& options) {
   TRY(const auto result, api_client::parse_response(contract::kBlameConfig, response));
   if (session.output_format != OutputFormat::table) return session.print(result.json, {});
   TRY(const http::ClientResponse release,
-      session.call(api_client::make_request(contract::kReadConfig,
-                                            {.address = address, .release_number = result.release_number})));
+      session.call(api_client::make_request(
+          contract::kReadConfig,
+          {.address = address, .release_number = result.release_number, .value_mode = contract::kValueModeEncrypted})));
   return session.print(result.json, [&] { return format_blame(result, release.body); });
 }
 

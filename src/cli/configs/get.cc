@@ -100,11 +100,15 @@ Result<> get_merged(Session& session, const GetOptions& options) {
 Result<> run_get(Session& session, const GetOptions& options) {
   if (options.merged) return get_merged(session, options);
   TRY(const ConfigAddress address, parse_config_address(options.address));
-  const contract::ReadConfigRequest request{.address = address,
-                                            .release_number = options.release_number,
-                                            .gray_name = options.gray,
-                                            .if_none_match = format_etag(options.if_none_match),
-                                            .value_mode = options.encrypted ? contract::kValueModeEncrypted : ""};
+  const bool to_file = !options.output_file.empty() && options.output_file != "-";
+  // A file or a single value is for a program, also if a person fetches it.
+  const char* const default_mode = to_file || !options.key.empty() ? contract::kValueModeDecrypted : "";
+  const contract::ReadConfigRequest request{
+      .address = address,
+      .release_number = options.release_number,
+      .gray_name = options.gray,
+      .if_none_match = format_etag(options.if_none_match),
+      .value_mode = options.encrypted ? contract::kValueModeEncrypted : default_mode};
   TRY(const http::ClientResponse response,
       session.call(api_client::with_consistency(api_client::make_request(contract::kReadConfig, request),
                                                 options.read_consistency)));
@@ -115,7 +119,6 @@ Result<> run_get(Session& session, const GetOptions& options) {
     return {};
   }
   if (!options.key.empty()) return print_config_value(session, options, response);
-  const bool to_file = !options.output_file.empty() && options.output_file != "-";
   const bool secret = !response.header("X-Config-Secret").empty(), masked = is_secret_masked(response);
   // Only JSON and YAML can say that the content is a placeholder.
   if (masked && (to_file || human_readable)) return fail(reveal_required_error(options.address));
@@ -180,10 +183,12 @@ void add_get_command(CLI::App& root, Session& session) {
                    "with a secret config has mode 0600; - for standard output")
       ->excludes(name)
       ->type_name("FILE");
-  command->add_flag("--encrypted", options->encrypted,
-                    "Leave encrypted values as published, so that you can copy them elsewhere");
-  CLI::Option* merged = command->add_flag("--merged", options->merged,
-                                          "Merge an application's configs into keys and values, as Spring Boot does");
+  CLI::Option* encrypted = command->add_flag(
+      "--encrypted", options->encrypted, "Leave encrypted values as published, so that you can copy them elsewhere");
+  CLI::Option* merged = command
+                            ->add_flag("--merged", options->merged,
+                                       "Merge an application's configs into keys and values, as Spring Boot does")
+                            ->excludes(encrypted);
   command->add_option("--profiles", options->profiles, "With --merged: profiles, such as dev,eu; the last one wins")
       ->needs(merged)
       ->type_name("NAMES");

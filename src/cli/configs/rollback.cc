@@ -103,7 +103,9 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     std::string action = tr("roll back {} to release {}", options.scope, release_number);
     if (!rollout.empty()) action = tr("{}, and abandon {}", action, rollout);
     TRY(const http::ClientResponse old,
-        session.call(api_client::make_request(contract::kReadConfig, {address, options.release_number})));
+        session.call(api_client::make_request(contract::kReadConfig, {.address = address,
+                                                                      .release_number = options.release_number,
+                                                                      .value_mode = contract::kValueModeEncrypted})));
     return print_release_preview(session, action, address, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, request));

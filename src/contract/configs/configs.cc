@@ -154,11 +154,14 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
       query_param<&T::wait_timeout>(
           "wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait", R"("30s")"),
       if_none_match_header<&T::if_none_match>(), last_event_id_header<&T::last_event_id>(),
-      header_param<&T::value_mode>("X-Config-Values",
-                                   "encrypted: return encrypted values as ciphertext, even to readers with permission "
-                                   "to see them. Use this to change a config and publish it again.",
-                                   R"("encrypted")")
-          .with_schema(R"({"enum": ["encrypted"]})"),
+      header_param<&T::value_mode>(
+          "X-Config-Values",
+          "encrypted: return encrypted values as ciphertext, even to readers with permission "
+          "to see them. Use this to change a config and publish it again. decrypted: return "
+          "plain text or an error, never ciphertext or a mask. This is the default, except for "
+          "a user who names no instance.",
+          R"("encrypted")")
+          .with_schema(R"({"enum": ["encrypted", "decrypted"]})"),
       header_param<&T::compression_dictionary_hash>(
           "Available-Dictionary",
           "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "

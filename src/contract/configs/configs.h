@@ -80,11 +80,12 @@ struct ReadConfigRequest {
   std::optional<Revision> after_revision{};
   std::string wait_timeout{}, if_none_match{};
   Revision last_event_id = 0;
-  std::string value_mode{};  // empty, or kValueModeEncrypted
+  std::string value_mode{};  // empty, kValueModeEncrypted or kValueModeDecrypted
   std::string compression_dictionary_hash{}, compression_dictionary_id{};
 };
 RecordDescriptor describe(TypeTag<ReadConfigRequest>);
 inline constexpr const char* kValueModeEncrypted = "encrypted";
+inline constexpr const char* kValueModeDecrypted = "decrypted";
 
 inline constexpr ResponseSpec kConfigNotModifiedResponse{
     304, "The client has the latest release, or no newer one was published in time",

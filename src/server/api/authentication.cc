@@ -14,6 +14,7 @@
 #include "server/service/audit/audit_writer.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/secrets/secret_access.h"
+#include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api {
 namespace {
@@ -84,6 +85,11 @@ Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext
 
 bool has_instance_headers(const http::Request& request) {
   return !request.header(kInstanceHeader).empty() || !request.header(kLabelsHeader).empty();
+}
+
+bool requests_encrypted_values(const http::Request& request) {
+  // Programs of 1.x send "sealed". Ignoring it would hand them plaintext where they expect ciphertext.
+  return request.header(kEncryptedValuesHeader) == "encrypted" || request.header(kEncryptedValuesHeader) == "sealed";
 }
 
 void record_request_read(service::ServiceContext& services, const http::Request& request,
@@ -243,9 +249,11 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
     instance = identify_native_instance(request, **caller);
     release = release->gray_releases->select_release(release, *instance);
   }
-  if (release->is_secret || release->revealed_copy) {
-    if ((*caller)->kind != identity::Caller::Kind::access_key) return nullptr;
-    if (!service::check_decryptable(release->revealed_copy ? *release->revealed_copy : *release)) return nullptr;
+  if (!service::is_same_for_all_recipients(*release)) {
+    if ((*caller)->kind != identity::Caller::Kind::access_key || requests_encrypted_values(request)) return nullptr;
+    Result<ReleasePtr> served = service::release_for_recipient(**caller, release, service::Recipient::program);
+    if (!served) return nullptr;
+    release = *std::move(served);
     service::RequestContext ctx;
     ctx.caller = *caller;
     ctx.secret_accesses = &request.secret_access_log;
@@ -263,12 +271,14 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
                         make_requester(request, **caller, protocol, identify_native_instance(request, **caller)),
                         *release, ConditionalReadMode::infer_from_header);
   }
-  return release->revealed_copy && !requests_encrypted_values(request) ? release->revealed_copy : release;
+  return release;
 }
 
-bool requests_encrypted_values(const http::Request& request) {
-  // Programs of 1.x send "sealed". Ignoring it would hand them plaintext where they expect ciphertext.
-  return request.header(kEncryptedValuesHeader) == "encrypted" || request.header(kEncryptedValuesHeader) == "sealed";
+service::Recipient identify_recipient(const http::Request& request, const InstanceIdentity& instance) {
+  if (requests_encrypted_values(request)) return service::Recipient::editor;
+  const bool is_instance = instance.visibility != InstanceIdentity::GrayVisibility::published_only;
+  return is_instance || request.header(kEncryptedValuesHeader) == "decrypted" ? service::Recipient::program
+                                                                              : service::Recipient::person;
 }
 
 void mark_response_if_stale(const service::ServiceContext& services, http::Response& response) {

@@ -13,6 +13,7 @@
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/context.h"
 #include "server/service/instances/instance_tracking.h"
+#include "server/service/secrets/recipient.h"
 
 namespace cc::api {
 
@@ -85,10 +86,11 @@ void record_instance_read(service::ServiceContext& services, const http::Request
                           const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
                           std::string_view protocol, const service::RequestedScopeNames& names = {});
 
-// With `X-Config-Values: encrypted` ("sealed" in 1.x), a caller who may see a config's encrypted values requests them
-// as published, without decryption.
+// With `X-Config-Values: encrypted` ("sealed" in 1.x), a reader says that it is an editor; with `decrypted`, a program.
 inline constexpr std::string_view kEncryptedValuesHeader = "X-Config-Values";
-bool requests_encrypted_values(const http::Request& request);
+// Returns what a read of the native API is for. Without that header, every instance is a program. That leaves a user
+// who names no instance as a person. `instance` is the result of identify_native_instance().
+service::Recipient identify_recipient(const http::Request& request, const InstanceIdentity& instance);
 
 // The fast path for reads. Returns the release without copying it if the config exists and the caller may read it.
 // Otherwise returns null, and the handler must take the slow path, which reports the error.

@@ -1,6 +1,6 @@
 // Caches merged, encoded and compressed responses. Each is built once and shared by all clients and I/O threads.
 //
-//   CO_TRY(const ReleasePtr release, reveal_secrets_or_deny(services, ctx, found));  // on every request
+//   CO_TRY(const ReleasePtr release, reveal_release(services, ctx, found, Recipient::program));  // on every request
 //   ResponseCacheKey key("my format");
 //   key.add_parameter(parameter).add_release(release.get());
 //   const auto build = [&]() -> Result<CachedResponse> { return CachedResponse{encode(*release)}; };

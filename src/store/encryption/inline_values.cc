@@ -215,6 +215,26 @@ std::optional<std::string> replace_known_values(std::string_view text, const std
   return out == text ? std::nullopt : std::optional(std::move(out));
 }
 
+// Replaces each token outside comments with the value that `substitute` returns for it, if any, quoted as the format
+// requires. Returns nullopt if the document cannot be parsed.
+template <class Substitute>
+std::optional<std::string> substitute_values(ConfigFormat format, std::string_view content,
+                                             const Substitute& substitute) {
+  if (can_flatten(format)) {
+    auto result = transform_string_values(format, content,
+                                          [&](std::string_view text) { return replace_values(text, substitute); });
+    return result ? std::optional(*std::move(result)) : std::nullopt;
+  }
+  if (format == ConfigFormat::text) return replace_values(content, substitute).value_or(std::string(content));
+  const auto as_xml = [&](std::string_view token) -> std::optional<std::string> {
+    const auto at = static_cast<std::size_t>(token.data() - content.data());
+    if (is_within(content, at, "<!--", "-->") || is_within(content, at, "<![CDATA[", "]]>")) return std::nullopt;
+    const auto value = substitute(token);
+    return value ? std::optional(escape_xml_text(*value)) : std::nullopt;
+  };
+  return replace_values(content, as_xml).value_or(std::string(content));
+}
+
 // Called between passes over a document.
 Result<> check_encryption_deadline(const Deadline& deadline) {
   if (deadline.is_expired()) return fail(errors::EncryptionTimeout{});
@@ -252,19 +272,17 @@ std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_vie
 std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                            std::string_view content) {
   const auto decrypt_token = [&](std::string_view token) { return decrypt_value(keyring, address, token); };
-  if (can_flatten(format)) {
-    auto result = transform_string_values(format, content,
-                                          [&](std::string_view text) { return replace_values(text, decrypt_token); });
-    return result ? *std::move(result) : std::string(content);
-  }
-  if (format == ConfigFormat::text) return replace_values(content, decrypt_token).value_or(std::string(content));
-  const auto as_xml = [&](std::string_view token) -> std::optional<std::string> {
-    const auto at = static_cast<std::size_t>(token.data() - content.data());
-    if (is_within(content, at, "<!--", "-->") || is_within(content, at, "<![CDATA[", "]]>")) return std::nullopt;
-    const auto value = decrypt_token(token);
-    return value ? std::optional(escape_xml_text(*value)) : std::nullopt;
+  return substitute_values(format, content, decrypt_token).value_or(std::string(content));
+}
+
+bool has_encrypted_values_outside_comments(ConfigFormat format, std::string_view content) {
+  if (find_encrypted_value(content).empty()) return false;
+  bool found = false;
+  const auto note_token = [&](std::string_view) {
+    found = true;
+    return std::optional<std::string>();
   };
-  return replace_values(content, as_xml).value_or(std::string(content));
+  return !substitute_values(format, content, note_token) || found;
 }
 
 Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,

@@ -27,6 +27,8 @@ inline constexpr std::size_t kMaxDocumentParseCost = 64u << 10;
 
 // Returns true if `content` contains a token, even a truncated one.
 bool has_encrypted_values(std::string_view content);
+// Returns true if a program that parses `content` would get a token as a value, or as part of one.
+bool has_encrypted_values_outside_comments(ConfigFormat format, std::string_view content);
 
 // Returns a token for `value` in the scope of `address`. The nonce is random, so every call yields a different token.
 std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view value);

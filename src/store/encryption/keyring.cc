@@ -491,13 +491,16 @@ Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release) {
         decrypt_content(keyring, release->address_text, release->content.unchecked_bytes()));
     release = with_content(*release, std::move(decrypted));
   }
-  if (!release || keyring == nullptr || !has_encrypted_values(release->content.unchecked_bytes())) return release;
-  std::string content = decrypt_values(*keyring, release->address, release->format, release->content.unchecked_bytes());
-  if (content == release->content.unchecked_bytes()) return release;
-  std::string md5 = md5_hex(content), sha256 = sha256_hex(content);
+  if (!release || !has_encrypted_values(release->content.unchecked_bytes())) return release;
+  const std::string& stored = release->content.unchecked_bytes();
+  std::string content =
+      keyring != nullptr ? decrypt_values(*keyring, release->address, release->format, stored) : stored;
   auto result = std::make_shared<Release>(*release);
+  result->has_undecryptable_values = has_encrypted_values_outside_comments(release->format, content);
+  if (content == stored) return result;
+  std::string md5 = md5_hex(content), sha256 = sha256_hex(content);
   auto decrypted = std::make_shared<Release>(
-      *with_content(*release, {.content = std::move(content), .md5 = std::move(md5), .sha256 = std::move(sha256)}));
+      *with_content(*result, {.content = std::move(content), .md5 = std::move(md5), .sha256 = std::move(sha256)}));
   decrypted->gray_releases = nullptr;
   decrypted->is_revealed = true;
   decrypted->etag = fmt::format("\"{}{}\"", release->revision, kRevealedEtagSuffix);

@@ -66,7 +66,8 @@ std::string pack_details(const ReleaseInfo& info) {
 bool can_be_packed(const Release& release) {
   const bool has_checksums = release.md5.size() == 2 * kMd5Size && release.sha256.size() == 2 * kSha256Size;
   return (has_checksums || release.deleted) && !release.revealed_copy && !release.is_revealed &&
-         !release.gray_releases && release.gray_name.empty() && !release.load_error &&
+         !release.has_undecryptable_values && !release.gray_releases && release.gray_name.empty() &&
+         !release.load_error &&
          std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max();
 }
 
@@ -175,7 +176,7 @@ std::uint64_t PackedRelease::content_size() const {
 
 bool PackedRelease::has_encrypted_values() const {
   const ReleasePtr* const wrapped = std::get_if<ReleasePtr>(&storage_);
-  return wrapped != nullptr && (*wrapped)->revealed_copy != nullptr;
+  return wrapped != nullptr && ((*wrapped)->revealed_copy != nullptr || (*wrapped)->has_undecryptable_values);
 }
 
 bool PackedRelease::is_revealed() const {

@@ -43,7 +43,7 @@ class PackedRelease {
   ConfigFormat format() const;
   Revision create_revision() const;
   std::uint64_t content_size() const;
-  bool has_encrypted_values() const;  // Returns true if the release has a `revealed_copy`.
+  bool has_encrypted_values() const;  // Returns true if it has a `revealed_copy`, or undecryptable values.
   bool is_revealed() const;
   bool is_unloadable() const { return is_unloadable_; }  // see Release::load_error
   // Returns null if the config has no gray releases.

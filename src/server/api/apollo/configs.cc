@@ -185,8 +185,10 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
                                                 selected->scope.clusters.front()));
   }
   NamespaceReleases served;
-  CO_TRY(served.application_release, service::reveal_secrets_or_deny(services, ctx, found.application_release));
-  CO_TRY(served.shared_release, service::reveal_secrets_or_deny(services, ctx, found.shared_release));
+  CO_TRY(served.application_release,
+         service::reveal_release(services, ctx, found.application_release, service::Recipient::program));
+  CO_TRY(served.shared_release,
+         service::reveal_release(services, ctx, found.shared_release, service::Recipient::program));
   record_reads(services, request, ctx, found);
   services.read_counts->add(environment);
   if (form == ResponseForm::raw && !selected->name.is_text) form = ResponseForm::properties;

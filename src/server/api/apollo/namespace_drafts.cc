@@ -182,7 +182,15 @@ ReleasePtr find_published_release(const service::ServiceContext& services, const
       .environment = address.environment, .application = address.application, .clusters = {address.cluster}};
   const ReleasePtr found =
       find_namespace_releases(services, scope, address.name, /*include_shared=*/false).application_release;
-  return found && found->address.cluster == address.cluster ? service::without_decrypted_values(found) : nullptr;
+  return found && found->address.cluster == address.cluster ? found : nullptr;
+}
+
+Result<ReleasePtr> reveal_for_editing(service::ServiceContext& services, const service::RequestContext& ctx,
+                                      ReleasePtr release) {
+  TRY(release, service::reveal_release(services, ctx, std::move(release), service::Recipient::editor));
+  if (release && service::is_content_masked(*release))
+    TRYV(service::authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
+  return release;
 }
 
 Task<Result<ConfigAddress>> resolve_config_address(service::ServiceContext& services,
@@ -223,9 +231,7 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
     co_return found;
   }
   if (draft.error().code != Code::not_found) co_return fail(std::move(draft).error());
-  CO_TRY(const ReleasePtr published,
-         service::reveal_secrets_or_deny(
-             services, ctx, service::without_decrypted_values(services.view.find(config_address.to_string()))));
+  CO_TRY(const ReleasePtr published, reveal_for_editing(services, ctx, services.view.find(config_address.to_string())));
   if (!published || published->deleted) co_return found;
   found.content.format = published->format;
   found.content.text = service::reveal_content(ctx, *published);

@@ -48,8 +48,11 @@ Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext
                                                          const service::RequestContext& ctx,
                                                          NamespaceAddress requested);
 
-// The published config of the namespace in exactly this cluster, with its encrypted values as published; or null.
+// The published config of the namespace in exactly this cluster, or null.
 ReleasePtr find_published_release(const service::ServiceContext& services, const NamespaceAddress& address);
+// Returns the release for service::Recipient::editor, but fails instead of masking it: the Open API cannot mark a mask.
+Result<ReleasePtr> reveal_for_editing(service::ServiceContext& services, const service::RequestContext& ctx,
+                                      ReleasePtr release);
 
 // Returns the address of the namespace's published config, or else of one with a draft, or else for a new config.
 Task<Result<ConfigAddress>> resolve_config_address(service::ServiceContext& services,

@@ -264,8 +264,7 @@ OpenApiResult create_release(OpenApiRequest& request) {
 
 OpenApiResult get_latest_release(OpenApiRequest& request) {
   CO_TRY(const ReleasePtr release,
-         service::reveal_secrets_or_deny(request.services, request.ctx,
-                                         find_published_release(request.services, request.address)));
+         reveal_for_editing(request.services, request.ctx, find_published_release(request.services, request.address)));
   if (!release) co_return json::value();
   co_return co_await release_json(request, release);
 }

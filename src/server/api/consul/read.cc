@@ -80,7 +80,7 @@ Task<http::Response> respond_single(service::ServiceContext& services, const ser
     return make_ready_task(error_response(allowed.error()));
   ReleasePtr release = services.view.find(key, ctx.instance);
   if (!release || release->deleted) return make_ready_task(make_read_response(services, 404, index));
-  auto revealed = service::reveal_secrets_or_deny(services, ctx, std::move(release));
+  auto revealed = service::reveal_release(services, ctx, std::move(release), service::Recipient::program);
   if (!revealed) return make_ready_task(error_response(revealed.error()));
   services.read_counts->add((*revealed)->address.environment);
   record_instance_read(
@@ -166,7 +166,8 @@ Task<http::Response> respond_listing(service::ServiceContext& services, service:
   if (listing->is_filtered_by_permissions) response.add_header("X-Consul-Results-Filtered-By-Acls", "true");
   if (is_empty) co_return response;
   if (!read_options.keys_only) {
-    service::record_listing_read(services, ctx, *listing);
+    if (const auto revealed = service::reveal_listing(services, ctx, *listing); !revealed)
+      co_return error_response(revealed.error());
     record_prefix_read(services, ctx, request, *listing);
   }
 

@@ -120,7 +120,6 @@ TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller)
           .flags = release->consul_flags,
           .create_index = release->create_revision,
           .modify_index = release->revision,
-          .is_secret = release->is_secret,
           .is_gray = !release->gray_name.empty(),
           .release = visible,
           .etag = visible->etag};
@@ -171,6 +170,10 @@ Result<> Planner::add_result(TxnResult result, bool with_value) {
   if (!with_value) {
     result.value.reset();
   } else if (result.release) {
+    if (auto served = service::release_for_recipient(caller_, result.release, service::Recipient::program); !served) {
+      TRYV(require(Permission::reveal, result.key));  // so that a denial is audited
+      return fail(std::move(served).error());
+    }
     result.value = {result.release, &service::reveal_content(ctx_, *result.release)};
     plan.has_secrets = plan.has_secrets || result.release->requires_reveal_permission();
   }
@@ -189,7 +192,6 @@ Result<> Planner::get(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::read, operation.key));
   track_read(operation.key, false);
   auto entry = find(operation.key);
-  if (entry && entry->is_secret) TRYV(require_for_key(Permission::reveal, operation.key));
   if (!entry && operation.verb == "get")
     return fail(Code::not_found, fmt::format("key \"{}\" doesn't exist", operation.key));
   return add_result(entry ? *std::move(entry) : TxnResult{.key = operation.key}, true);

@@ -199,8 +199,8 @@ Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
   const bool is_v1 = version == ApiVersion::v1;
   if (beta == gray_releases.end() || !release)
     co_return is_v1 ? beta_response_v1("query beta ok", nullptr) : not_found_response("Config is not in beta.");
-  CO_TRY(release,
-         service::reveal_secrets_or_deny(services, ctx, service::inherit_secret_flag(services, std::move(release))));
+  CO_TRY(release, service::reveal_release(services, ctx, service::inherit_secret_flag(services, std::move(release)),
+                                          service::Recipient::program));
   json::object data = beta_json(ctx, version, parameters.config_id(), *release, beta->rule);
   co_return is_v1 ? beta_response_v1("query beta ok", std::move(data)) : data_response(std::move(data));
 }

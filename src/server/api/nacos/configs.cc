@@ -95,7 +95,7 @@ Task<Result<std::optional<service::ExpectedRevision>>> resolve_expected_revision
   if (!existing || existing->deleted) co_return service::ExpectedRevision(0);
   if (existing->is_secret)
     CO_TRYV(service::authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));
-  CO_TRY(const ReleasePtr revealed, service::reveal_secrets_or_deny(services, ctx, existing));
+  CO_TRY(const ReleasePtr revealed, service::reveal_release(services, ctx, existing, service::Recipient::person));
   if (revealed->md5 != md5) {
     co_return fail(Code::conflict,
                    fmt::format("{} has changed: casMd5 is not the MD5 of what is published now", address.to_string()));
@@ -155,7 +155,7 @@ Result<ReleasePtr> read_nacos_config(service::ServiceContext& services, const se
   ReleasePtr release = services.view.find(address.to_string(), ctx.instance);
   if (!release || release->deleted) return nullptr;
   services.read_counts->add(release->address.environment);
-  return service::reveal_secrets_or_deny(services, ctx, std::move(release));
+  return service::reveal_release(services, ctx, std::move(release), service::Recipient::program);
 }
 
 std::optional<std::string> find_content_md5(const service::ServiceContext& services, const service::RequestContext& ctx,
@@ -163,11 +163,12 @@ std::optional<std::string> find_content_md5(const service::ServiceContext& servi
   if (!ctx.caller->has_permission(Permission::read, address.environment, address.application)) return std::nullopt;
   const ReleasePtr release = services.view.find(address.to_string(), instance);
   if (!release || release->deleted) return "";
-  if (!release->is_secret && !release->revealed_copy) return release->md5;
-  // The comparison with the client's checksum confirms a guess.
-  if (service::authorize_secret_reveal(ctx, release->address_text, release->number))
-    return (release->revealed_copy ? release->revealed_copy : release)->md5;
-  return release->is_secret ? std::nullopt : std::optional(release->md5);
+  const Result<ReleasePtr> served = service::release_for_recipient(*ctx.caller, release, service::Recipient::program);
+  // The comparison with the client's checksum confirms a guess, so it counts as a reveal.
+  if (!served || (service::exposes_secret(*served) &&
+                  !service::authorize_secret_reveal(ctx, release->address_text, release->number)))
+    return std::nullopt;
+  return (*served)->md5;
 }
 
 Task<Result<service::PublishResult>> publish_config(service::ServiceContext& services,

@@ -442,7 +442,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       }
       any = true;
       const auto md5 = find_content_md5(registry_.services_, ctx, address, ctx.instance);
-      if (!md5) {  // a secret config; the client learns this from its query
+      if (!md5) {  // The content is withheld, which the client learns from its query.
         subscriber_->disconnect_on_mapping_change();
         subscriber_->mark_fetched(config_id);
         continue;

@@ -228,7 +228,7 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
     co_return fail(Code::not_found,
                    fmt::format("No config {} in {}/{}", file, query.environment, query.applications.front()));
   }
-  CO_TRY(release, service::reveal_secrets_or_deny(services, ctx, std::move(release)));
+  CO_TRY(release, service::reveal_release(services, ctx, std::move(release), service::Recipient::program));
   services.read_counts->add(query.environment);
   record_instance_read(services, request, ctx, *release, kProtocol.name, ConditionalReadMode::infer_from_header, names);
   const std::string& content = service::reveal_content(ctx, *release);

@@ -675,7 +675,7 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   std::vector<ReleasePtr> published;
   std::vector<bool> masked, secret;
   for (const ProposedConfig& config : request.configs) {
-    published.push_back(without_decrypted_values(services.view.find(config.address.to_string())));
+    published.push_back(services.view.find(config.address.to_string()));
     masked.push_back(is_hidden_from_caller(services, ctx, config));
     secret.push_back(is_secret_proposal(services, config));
   }

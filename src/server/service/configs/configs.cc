@@ -21,16 +21,16 @@ state::VisibilityFilter make_visibility_filter(const RequestContext& ctx, Permis
 }
 
 Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                               ValueEncryptionMode value_mode) {
+                               Recipient recipient) {
   TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, address));
   ReleasePtr release = services.view.find(address.to_string(), ctx.instance);
   if (release && !release->deleted) services.read_counts->add(release->address.environment);
-  if (value_mode == ValueEncryptionMode::encrypted && release && !release->is_secret) return release;
-  return reveal_or_mask_secrets(services, ctx, std::move(release));
+  return reveal_release(services, ctx, std::move(release), recipient);
 }
 
 Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx,
-                                                   const ConfigAddress& address, ReleaseNumber release_number) {
+                                                   const ConfigAddress& address, ReleaseNumber release_number,
+                                                   Recipient recipient) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::release_read, address));
   ReleasePtr published = services.view.find(address.to_string());
   QueryResult<ReleasePtr> found;
@@ -41,8 +41,7 @@ Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, con
              return source.load_release(address, release_number);
            }));
   }
-  // Older releases are for comparison, not for applications: encrypted values are not decrypted.
-  CO_TRY(found.value, reveal_or_mask_secrets(services, ctx, without_decrypted_values(std::move(found.value))));
+  CO_TRY(found.value, reveal_past_release(services, ctx, std::move(found.value), recipient));
   co_return found;
 }
 

@@ -13,6 +13,7 @@
 #include "server/service/configs/expected_revision.h"
 #include "server/service/context.h"
 #include "server/service/history/history_source.h"
+#include "server/service/secrets/recipient.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::service {
@@ -70,18 +71,14 @@ struct PublishDraftRequest {
   bool via_compat_protocol = false;  // see PublishRequest
 };
 
-// How encrypted values are returned.
-enum class ValueEncryptionMode {
-  decrypted,  // decrypted, if the caller may see them
-  encrypted,  // encrypted, for clients that edit the config and publish it again
-};
 // Returns the release that the caller's instance receives, from this thread's view. Returns a tombstone for a deleted
-// config, and null if it never existed. Secret configs pass through reveal_or_mask_secrets().
+// config, and null if it never existed. It passes through reveal_release().
 Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                               ValueEncryptionMode value_mode = ValueEncryptionMode::decrypted);
-// Returns a release from the history, leaving encrypted values encrypted. Fails with not_found if there is none.
+                               Recipient recipient = Recipient::person);
+// Returns a release from the history, through reveal_past_release(). Fails with not_found if there is none.
 Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx,
-                                                   const ConfigAddress& address, ReleaseNumber release_number);
+                                                   const ConfigAddress& address, ReleaseNumber release_number,
+                                                   Recipient recipient = Recipient::editor);
 
 // Checks the permission and the content, encrypts secrets, and commits a new release. Fails with conflict if
 // `expected_revision` does not match.

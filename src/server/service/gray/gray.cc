@@ -403,13 +403,12 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
 }
 
 Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                     std::string_view name, ValueEncryptionMode value_mode) {
+                                     std::string_view name, Recipient recipient) {
   TRYV(authorize(services, ctx, name == "main" ? Permission::read : Permission::read_draft, AuditAction::config_read,
                  address));
   ReleasePtr release = name == "main" ? services.view.find(address.to_string()) : find_gray(services, address, name);
   if (!release && name != "main") return gray_not_found_error(address, name);
-  if (value_mode == ValueEncryptionMode::encrypted && release && !release->is_secret) return release;
-  return reveal_or_mask_secrets(services, ctx, std::move(release));
+  return reveal_release(services, ctx, inherit_secret_flag(services, std::move(release)), recipient);
 }
 
 }  // namespace cc::service

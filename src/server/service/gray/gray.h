@@ -75,7 +75,7 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
 // A gray release for the console. Requires the permission to read drafts. "main": the published release, which requires
 // the permission to read.
 Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                     std::string_view name, ValueEncryptionMode value_mode);
+                                     std::string_view name, Recipient recipient);
 
 // Returns true if these configs have instances, but the gray release `name` selects none. Returns false if that is
 // unknown: a node is slow or warming up, or the leader chooses the first instances.

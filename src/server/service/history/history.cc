@@ -115,12 +115,12 @@ Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& se
 }
 
 Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
-                                           const ConfigAddress& address, Revision revision) {
+                                           const ConfigAddress& address, Revision revision, Recipient recipient) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
   CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.load_gray_content(address, revision);
          }));
-  co_return reveal_or_mask_secrets(services, ctx, without_decrypted_values(std::move(found)));
+  co_return reveal_past_release(services, ctx, std::move(found), recipient);
 }
 
 Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx,

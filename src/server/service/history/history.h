@@ -29,7 +29,7 @@ Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& se
 // Returns the content that a gray release received in `revision`. Requires the permission to read drafts, even if it
 // has ended.
 Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
-                                           const ConfigAddress& address, Revision revision);
+                                           const ConfigAddress& address, Revision revision, Recipient recipient);
 
 // One side of a comparison.
 struct DiffSide {

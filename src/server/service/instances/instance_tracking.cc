@@ -108,8 +108,8 @@ void assign_instance_application(InstanceIdentity& instance, const identity::Cal
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
   const ConfigAddressParts parts = split_config_address(release.address());
   return caller.has_permission(Permission::read, parts.environment, parts.application) &&
-         (!release.is_secret() || (caller.kind != identity::Caller::Kind::anonymous &&
-                                   can_reveal_secret(caller, ConfigAddress::from_parts(parts))));
+         (!(release.is_secret() || release.has_encrypted_values()) ||
+          can_reveal_secret(caller, ConfigAddress::from_parts(parts)));
 }
 
 void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,

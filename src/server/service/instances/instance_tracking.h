@@ -50,7 +50,7 @@ inline std::uint64_t hash_instance(const InstanceIdentity& instance) {
   return instance.ring_position ^ std::hash<std::string>()(instance.application);
 }
 
-// Returns true if the caller would receive the release unmasked.
+// Returns true if the caller has the permissions that a program needs to receive the release.
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release);
 
 inline std::uint64_t get_requester_id(const RequestContext& ctx) {

@@ -33,9 +33,11 @@ ResponseCacheKey listing_variant(const ServiceContext& services, const RequestCo
   return variant;
 }
 
-// Replaces published releases and tombstones by what the caller gets.
+// Replaces published releases and tombstones by what the caller gets. A release that is withheld from it stays as it
+// is, so that its name can be listed, and the first of them is stored in `withheld`.
 std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& services, const RequestContext& ctx,
-                                                       std::vector<view::PackedReleasePtr> releases) {
+                                                       std::vector<view::PackedReleasePtr> releases,
+                                                       std::string* withheld = nullptr) {
   std::erase_if(releases, [&](const view::PackedReleasePtr& release) {
     return release->is_deleted() ||
            (release->is_secret() &&
@@ -44,8 +46,10 @@ std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& ser
   for (view::PackedReleasePtr& release : releases) {
     if (release->gray_releases() != nullptr)
       release = view::PackedRelease::pack(services.view.find(release->address(), ctx.instance));
-    if (release->has_encrypted_values())
-      release = view::PackedRelease::pack(decrypt_values_if_permitted(*ctx.caller, release->unpack()));
+    if (!release->is_secret() && !release->has_encrypted_values()) continue;
+    const Result<ReleasePtr> served = release_for_recipient(*ctx.caller, release->unpack(), Recipient::program);
+    if (!served && withheld != nullptr && withheld->empty()) *withheld = release->address();
+    if (served && (*served)->is_revealed) release = view::PackedRelease::pack(*served);
   }
   return releases;
 }
@@ -81,7 +85,8 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
       .add_version(latest)
       .add_version(readable.size());
 
-  for (const view::PackedReleasePtr& release : resolve_for_caller(services, ctx, std::move(readable))) {
+  for (const view::PackedReleasePtr& release :
+       resolve_for_caller(services, ctx, std::move(readable), &listing->withheld_address)) {
     ++listing->config_count;
     listing->content_bytes += release->content_size();
     listing->max_content_bytes = std::max(listing->max_content_bytes, release->content_size());
@@ -158,19 +163,16 @@ ListedReleasesPtr get_listed_releases(const ServiceContext& services, const Requ
   return releases;
 }
 
-void record_listing_read(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing) {
+Result<> reveal_listing(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing) {
+  if (!listing.withheld_address.empty())
+    TRYV(reveal_release(services, ctx, services.view.find(listing.withheld_address, ctx.instance), Recipient::program));
   for (const auto& [environment, count] : listing.count_by_environment)
     services.read_counts->add(environment, count);
   if (!listing.secret_reveals.empty()) mark_response_private(ctx);
-  if (services.keyring && !services.keyring->has_root_keys()) {
-    for (const SecretReveal& secret : listing.secret_reveals) {
-      if (!services.keyring->has_data_key(split_config_address(secret.audit_target).environment))
-        return set_decryption_error(ctx, encryption::missing_data_key_error(secret.audit_target));
-    }
-  }
-  if (ctx.caller->kind != identity::Caller::Kind::user) return;  // no record is written for the others
+  if (ctx.caller->kind != identity::Caller::Kind::user) return {};  // no record is written for the others
   for (const SecretReveal& secret : listing.secret_reveals)
     authorize_secret_reveal(ctx, secret.audit_target, secret.release_number);
+  return {};
 }
 
 }  // namespace cc::service

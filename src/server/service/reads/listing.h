@@ -30,6 +30,7 @@ struct ConfigListing {
   std::vector<std::string> gray_addresses;   // the configs that have gray releases
   std::vector<ConfigAddress> secret_scopes;  // one address from each application that may have secrets
   std::vector<SecretReveal> secret_reveals;  // the listed releases that are secret or decrypted
+  std::string withheld_address;              // the first listed config whose content the caller does not get
   std::map<std::string, std::uint64_t, std::less<>> count_by_environment;  // numbers of listed configs
   std::string caller_variant_key;  // which variants of `gray_addresses` and `secret_scopes` the caller gets
   mutable ListedReleasesPtr::weak_type releases;  // alive only while a request uses them
@@ -43,7 +44,8 @@ ConfigListingPtr get_config_listing(ServiceContext& services, const RequestConte
 // `listing` must come from get_config_listing() with the same arguments, and the view must not have changed since.
 ListedReleasesPtr get_listed_releases(const ServiceContext& services, const RequestContext& ctx,
                                       std::string_view prefix, const ConfigListing& listing);
-// Must be called when the contents are sent. Records the reveal of their secrets, and updates the metrics.
-void record_listing_read(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing);
+// Must succeed before the contents are sent. Fails if reveal_release() withholds one of them from a program. Records
+// the reveal of their secrets, and updates the metrics.
+Result<> reveal_listing(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing);
 
 }  // namespace cc::service

@@ -110,7 +110,7 @@ ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, c
 }
 
 Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const RequestContext& ctx, ReleasePtr found) {
-  CO_TRY(ReleasePtr release, reveal_secrets_or_deny(services, ctx, std::move(found)));
+  CO_TRY(ReleasePtr release, reveal_release(services, ctx, std::move(found), Recipient::program));
   co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release));
 }
 
@@ -460,7 +460,7 @@ Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext
     }
     if (selected) {
       for (const auto& [address, used] : selected->caller_specific_releases)
-        CO_TRYV(reveal_secrets_or_deny(services, ctx, find_source_release(services, ctx, address)));
+        CO_TRYV(reveal_release(services, ctx, find_source_release(services, ctx, address), Recipient::program));
       break;
     }
     SourceSearch search(services, ctx, request, load_for_client);
@@ -482,7 +482,7 @@ Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, co
                                                     ReleasePtr release) {
   ReleasePtr visible = inherit_secret_flag(services, release);
   if (visible->is_secret) {
-    CO_TRY(visible, reveal_or_mask_secrets(services, ctx, std::move(visible)));
+    CO_TRY(visible, reveal_release(services, ctx, std::move(visible), Recipient::editor));
   }
   if (!is_content_masked(*visible))
     co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release), WorkKind::parse);

@@ -98,8 +98,8 @@ struct ResolvedPropertySources {
   std::vector<std::pair<std::string, ReleasePtr>> caller_specific_releases;
 };
 using ResolvedPropertySourcesPtr = std::shared_ptr<const ResolvedPropertySources>;
-// Selects and parses the sources, or returns them from the cache. Fails if one is a secret that the caller may not see,
-// because an application must not start without it. Call authorize_property_sources() first.
+// Selects and parses the sources, or returns them from the cache. Fails if reveal_release() withholds one from a
+// program, because an application must not start without it. Call authorize_property_sources() first.
 Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                                   const PropertySourcesRequest& request);
 

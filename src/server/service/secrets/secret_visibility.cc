@@ -39,6 +39,41 @@ bool can_see_checksums(const identity::Caller& caller, const ConfigAddress& addr
 
 }  // namespace
 
+Result<ReleasePtr> release_for_recipient(const identity::Caller& caller, ReleasePtr release, Recipient recipient) {
+  if (!release || is_same_for_all_recipients(*release)) return release;
+  if (!can_reveal_secret(caller, release->address)) {
+    if (recipient == Recipient::program || (release->is_secret && caller.kind == identity::Caller::Kind::anonymous))
+      TRYV(caller.require_permission(Permission::reveal, release->address.environment, release->address.application));
+    return masked_copy(std::move(release));
+  }
+  if (recipient != Recipient::editor && release->revealed_copy) release = release->revealed_copy;
+  TRYV(check_decryptable(*release));
+  if (recipient == Recipient::program && release->has_undecryptable_values)
+    return fail(errors::ValueUndecryptable{.key = release->address_text});
+  return release;
+}
+
+Result<ReleasePtr> reveal_release(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
+                                  Recipient recipient) {
+  if (!release || is_same_for_all_recipients(*release)) return release;
+  Result<ReleasePtr> served = release_for_recipient(*ctx.caller, release, recipient);
+  if (served) {
+    if (exposes_secret(*served)) authorize_secret_reveal(ctx, release->address_text, release->number);
+    return served;
+  }
+  Result<> allowed = authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address);
+  if (allowed) return served;
+  // The error does not name a secret config, because an anonymous caller may have reached it through a merge.
+  if (release->is_secret) return fail(std::move(allowed).error());
+  return fail(std::move(allowed).error().with_advice(errors::EncryptedValuesAdvice{.key = release->address_text}));
+}
+
+Result<ReleasePtr> reveal_past_release(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
+                                       Recipient recipient) {
+  return reveal_release(services, ctx, inherit_secret_flag(services, std::move(release)),
+                        recipient == Recipient::person ? Recipient::editor : recipient);
+}
+
 bool can_reveal_secret(const identity::Caller& caller, const ConfigAddress& address) {
   return caller.has_permission(Permission::reveal, address.environment, address.application);
 }
@@ -69,39 +104,11 @@ ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePt
                                                                                           : release;
 }
 
-ReleasePtr without_decrypted_values(ReleasePtr release) {
-  if (!release || !release->revealed_copy) return release;
-  auto encrypted = std::make_shared<Release>(*release);
-  encrypted->revealed_copy = nullptr;
-  return encrypted;
-}
-
 ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release) {
   if (!release || release->deleted || release->is_secret || !is_secret(services, release->address)) return release;
   auto secret = std::make_shared<Release>(*release);
   secret->is_secret = true;
   return secret;
-}
-
-Result<ReleasePtr> reveal_or_mask_secrets(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
-  release = inherit_secret_flag(services, std::move(release));
-  if (!release || !(release->is_secret || release->revealed_copy) || release->deleted) return release;
-  if (release->is_secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
-    return reveal_secrets_or_deny(services, ctx, std::move(release));
-  if (can_reveal_secret(*ctx.caller, release->address))
-    TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
-  if (!authorize_secret_reveal(ctx, release->address_text, release->number)) return masked_copy(std::move(release));
-  return release->revealed_copy ? release->revealed_copy : release;
-}
-
-Result<ReleasePtr> reveal_secrets_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
-  if (!release || !(release->is_secret || release->revealed_copy) || release->deleted) return release;
-  if (release->is_secret)
-    TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
-  TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
-  return authorize_secret_reveal(ctx, release->address_text, release->number) && release->revealed_copy
-             ? release->revealed_copy
-             : release;
 }
 
 bool is_secret(const ServiceContext& services, const ConfigAddress& address) {

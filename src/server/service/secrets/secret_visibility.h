@@ -1,5 +1,5 @@
-// Masks secrets. Seeing secret content requires the permission `reveal` (see secret_access.h). Other callers get
-// kSecretMask, without checksums and size, since these give away short secrets. Anonymous callers get nothing.
+// Decides who receives a secret. Seeing secret content requires the permission `reveal` (see secret_access.h). People
+// without it get kSecretMask, without checksums and size, since these give away short secrets. Programs get an error.
 #pragma once
 
 #include <optional>
@@ -9,12 +9,37 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "server/service/context.h"
+#include "server/service/secrets/recipient.h"
 #include "server/service/secrets/secret_access.h"
 
 namespace cc::service {
 
 // Suffix of the entity tag of a masked response: a caller who later gets the permission must not receive 304.
 inline constexpr std::string_view kMaskedEtagSuffix = "-masked";
+
+// The one decision on what a caller receives of a release, for every protocol and on every node:
+//
+//                        | with `reveal`        | without `reveal`
+//                        | secret     values    | secret     values
+//   Recipient::program   | plain      plain     | error      error
+//   Recipient::person    | plain      plain     | masked     encrypted
+//   Recipient::editor    | plain      encrypted | masked     encrypted
+//
+// An anonymous caller gets an error instead of a mask. So does a caller who is due plaintext that this node cannot
+// decrypt. Null and tombstones are returned unchanged. Records nothing: responses are built with reveal_release().
+Result<ReleasePtr> release_for_recipient(const identity::Caller& caller, ReleasePtr release, Recipient recipient);
+// Like release_for_recipient(), and audits the reveal or the denial.
+Result<ReleasePtr> reveal_release(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
+                                  Recipient recipient);
+// Like reveal_release(), for a release from the history. It is as secret as its config is now. People compare it with
+// others, so its values are decrypted only for a program.
+Result<ReleasePtr> reveal_past_release(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
+                                       Recipient recipient);
+// Returns true if release_for_recipient() returns the release itself, whoever asks.
+inline bool is_same_for_all_recipients(const Release& release) {
+  return release.deleted ||
+         !(release.is_secret || release.revealed_copy || release.is_revealed || release.has_undecryptable_values);
+}
 
 // Only checks the permission, to choose the form of a response. Does not record a reveal.
 bool can_reveal_secret(const identity::Caller& caller, const ConfigAddress& address);
@@ -31,17 +56,8 @@ ReleasePtr mask_secrets_unless_permitted(const identity::Caller& caller, Release
 
 // Decrypts encrypted values, if the caller may see them.
 ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePtr release);
-// Returns the release without its decrypted copy, so that later steps leave its values encrypted.
-ReleasePtr without_decrypted_values(ReleasePtr release);
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
 ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release);
-
-// Combines mask_secrets_unless_permitted() and decrypt_values_if_permitted() for a response with content, and records
-// the reveal. Fails with unauthenticated if an anonymous caller reads a secret config.
-Result<ReleasePtr> reveal_or_mask_secrets(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
-// Like reveal_or_mask_secrets(), but fails instead of masking. Used for protocols whose clients would take kSecretMask
-// for the content.
-Result<ReleasePtr> reveal_secrets_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
 
 // Returns true if the config is secret, or was secret when it was deleted.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address);

@@ -19,17 +19,14 @@ namespace cc::service {
 namespace {
 
 // Masks contents that the caller may not see.
-Result<> mask_hidden_releases(const encryption::Keyring* keyring, const RequestContext& ctx,
+Result<> mask_hidden_releases(ServiceContext& services, const RequestContext& ctx,
                               std::vector<view::PackedReleasePtr>& releases) {
   if (ctx.caller->kind == identity::Caller::Kind::anonymous)
     std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
   for (view::PackedReleasePtr& release : releases) {
     if (!release->is_secret()) continue;
-    if (!authorize_secret_reveal(ctx, release->address(), release->number())) {
-      release = view::PackedRelease::pack(mask_secrets_unless_permitted(*ctx.caller, release->unpack()));
-    } else if (!can_decrypt(keyring, release->address())) {
-      TRYV(check_decryptable(*release->unpack()));
-    }
+    TRY(const ReleasePtr exported, reveal_release(services, ctx, release->unpack(), Recipient::editor));
+    if (is_content_masked(*exported)) release = view::PackedRelease::pack(exported);
   }
   return {};
 }
@@ -93,7 +90,7 @@ Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const Req
   CO_TRYV(validate_name(environment, "environment"));
   if (!application.empty()) CO_TRYV(validate_name(application, "application"));
   std::vector<view::PackedReleasePtr> releases = list_readable_configs(services.view, *ctx.caller, prefix);
-  CO_TRYV(mask_hidden_releases(services.keyring.get(), ctx, releases));
+  CO_TRYV(mask_hidden_releases(services, ctx, releases));
   if (releases.empty()) {
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_export, prefix, environment, application));
     CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {

@@ -30,11 +30,6 @@ ReleasePtr find_for_fast_read(service::ServiceContext& services, const http::Req
                        kNativeProtocolName);
 }
 
-service::ValueEncryptionMode requested_value_mode(const http::Request& request) {
-  return requests_encrypted_values(request) ? service::ValueEncryptionMode::encrypted
-                                            : service::ValueEncryptionMode::decrypted;
-}
-
 http::Response latest_response(const http::Request& request, std::string_view address, ReleasePtr release) {
   if (!release || release->deleted) return config_not_found_response(request, address, release);
   return content_response(request, std::move(release));
@@ -43,7 +38,7 @@ http::Response latest_response(const http::Request& request, std::string_view ad
 Result<http::Response> read_latest(service::ServiceContext& services, const service::RequestContext& ctx,
                                    const http::Request& request) {
   TRY(const ConfigAddress address, parse_config_address(request));
-  TRY(ReleasePtr release, service::read_config(services, ctx, address, requested_value_mode(request)));
+  TRY(ReleasePtr release, service::read_config(services, ctx, address, identify_recipient(request, ctx.instance)));
   if (release && !release->deleted) record_instance_read(services, request, ctx, *release, kNativeProtocolName);
   return latest_response(request, address.to_string(), std::move(release));
 }
@@ -77,10 +72,12 @@ Task<Result<http::Response>> read_gray(service::ServiceContext& services, servic
   const std::string name(request.query_param("gray").value_or(""));
   if (name.starts_with('@')) {
     CO_TRY(const service::DiffSide side, service::DiffSide::parse(name));
-    CO_TRY(ReleasePtr content, co_await service::read_gray_content(services, ctx, address, side.revision));
+    CO_TRY(ReleasePtr content, co_await service::read_gray_content(services, ctx, address, side.revision,
+                                                                   identify_recipient(request, ctx.instance)));
     co_return content_response(request, std::move(content));
   }
-  CO_TRY(ReleasePtr release, service::read_gray_release(services, ctx, address, name, requested_value_mode(request)));
+  CO_TRY(ReleasePtr release,
+         service::read_gray_release(services, ctx, address, name, identify_recipient(request, ctx.instance)));
   co_return latest_response(request, address.to_string(), std::move(release));
 }
 
@@ -88,7 +85,8 @@ Task<Result<http::Response>> read_by_release_number(service::ServiceContext& ser
                                                     http::Request& request) {
   CO_TRY(const ConfigAddress address, parse_config_address(request));
   CO_TRY(const ReleaseNumber release_number, parse_uint(request.query_param("release").value_or(""), "release"));
-  CO_TRY(auto release, co_await service::read_release(services, ctx, address, release_number));
+  CO_TRY(auto release, co_await service::read_release(services, ctx, address, release_number,
+                                                      identify_recipient(request, ctx.instance)));
   http::Response response = content_response(request, std::move(release.value));
   set_result_source_header(release.source, response);
   co_return response;
@@ -126,12 +124,12 @@ Task<http::Response> build_poll_response(service::ServiceContext& services, http
   auto changes = watch.collect_changes();
   if (!changes.releases.empty()) {
     ReleasePtr& release = changes.releases.front();
-    if (release->requires_reveal_permission() || release->revealed_copy) {
+    if (!service::is_same_for_all_recipients(*release)) {
       service::RequestContext ctx = make_unauthenticated_context(services, request);
       ctx.caller = watch.caller();
       release = services.view.find(release->address_text, watch.instance());
-      if (requests_encrypted_values(request)) release = service::without_decrypted_values(std::move(release));
-      auto visible = service::reveal_or_mask_secrets(services, ctx, std::move(release));
+      auto visible =
+          service::reveal_release(services, ctx, std::move(release), identify_recipient(request, watch.instance()));
       if (!visible) co_return http::Response::error(visible.error(), request.request_id);
       release = *std::move(visible);
     }
