@@ -103,7 +103,7 @@ view::ConfigView::ReleaseFilter Watch::visibility_filter() const {
   return [this](const view::PackedRelease& release) {
     const ConfigAddressParts parts = split_config_address(release.address());
     return caller_->has_permission(Permission::read, parts.environment, parts.application) &&
-           !(release.is_secret() && caller_->kind == identity::Caller::Kind::anonymous);
+           (!release.is_secret() || can_list_secret_configs(*caller_));
   };
 }
 

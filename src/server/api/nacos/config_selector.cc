@@ -8,6 +8,7 @@
 
 #include "model/quote.h"
 #include "server/service/reads/config_lookup.h"
+#include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -25,7 +26,7 @@ Result<> check_name_pattern(std::string pattern, NameMappingKind kind) {
 }  // namespace
 
 bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release) {
-  if (release.is_deleted() || (release.is_secret() && caller.kind == identity::Caller::Kind::anonymous)) return false;
+  if (release.is_deleted() || (release.is_secret() && !service::can_list_secret_configs(caller))) return false;
   const ConfigAddressParts scope = split_config_address(release.address());
   return caller.has_permission(Permission::read, scope.environment, scope.application);
 }

@@ -61,7 +61,7 @@ std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext&
     found = services.view.list_by_prefix(scope, "", 1, view::TombstonePolicy::include);
     std::erase_if(found, [&](const view::PackedReleasePtr& first) { return first->address() != scope; });
   }
-  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+  if (!can_list_secret_configs(*ctx.caller))
     std::erase_if(found, [](const view::PackedReleasePtr& entry) { return entry->is_secret(); });
   return found;
 }

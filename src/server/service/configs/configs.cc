@@ -201,7 +201,7 @@ Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& servi
     return reveal_text(keyring.get(), ctx,
                        {.address = address, .content = content, .is_secret = true, .release_number = release_number});
   };
-  filter.exclude_secrets = ctx.caller->kind == identity::Caller::Kind::anonymous;
+  filter.exclude_secrets = !can_list_secret_configs(*ctx.caller);
   filter.visible_scopes = readable_scopes(*ctx.caller);
   filter.decryptable_scopes = readable_scopes(*ctx.caller, Permission::reveal);
   const WorkKind work =

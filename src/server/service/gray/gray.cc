@@ -392,10 +392,12 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
   CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address, is_prefix, make_visibility_filter(ctx, Permission::read));
          }));
-  if (ctx.caller->kind == identity::Caller::Kind::anonymous) {
+  if (!can_list_secret_configs(*ctx.caller)) {
     std::erase_if(found, [](const GrayRelease& entry) { return entry.secret; });
-    for (GrayRelease& entry : found)
-      entry.grouped_configs.clear();  // it can contain secret configs
+    for (GrayRelease& entry : found) {  // The other configs of a group can be secret, and its problem can name one.
+      if (!entry.grouped_configs.empty()) entry.problem.clear();
+      entry.grouped_configs.clear();
+    }
   }
   for (GrayRelease& entry : found)
     redact_gray_release(services, ctx, entry);

@@ -103,9 +103,14 @@ Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx,
 
 Task<Result<RolloutStatus>> read_rollout(ServiceContext& services, const RequestContext& ctx, std::string name) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::gray_list));
-  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-    return queries.get_rollout(name, make_visibility_filter(ctx, Permission::read));
-  });
+  CO_TRY(RolloutStatus status,
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.get_rollout(name, make_visibility_filter(ctx, Permission::read));
+         }));
+  const auto is_left_out = [&](const auto& config) { return is_unlisted(services, *ctx.caller, config.address); };
+  if (std::erase_if(status.configs, is_left_out) != 0) status.reason.clear();  // It can name one of them.
+  if (status.configs.empty()) co_return fail(errors::RolloutNotFound{.name = name});
+  co_return status;
 }
 
 }  // namespace cc::service

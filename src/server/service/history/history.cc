@@ -99,7 +99,7 @@ Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& servi
          }));
   for (ReleaseInfo& info : found.value.items)
     redact_secret_checksums(services, ctx, info);
-  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+  if (!can_list_secret_configs(*ctx.caller))
     std::erase_if(found.value.items, [](const ReleaseInfo& info) { return info.is_secret; });
   co_return found;
 }
@@ -133,7 +133,7 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
     CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_diff, address));
   }
   const ReleasePtr published = services.view.find(address.to_string());
-  if (published && published->is_secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
+  if (published && published->is_secret && !can_list_secret_configs(*ctx.caller))
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_diff, address));
   co_return co_await query_history(
       services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<DiffContents> {

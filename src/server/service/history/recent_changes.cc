@@ -29,7 +29,8 @@ state::RecentChangeFilter make_change_filter(const identity::Caller& caller,
                                    .since = query.since,
                                    .until = query.until,
                                    .author = query.author,
-                                   .emergency_only = query.emergency};
+                                   .emergency_only = query.emergency,
+                                   .exclude_secrets = !can_list_secret_configs(caller)};
   const auto intersect = [](const std::string& readable, const std::string& requested) -> std::optional<std::string> {
     if (readable.empty()) return requested;
     return requested.empty() || requested == readable ? std::optional(readable) : std::nullopt;

@@ -30,10 +30,10 @@ Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceCont
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::revision_read));
   CO_TRY(auto changes, co_await load_revision_changes(services, ctx, revision));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
-  const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
   std::erase_if(changes, [&](const auto& change) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(change.release.address_text));
-    return !visible(address) || (anonymous && (change.release.is_secret || is_secret(services, address)));
+    return !visible(address) || is_unlisted(services, *ctx.caller, change.release.address_text) ||
+           (change.release.is_secret && !can_list_secret_configs(*ctx.caller));
   });
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   for (state::ConfigChange& change : changes)
@@ -51,10 +51,9 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
            return queries.list_gray_contents_in_revision(request.revision);
          }));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
-  const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
   std::erase_if(response.gray_contents, [&](const GrayContentInfo& gray) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(gray.address));
-    return !visible(address) || (anonymous && is_secret(services, address));
+    return !visible(address) || is_unlisted(services, *ctx.caller, gray.address);
   });
   if (!changes && response.gray_contents.empty()) co_return fail(changes.error());
   if (changes) {

@@ -89,8 +89,10 @@ std::vector<view::PackedReleasePtr> find_latest_release(const ServiceContext& se
   return found;
 }
 
-Result<std::vector<GrayRelease>> running_gray_releases(const state::Queries& queries) {
-  return queries.list_gray_releases("", true, {});
+Result<std::vector<GrayRelease>> running_gray_releases(const state::Queries& queries, const identity::Caller& caller) {
+  TRY(std::vector<GrayRelease> running, queries.list_gray_releases("", true, {}));
+  if (!can_list_secret_configs(caller)) std::erase_if(running, [](const GrayRelease& gray) { return gray.secret; });
+  return running;
 }
 
 // `running` must be sorted by address.
@@ -214,9 +216,13 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
     is_complete = changes.size() >= release_count;
     std::erase_if(changes,
                   [&](const auto& change) { return !is_in_rollback_scope(target, change.release.address_text); });
-    TRY(running, running_gray_releases(queries));
+    TRY(running, running_gray_releases(queries, *ctx.caller));
     return {};
   }));
+  std::erase_if(changes, [&](const state::ConfigChange& change) {
+    return is_unlisted(services, *ctx.caller, change.release.address_text) ||
+           (change.release.is_secret && !can_list_secret_configs(*ctx.caller));
+  });
   std::vector<GrayRelease> started;
   for (const GrayRelease& gray : running) {
     if (is_undone_with_revision(*ctx.caller, target, running, gray)) started.push_back(gray);
@@ -260,10 +266,15 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
 }
 
 // Includes tombstones.
-std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const RollbackTarget& target) {
-  if (targets_single_config(target)) return find_latest_release(services, target.scope);
-  return services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
-                                      view::TombstonePolicy::include);
+std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const identity::Caller& caller,
+                                                         const RollbackTarget& target) {
+  auto latest = targets_single_config(target)
+                    ? find_latest_release(services, target.scope)
+                    : services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
+                                                   view::TombstonePolicy::include);
+  if (!can_list_secret_configs(caller))
+    std::erase_if(latest, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
+  return latest;
 }
 
 // Takes the configs back to `moment`, or to `release_number` unless that is 0.
@@ -305,7 +316,7 @@ void add_same_name_configs(const ServiceContext& services, const identity::Calle
   for (const view::PackedReleasePtr& entry : found) {
     const std::string_view other = split_config_address(entry->address()).name;
     const bool is_visible = has_config_permission(caller, Permission::read, entry->address()) &&
-                            !(entry->is_secret() && caller.kind == identity::Caller::Kind::anonymous);
+                            !is_unlisted(services, caller, entry->address());
     if (is_visible && (other == name || (stem && config_name_stem(other) == stem)))
       addresses.emplace_back(entry->address());
   }
@@ -405,20 +416,20 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
       co_return fail(errors::RollbackToFuture{.to = target.restore_point});
   }
   RollbackPlan plan{.revision = services.view.revision()};
-  const auto latest = list_latest_releases(services, target);
+  const auto latest = list_latest_releases(services, *ctx.caller, target);
   if (latest.empty()) co_return fail(errors::RollbackScopeEmpty{.scope = target.scope});
   const bool should_warn = ctx.dry_run && target.release_number == 0;
   std::map<std::string, std::vector<view::PackedReleasePtr>> inherited;
   if (should_warn) {
     for (const std::string& scope : inherited_scopes(services, *ctx.caller, target))
-      inherited[scope] = list_latest_releases(services, {.scope = scope});
+      inherited[scope] = list_latest_releases(services, *ctx.caller, {.scope = scope});
   }
   const auto mappings = services.mappings;
   const WorkKind work = target.scope.contains('/') ? WorkKind::sql_query : WorkKind::scan;
   CO_TRYV(co_await query_history(services, ctx, work, [&](const HistorySource& source) -> Result<> {
     if (!targets_single_config(target)) TRYV(check_tombstones_retained(source.local_queries(), target.scope, moment));
     const identity::Caller& caller = *ctx.caller;
-    TRY(plan.running, running_gray_releases(source.local_queries()));
+    TRY(plan.running, running_gray_releases(source.local_queries(), caller));
     TRYV(plan_configs(ctx, services.limits, source, latest, moment, target.release_number, plan));
     for (const auto& [scope, configs] : inherited) {
       RollbackPlan other{.running = plan.running};
@@ -428,7 +439,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
         plan.warnings.push_back(errors::RollbackLeavesOtherScope{.scope = scope, .to = target.restore_point});
     }
     // The name of a mapping could be that of a secret config.
-    if (!should_warn || caller.kind == identity::Caller::Kind::anonymous) return {};
+    if (!should_warn || !can_list_secret_configs(caller)) return {};
     return warn_changed_mappings(caller, source, *mappings, latest, moment, plan);
   }));
   co_return plan;

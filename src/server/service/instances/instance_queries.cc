@@ -284,9 +284,23 @@ Task<Result<InstancePage>> list_instances(ServiceContext& services, const Reques
     static_cast<InstanceQueryCoverage&>(found) = instances.coverage();
     return found;
   };
-  CO_TRY(InstancePage listing, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
-  for (MergedInstance& instance : listing.items)
-    prepare_for_caller(services, ctx, instance);
+  const auto is_left_out = [&](const MergedInstance& instance) {
+    return is_unlisted(services, *ctx.caller, instance.config_address);
+  };
+  InstancePage listing;
+  // A cursor contains an address, so a page must not end at a config that is left out.
+  do {
+    CO_TRY(listing, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
+    if (listing.items.empty()) break;
+    range.cursor = listing.items.back().config_address + "\n\xff";  // after all records of that config
+    std::erase_if(listing.items, is_left_out);
+  } while (listing.items.empty() && !listing.next_cursor.empty());
+  if (!listing.next_cursor.empty()) listing.next_cursor = listing.items.back().record_key;
+  for (MergedInstance& instance : listing.items) {
+    follow_promotions(services, instance);
+    if (instance.refusal && !range.with_refusal_reasons) instance.refusal->reason = nullptr;
+  }
+  co_await reveal_refusal_reasons(services, ctx, listing.items);
   co_return listing;
 }
 

@@ -384,8 +384,7 @@ std::vector<std::string> apply_config_selection(ServiceContext& services, const 
       request.config_names = std::exchange(request.config_base_names, {});
     return {};
   }
-  // Callers without a login do not learn the names of secret configs.
-  if (ctx.caller->kind == identity::Caller::Kind::anonymous) return {};
+  if (!can_list_secret_configs(*ctx.caller)) return {};
   std::vector<std::string> others = mergeable_config_names(available_configs, request);
   if (available_configs.is_complete && others.size() <= kMaxNames &&
       std::ranges::none_of(available_configs.names, is_spring_application_config)) {

@@ -143,7 +143,7 @@ Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestCon
   TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_list));
   std::vector<SchemaInfo> items;
   for (const state::Schema& entry : services.schemas->items) {
-    if (!can_see_schema(*ctx.caller, entry)) continue;
+    if (!can_see_schema(*ctx.caller, entry) || is_unlisted(services, *ctx.caller, entry.address_pattern)) continue;
     items.push_back({.pattern = entry.address_pattern,
                      .author = entry.author,
                      .revision = entry.revision,

@@ -42,7 +42,7 @@ bool can_see_checksums(const identity::Caller& caller, const ConfigAddress& addr
 Result<ReleasePtr> release_for_recipient(const identity::Caller& caller, ReleasePtr release, Recipient recipient) {
   if (!release || is_same_for_all_recipients(*release)) return release;
   if (!can_reveal_secret(caller, release->address)) {
-    if (recipient == Recipient::program || (release->is_secret && caller.kind == identity::Caller::Kind::anonymous))
+    if (recipient == Recipient::program || (release->is_secret && !can_list_secret_configs(caller)))
       TRYV(caller.require_permission(Permission::reveal, release->address.environment, release->address.application));
     return masked_copy(std::move(release));
   }
@@ -109,6 +109,12 @@ ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr releas
   auto secret = std::make_shared<Release>(*release);
   secret->is_secret = true;
   return secret;
+}
+
+bool is_unlisted(const ServiceContext& services, const identity::Caller& caller, std::string_view address) {
+  if (can_list_secret_configs(caller)) return false;
+  const view::PackedRelease* const latest = services.view.find_packed(address);
+  return latest != nullptr && latest->is_secret();
 }
 
 bool is_secret(const ServiceContext& services, const ConfigAddress& address) {

@@ -59,6 +59,13 @@ ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePt
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
 ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release);
 
+// A caller without a login does not learn the names of secret configs: lists, histories and previews leave them out.
+inline bool can_list_secret_configs(const identity::Caller& caller) {
+  return caller.kind != identity::Caller::Kind::anonymous;
+}
+// Returns true if the config is secret, and must therefore be left out for this caller.
+bool is_unlisted(const ServiceContext& services, const identity::Caller& caller, std::string_view address);
+
 // Returns true if the config is secret, or was secret when it was deleted.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address);
 // Requires the permission `reveal` to clear a config's secret flag, because that makes its drafts visible.

@@ -21,7 +21,7 @@ namespace {
 // Masks contents that the caller may not see.
 Result<> mask_hidden_releases(ServiceContext& services, const RequestContext& ctx,
                               std::vector<view::PackedReleasePtr>& releases) {
-  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+  if (!can_list_secret_configs(*ctx.caller))
     std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
   for (view::PackedReleasePtr& release : releases) {
     if (!release->is_secret()) continue;

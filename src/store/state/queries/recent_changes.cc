@@ -90,6 +90,11 @@ class ChangeLogReader {
       const std::string environment = rows.get_string(0), application = rows.get_string(1);
       if (!is_in_scopes(filter_.scopes, environment, application)) continue;
       const bool is_release_row = rows.get_uint(8) != 0;
+      const std::uint64_t config_count = !filter_.exclude_secrets ? rows.get_uint(9)
+                                         : is_release_row ? count_public_releases(rows.get_uint(8), rows.get_uint(9))
+                                         : is_secret_config(rows.get_string(10)) ? 0
+                                                                                 : rows.get_uint(9);
+      if (filter_.exclude_secrets && config_count == 0) continue;
       // Skip the rollout that these releases replaced.
       if (change.has_releases && rows.get_string_view(4) == AuditAction::gray_abandon) continue;
       if (change.scopes.empty()) {
@@ -104,9 +109,10 @@ class ChangeLogReader {
       }
       if (change.scopes.empty() || change.action == AuditAction::config_delete) change.action = rows.get_string(4);
       change.scopes.insert(fmt::format("{}/{}", environment, application));
-      change.config_count += rows.get_uint(9);
+      change.config_count += config_count;
       const bool is_better = !change.failure || (change.failure->is_inconclusive && !rows.get_bool(15));
-      if (is_better && !rows.get_string_view(13).empty()) {
+      if (is_better && !rows.get_string_view(13).empty() &&
+          !(filter_.exclude_secrets && is_secret_config(rows.get_string(13)))) {
         change.failure = ChangeFailure{.address = rows.get_string(13),
                                        .reason = rows.get_string(14),
                                        .is_inconclusive = rows.get_bool(15),
@@ -124,6 +130,9 @@ class ChangeLogReader {
                                                        .next();
       }
     }
+    // The leader's reason for stopping a group of gray releases names the config that failed.
+    if (filter_.exclude_secrets && change.failure && !change.has_releases && has_secret_gray_release(change.revision))
+      change.comment = change.failure->reason = "";
   }
 
  private:
@@ -135,6 +144,29 @@ class ChangeLogReader {
       return sql;
     }();
     return db_.query(kSql.text, values...);
+  }
+
+  bool is_secret_config(const std::string& address) {
+    return db_.query("SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND r.secret", address)
+        .next();
+  }
+
+  bool has_secret_gray_release(Revision revision) {
+    return db_
+        .query(
+            "SELECT 1 FROM change_log l CROSS JOIN config c ON c.key = l.gray_key CROSS JOIN release r "
+            "ON r.id = c.release WHERE l.revision = ? AND r.secret",
+            revision)
+        .next();
+  }
+
+  // Counts those of `count` consecutive releases that are not secret, and whose config is not secret now.
+  std::uint64_t count_public_releases(std::uint64_t first, std::uint64_t count) {
+    RowCursor rows = db_.query(
+        "SELECT count(*) FROM release r CROSS JOIN config c ON c.number = r.config CROSS JOIN release newest "
+        "ON newest.id = c.release WHERE r.id >= ? AND r.id < ? AND NOT (r.secret OR newest.secret)",
+        first, first + count);
+    return rows.next() ? rows.get_uint(0) : 0;
   }
 
   bool has_changed_since(const std::string& address, const RevisionSummary& change) {
@@ -168,6 +200,7 @@ class ChangeLogReader {
         "WHERE r.id >= ? AND r.id < ? ORDER BY r.id",
         first, first + count);
     while (change.configs.size() < RevisionSummary::kMaxListedConfigs && rows.next()) {
+      if (filter_.exclude_secrets && rows.get_bool(7)) continue;
       const std::uint64_t id = rows.get_uint(0), number = rows.get_uint(1);
       const ReleaseNumber release_number = rows.get_uint(2);
       const bool deleted = rows.get_bool(3);

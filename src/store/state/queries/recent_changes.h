@@ -24,6 +24,7 @@ struct RecentChangeFilter {
   std::optional<Timestamp> since{}, until{};  // since <= time < until
   std::string author{};                       // "" matches any
   bool emergency_only = false;
+  bool exclude_secrets = false;  // as if the configs that are secret, or were in that revision, had not changed
 };
 
 struct ChangedConfig {
