@@ -15,20 +15,6 @@ std::size_t hash_config(const FetchedConfig& config) {
   return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.is_secret, config.content));
 }
 
-std::string redact_reason(const FetchedConfig& config, const ApplyStatus& status,
-                          const std::vector<const FetchedConfig*>& referenced) {
-  if (status.details.empty()) return status.reason;
-  const bool can_read_all = std::ranges::all_of(referenced, [&](const FetchedConfig* other) {
-    // Permissions are given for an environment and an application.
-    const ConfigAddressParts own_parts = split_config_address(config.address),
-                             other_parts = split_config_address(other->address);
-    return (config.is_secret || !other->is_secret) && other_parts.environment == own_parts.environment &&
-           other_parts.application == own_parts.application;
-  });
-  if (!can_read_all) return fmt::format("{}; the log of the instance has the details", status.reason);
-  return fmt::format("{}: {}", status.reason, status.details);
-}
-
 }  // namespace
 
 void ApplyStatusTracker::set_status(const std::string& destination_id, const std::vector<std::string>& selectors,
@@ -56,15 +42,13 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
   } else if (!changed.empty()) {  // If nothing differs, the rollback has not succeeded yet.
     tracked.affected_addresses = std::move(changed);
   }
-  std::vector<const FetchedConfig*> referenced = select_configs(configs, status.referenced_configs);
-  referenced.insert(referenced.end(), used.begin(), used.end());
   tracked.reports.clear();
   for (const FetchedConfig* config : used) {
     ConfigApplyReport& report =
         tracked.reports.emplace_back(ConfigApplyReport{.address = config->address, .revision = config->revision});
     if (!tracked.affected_addresses.contains(config->address)) continue;
     report.state = status.state;
-    report.reason = redact_reason(*config, status, referenced);
+    report.reason = status.details.empty() ? status.reason : fmt::format("{}: {}", status.reason, status.details);
   }
 }
 

@@ -24,11 +24,9 @@ struct ConfigApplyReport {
 
 struct ApplyStatus {
   ApplyState state = ApplyState::applied;
-  std::string reason{};  // Must not quote config content.
-  // May quote the output's configs and those in `referenced_configs`. It is omitted from the report for a config whose
-  // readers might not be allowed to read all of them.
+  std::string reason{};
+  // Appended to the reason. It may quote configs: the node shows it only to those who may read what the agent can.
   std::string details{};
-  std::vector<std::string> referenced_configs{};
   bool keeps_old_content = true;  // If false, even the unchanged configs are not in use.
   // If nothing has changed since, attribute the status to the last applied change.
   bool is_caused_by_last_change = false;

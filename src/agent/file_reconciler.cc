@@ -91,7 +91,6 @@ void FileReconciler::record_refusal(std::map<std::string, ApplyStatus>& failures
   ApplyStatus status{.state = ApplyState::refused, .reason = std::move(reason), .details = cause.message};
   for (const FileSettings& other : settings_.files) {
     if (other.path != file.path && (file.on_change.empty() || other.on_change != file.on_change)) continue;
-    status.referenced_configs.insert(status.referenced_configs.end(), other.selectors.begin(), other.selectors.end());
     if (files_with_env_values_.contains(other.path)) status.details.clear();
   }
   failures.insert_or_assign(file.path.string(), std::move(status));

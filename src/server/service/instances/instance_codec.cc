@@ -14,6 +14,23 @@ constexpr std::size_t kMessageHeaderBytes = 4;  // the tag and the length of a f
 // Keeps ages positive for requests that are recorded while the response is being built.
 constexpr std::chrono::milliseconds kAgeOffset{1000};
 
+void encode_reported_text(const ReportedText& in, peer::InstancesResponse::Text& out) {
+  out.set_text(in.text);
+  for (const ReportedText::Scope& scope : in.reporter_scopes) {
+    peer::InstancesResponse::Text::Scope& encoded = *out.add_reporter_scopes();
+    encoded.set_environment(scope.environment);
+    encoded.set_application(scope.application);
+    encoded.set_can_reveal(scope.can_reveal);
+  }
+}
+
+ReportedTextPtr decode_reported_text(const peer::InstancesResponse::Text& in) {
+  auto out = std::make_shared<ReportedText>(in.text());
+  for (const peer::InstancesResponse::Text::Scope& scope : in.reporter_scopes())
+    out->reporter_scopes.push_back({scope.environment(), scope.application(), scope.can_reveal()});
+  return out;
+}
+
 class InstanceRecordDecoder {
  public:
   InstanceRecordDecoder(const peer::InstancesResponse& in, Timestamp now) : now_(now) {
@@ -22,8 +39,7 @@ class InstanceRecordDecoder {
           std::make_shared<const DeliveredContent>(DeliveredContent{.release_number = item.release_number(),
                                                                     .revision = item.revision(),
                                                                     .content_id = item.id(),
-                                                                    .gray_name = item.gray_name(),
-                                                                    .is_secret = item.is_secret()}));
+                                                                    .gray_name = item.gray_name()}));
     }
     for (const peer::InstancesResponse::Traits& item : in.traits()) {
       const RequestedScopeNames names{.nacos_tenant = item.tenant(),
@@ -92,15 +108,15 @@ class InstanceRecordDecoder {
     const auto last = static_cast<ReportedApplyState>(in.last_state());
     if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::refused)
       return false;
-    out.reports =
-        std::make_shared<const ApplyReportSummary>(ApplyReportSummary{.last_state = last,
-                                                                      .reported_at = time(in.reported_at()),
-                                                                      .has_revision = in.has_revision(),
-                                                                      .reported_content = content(in.content()),
-                                                                      .applied_content = content(in.applied()),
-                                                                      .refused_content = content(in.refused()),
-                                                                      .refusal_reason = in.reason(),
-                                                                      .refused_at = time(in.refused_at())});
+    out.reports = std::make_shared<const ApplyReportSummary>(
+        ApplyReportSummary{.last_state = last,
+                           .reported_at = time(in.reported_at()),
+                           .has_revision = in.has_revision(),
+                           .reported_content = content(in.content()),
+                           .applied_content = content(in.applied()),
+                           .refused_content = content(in.refused()),
+                           .refusal_reason = in.has_reason() ? decode_reported_text(in.reason()) : nullptr,
+                           .refused_at = time(in.refused_at())});
     return true;
   }
   DeliveredContentPtr content(std::uint32_t number) const {
@@ -136,7 +152,6 @@ std::uint32_t InstanceRecordEncoder::intern(const DeliveredContentPtr& content) 
   out.set_revision(content->revision);
   out.set_id(content->content_id);
   out.set_gray_name(content->gray_name);
-  out.set_is_secret(content->is_secret);
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.contents_size());
 }
@@ -213,7 +228,8 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
     reports.set_content(intern(record.reports->reported_content));
     reports.set_applied(intern(record.reports->applied_content));
     reports.set_refused(intern(record.reports->refused_content));
-    reports.set_reason(record.reports->refusal_reason);
+    if (const ReportedTextPtr& reason = record.reports->refusal_reason)
+      encode_reported_text(*reason, *reports.mutable_reason());
     reports.set_refused_at(age(record.reports->refused_at));
   }
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();

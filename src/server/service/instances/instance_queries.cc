@@ -206,27 +206,12 @@ void follow_promotion(const ServiceContext& services, const std::string& address
   held.gray_name.clear();
 }
 
-// A reason can quote the content. If that is not known, it may be any.
-bool can_see_reason(const ServiceContext& services, const RequestContext& ctx, const std::string& address,
-                    const DeliveredContent& refused) {
-  const identity::Caller& caller = *ctx.caller;
-  if (caller.kind == identity::Caller::Kind::anonymous && (refused.content_id == 0 || refused.is_secret)) return false;
-  const ConfigAddress config = ConfigAddress::from_parts(split_config_address(address));
-  if ((refused.content_id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config))
-    return false;
-  if (refused.is_secret || is_secret(services, config))
-    return authorize_secret_reveal(ctx, address, refused.release_number);
-  return refused.content_id != 0 || can_reveal_secret(caller, config);
-}
-
-void prepare_for_caller(const ServiceContext& services, const RequestContext& ctx, MergedInstance& instance) {
+void follow_promotions(const ServiceContext& services, MergedInstance& instance) {
   follow_promotion(services, instance.config_address, instance.content_id, instance);
   follow_promotion(services, instance.config_address, instance.running_content.content_id, instance.running_content);
-  if (!instance.refusal) return;
-  follow_promotion(services, instance.config_address, instance.refusal->content.content_id, instance.refusal->content);
-  if (!instance.refusal->reason.empty() &&
-      !can_see_reason(services, ctx, instance.config_address, instance.refusal->content))
-    instance.refusal->reason.clear();
+  if (instance.refusal)
+    follow_promotion(services, instance.config_address, instance.refusal->content.content_id,
+                     instance.refusal->content);
 }
 
 struct RawInstanceCounts {
@@ -310,7 +295,8 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
   for (const std::string& address : addresses) {
     const ConfigAddressParts parts = split_config_address(address);
     if (!address.starts_with(kConsulDirectoryWildcard) && !address.contains('\n') &&
-        ctx.caller->has_permission(Permission::read, parts.environment, parts.application))
+        ctx.caller->has_permission(Permission::read, parts.environment, parts.application) &&
+        !is_unlisted(services, *ctx.caller, address))
       prefixes.insert(address + '\n');
   }
   if (prefixes.empty()) co_return CountInstancesResult{};
@@ -410,19 +396,12 @@ std::string handle_instances_request(const FanOutDependencies& dependencies, con
   out.set_started_at(encode_relative_timestamp(dependencies.instances->started_at(), now));
   out.set_is_warming_up(dependencies.instances->is_warming_up(now));
   InstanceRecordEncoder encoder(out, now, request.is_brief());
-  // The querying node checks can_see_reason() for its caller, but an observer is not trusted with that.
-  const auto withholds_reason = [&](const InstanceRecord& record) {
-    if (!record.reports || record.reports->refusal_reason.empty()) return false;
-    const DeliveredContentPtr& refused = record.reports->refused_content;
-    if (refused && refused->content_id != 0 && !refused->is_secret) return false;
-    return std::ranges::none_of(peer_environments, [&](std::string_view environment) {
-      return environment == encryption::kAllEnvironments ||
-             environment == split_config_address(record.config_address()).environment;
-    });
-  };
   const auto add = [&](const InstanceRecord& record) {
     encoder.add(record);
-    if (withholds_reason(record)) out.mutable_records(out.records_size() - 1)->mutable_reports()->clear_reason();
+    // The querying node decides what its caller sees, but an observer is not trusted with that.
+    if (record.reports && record.reports->refusal_reason &&
+        !can_send_to_peer(*record.reports->refusal_reason, peer_environments))
+      out.mutable_records(out.records_size() - 1)->mutable_reports()->clear_reason();
     return std::cmp_not_equal(out.records_size(), request.limit()) &&
            encoder.encoded_bytes() + 2 * kCursorReserveBytes < max_bytes;  // also room for a further record
   };

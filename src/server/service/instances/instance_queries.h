@@ -42,15 +42,15 @@ struct InstanceQueryCoverage {
 struct InstanceQueryRange {
   std::string address;  // a config address or a prefix
   bool is_prefix = false;
-  std::string cursor{};  // InstancePage::next_cursor of the previous page
+  std::string cursor{};               // InstancePage::next_cursor of the previous page
+  bool with_refusal_reasons = false;  // as far as reveal_refusal_reasons() lets the caller see them
 };
 
 struct InstancePage : InstanceQueryCoverage {
   std::vector<MergedInstance> items{};  // sorted by config address, then name_or_ip()
   std::string next_cursor{};            // empty on the last page
 };
-// Returns up to `limit` instances of the configs that the caller may read. `limit` must be positive. The reason for a
-// refusal can quote the content, so it is only included if the caller may see that.
+// Returns up to `limit` instances of the configs that the caller may read. `limit` must be positive.
 Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceQueryRange range,
                                           std::size_t limit);
 

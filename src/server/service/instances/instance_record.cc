@@ -132,9 +132,6 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
                                                            : ReportedApplyState::pending;
   if (out.reported_state == ReportedApplyState::refused) {
     out.refusal = {.content = *delivery.content, .reason = last.refusal_reason, .refused_at = last.refused_at};
-    // It may have refused a content from a node that is missing, and its reason may quote that.
-    if (!last.has_revision && !is_same_delivery(*last.reported_content, *delivery.content))
-      out.refusal->content.content_id = 0;
     out.running_content = find_retained_content(records, *delivery.content);
     return;
   }

@@ -18,6 +18,7 @@
 #include "model/instance.h"
 #include "model/node_id.h"
 #include "model/types.h"
+#include "server/service/instances/reported_text.h"
 
 namespace cc::service {
 
@@ -33,7 +34,6 @@ struct DeliveredContent {
   Revision revision = 0;    // the change that delivered it to the instance
   Revision content_id = 0;  // see content_id(); 0 if only the revision is known
   std::string gray_name{};
-  bool is_secret = false;  // also set if it has encrypted values
   bool operator==(const DeliveredContent&) const = default;
 };
 using DeliveredContentPtr = std::shared_ptr<const DeliveredContent>;
@@ -76,7 +76,7 @@ struct ApplyReportSummary {
   DeliveredContentPtr reported_content{};  // this node's best guess if the report had no revision
   DeliveredContentPtr applied_content{};   // the last one applied; may be null
   DeliveredContentPtr refused_content{};   // the last one refused; may be null
-  std::string refusal_reason{};
+  ReportedTextPtr refusal_reason{};        // may be null
   Timestamp refused_at{};
 };
 
@@ -138,7 +138,7 @@ std::string linked_record_key(std::span<const InstanceRecord> records);
 struct MergedInstance : cc::ClientInstance {
   struct Refusal {
     DeliveredContent content;
-    std::string reason;
+    ReportedTextPtr reason;  // null if there is none, or if it is withheld
     Timestamp refused_at{};
   };
 

@@ -283,17 +283,13 @@ void InstanceRegistry::Table::mark_changed(std::string_view address, Timestamp n
 
 DeliveredContent resolve_delivered_content(const view::PackedRelease& release, const InstanceIdentity& instance) {
   if (release.gray_releases() == nullptr) {
-    return {.release_number = release.number(),
-            .revision = release.revision(),
-            .content_id = release.revision(),
-            .is_secret = release.is_secret() || release.has_encrypted_values()};
+    return {.release_number = release.number(), .revision = release.revision(), .content_id = release.revision()};
   }
   const ReleasePtr resolved = release.gray_releases()->select_release(release.unpack(), instance);
   return {.release_number = resolved->number,
           .revision = resolved->revision,
           .content_id = content_id(*resolved),
-          .gray_name = resolved->gray_name,
-          .is_secret = resolved->is_secret || resolved->revealed_copy != nullptr};
+          .gray_name = resolved->gray_name};
 }
 
 InstanceRegistry::InstanceRegistry(std::size_t max_records) : table_(std::make_unique<Table>(max_records)) {}
@@ -381,8 +377,8 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
 }
 
 void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
-                                           ReportedApplyState apply_state, Revision revision, const std::string& reason,
-                                           TimeAndRevision observed_at) {
+                                           ReportedApplyState apply_state, Revision revision,
+                                           const ReportedTextPtr& reason, TimeAndRevision observed_at) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
   const MutexLock lock(table_->mutex);
   InstanceRecord& record =

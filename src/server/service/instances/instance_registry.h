@@ -96,9 +96,9 @@ class InstanceRegistry {
   // handle.
   RecordHandle record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release, PollRequest poll,
                            TimeAndRevision observed_at);
-  // See contract::ReportedConfig for `revision`. `reason` must be short and printable.
+  // See contract::ReportedConfig for `revision`. `reason` may be null.
   void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
-                           ReportedApplyState apply_state, Revision revision, const std::string& reason,
+                           ReportedApplyState apply_state, Revision revision, const ReportedTextPtr& reason,
                            TimeAndRevision observed_at);
 
   // The result is valid until the handle is released.

@@ -55,7 +55,8 @@ class ThreeNodeInstanceTest : public testing::Test {
     last.breaks = true;
   }
   void report(std::size_t node, ReportedApplyState state, Revision revision, const std::string& reason = {}) {
-    nodes.at(node).record_apply_report(sender, *published, state, revision, reason, next());
+    nodes.at(node).record_apply_report(sender, *published, state, revision,
+                                       reason.empty() ? nullptr : std::make_shared<const ReportedText>(reason), next());
   }
 
   std::vector<InstanceRecord> records_at(const std::string& position) const {
@@ -295,15 +296,6 @@ TEST_F(ThreeNodeInstanceTest, IsNotExpectedToReportIfItHadStoppedReporting) {
   EXPECT_EQ(merged().reported_state, ReportedApplyState::none);
 }
 
-TEST_F(ThreeNodeInstanceTest, MayHaveRefusedAnyContentIfItMayHaveReadAtAMissingNode) {
-  read(0);
-  report(0, ReportedApplyState::refused, 0, "quotes release 1");
-  EXPECT_EQ(merged().refusal.value().content.content_id, 10u);
-  publish();
-  report(0, ReportedApplyState::refused, 0, "quotes release 2");
-  EXPECT_EQ(merged().refusal.value().content.content_id, 0u);
-}
-
 TEST_F(ThreeNodeInstanceTest, HasAContentOfWhichItWasNotifiedOnlyIfItsReadMayBeForgotten) {
   read(0);
   publish();
@@ -359,7 +351,7 @@ TEST_F(ThreeNodeInstanceTest, RunsTheEarlierContentAfterARefusalWhichStaysVisibl
   report(1, ReportedApplyState::applied, 30);
   EXPECT_EQ(state(), InstanceState::applied);
   EXPECT_EQ(merged().refusal.value().content.release_number, 2u);
-  EXPECT_EQ(merged().refusal.value().reason, "the pool is empty");
+  EXPECT_EQ(merged().refusal.value().reason->text, "the pool is empty");
   EXPECT_THAT(nodes[2].recently_changed_configs(now + 3min), IsEmpty());
 }
 

@@ -85,12 +85,16 @@ TimeAndRevision request_stamp(const ServiceContext& services) {
   return {.time = services.clock.wall_time(), .revision = services.view.revision()};
 }
 
-// Reasons are program output. Replaces line breaks with spaces, and escapes other control characters.
-std::string sanitize_reason(std::string_view reason) {
-  constexpr std::size_t kMax = contract::InstanceReport::kMaxReasonBytes;
-  std::string line(trim(reason).substr(0, 2 * kMax));
-  std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return escape_unprintable(line, kMax);
+// Returns what the instance has of a config after it was sent `release`.
+DeliveredContent describe_sent_release(const view::PackedRelease& published, const InstanceIdentity& instance,
+                                       const Release& release) {
+  DeliveredContent content = resolve_delivered_content(published, instance);
+  if (content.revision == release.revision && !published.is_deleted()) return content;
+  // The config has changed since the request began.
+  return {.release_number = release.number,
+          .revision = release.revision,
+          .content_id = content_id(release),
+          .gray_name = release.gray_name};
 }
 
 }  // namespace
@@ -117,16 +121,22 @@ void record_instance_read(ServiceContext& services, const Requester& requester, 
   const view::PackedRelease* const published = services.view.find_packed(release.address_text);
   if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false))
     return;
-  DeliveredContent content = resolve_delivered_content(*published, requester.instance);
-  if (content.revision != release.revision || published->is_deleted()) {  // it has changed since the request began
-    content = {.release_number = release.number,
-               .revision = release.revision,
-               .content_id = content_id(release),
-               .gray_name = release.gray_name,
-               .is_secret = release.is_secret || release.revealed_copy != nullptr || release.is_revealed};
+  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text,
+                                  describe_sent_release(*published, requester.instance, release), is_initial_read,
+                                  request_stamp(services));
+}
+
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const ReleasePtr> releases,
+                           bool is_initial_read) {
+  if (services.instances == nullptr) return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  for (const ReleasePtr& release : releases) {
+    const view::PackedRelease* const published = services.view.find_packed(release->address_text);
+    if (published == nullptr || !counts_as_instance(requester, *published, false)) continue;
+    services.instances->record_read(descriptor, release->address_text,
+                                    describe_sent_release(*published, requester.instance, *release), is_initial_read,
+                                    request_stamp(services));
   }
-  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content,
-                                  is_initial_read, request_stamp(services));
 }
 
 void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
@@ -287,7 +297,7 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   }
   if (services.instances == nullptr) return {};
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
-  const std::string reason = sanitize_reason(report.reason);
+  const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
     if (release == nullptr || release->is_deleted() || !can_read_content(*ctx.caller, *release)) continue;

@@ -76,6 +76,9 @@ void record_instance_read(ServiceContext& services, const Requester& requester, 
 // Like record_instance_read(), for the current contents of `addresses`.
 void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
                            bool is_initial_read);
+// Like record_instance_read(), for the releases of one response.
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const ReleasePtr> releases,
+                           bool is_initial_read);
 // Returns the addresses to track for the reader of a directory, or none if they exceed kMaxTrackedConfigsPerPrefix.
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                               std::string_view prefix);

@@ -67,7 +67,7 @@ ScopeSet readable_scopes(const identity::Caller& caller, Permission permission) 
       if (team == grant.scope.team) consider(grant.scope.environment, application);
     }
   }
-  if (caller.public_applications) {
+  if (caller.public_applications && permission == Permission::read) {
     for (const auto& [application, environments] : *caller.public_applications) {
       for (const std::string& environment : environments)
         consider(environment, application);

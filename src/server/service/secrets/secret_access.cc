@@ -161,6 +161,12 @@ bool authorize_value_reveal(const RequestContext& ctx, std::string_view environm
                              fmt::format("{}/{}", environment, application), 0);
 }
 
+bool authorize_quote_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application,
+                            std::string_view address, ReleaseNumber release_number) {
+  return try_reveal_in_scope(ctx, {.environment = environment, .application = application, .cluster = {}, .name = {}},
+                             address, release_number);
+}
+
 void mark_response_private(const RequestContext& ctx) {
   get_or_create_access_log(ctx);
 }

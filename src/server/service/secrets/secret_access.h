@@ -59,6 +59,10 @@ const std::string& read_content_for_validation(const RequestContext& ctx, const 
 bool authorize_secret_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
 // Like authorize_secret_reveal(), for an application's encrypted values outside of any config.
 bool authorize_value_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application);
+// Like authorize_secret_reveal(), for a text about the config at `address` that can quote any secret of the
+// application.
+bool authorize_quote_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application,
+                            std::string_view address, ReleaseNumber release_number);
 // Like authorize_secret_reveal(), but for work that continues without the permission. See
 // read_content_for_validation().
 void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);

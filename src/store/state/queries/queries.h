@@ -40,6 +40,7 @@ namespace cc::state {
 
 class Database;
 class SearchIndexReader;
+struct ApplicationContents;
 struct RecentChangeFilter;
 struct RevisionSummary;
 struct GrayPeriod;
@@ -157,6 +158,8 @@ class Queries {
   Result<std::uint64_t> count_releases_in_revision(Revision revision, const std::string& address_prefix) const;
   // Returns true if this node still has the config's whole history.
   Result<bool> has_full_history(const ConfigAddress& address) const;
+  // Describes each application in `scopes` that has or had a config. See application_contents.h.
+  Result<std::vector<ApplicationContents>> list_application_contents(const ScopeSet& scopes) const;
   // See recent_changes.h.
   Result<Page<RevisionSummary>> list_recent_changes(const RecentChangeFilter& filter, const PageRequest& page) const;
   // Skips configs that are not published. Does not flush, because it is called every second.

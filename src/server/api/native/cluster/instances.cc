@@ -52,7 +52,7 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
   if (const auto& refusal = instance.refusal) {
     record.refusal = contract::InstanceConfigRefusal{.release_number = refusal->content.release_number,
                                                      .gray_name = refusal->content.gray_name,
-                                                     .reason = refusal->reason,
+                                                     .reason = refusal->reason ? refusal->reason->text : "",
                                                      .time = refusal->refused_at};
   }
   return record;
@@ -64,8 +64,10 @@ Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceConte
   CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::instances_list));
   const auto after = from_base64url(filter.page.cursor);
   if (!after) co_return fail(errors::InstanceCursorInvalid{});
-  const service::InstanceQueryRange range{
-      .address = filter.address.value_or(filter.prefix.value_or("")), .is_prefix = !filter.address, .cursor = *after};
+  const service::InstanceQueryRange range{.address = filter.address.value_or(filter.prefix.value_or("")),
+                                          .is_prefix = !filter.address,
+                                          .cursor = *after,
+                                          .with_refusal_reasons = true};
   CO_TRY(service::InstancePage found, co_await service::list_instances(services, ctx, range, filter.page.limit));
   contract::InstancePage page{.next = to_base64url(found.next_cursor),
                               .missing_nodes = std::move(found.missing_nodes),

@@ -1,0 +1,52 @@
+// Text that a program reports, such as the reason for a refusal, can quote anything that the program has read: programs
+// do not write the error messages of their libraries. So it is as secret as what the program can read, whichever config
+// it is filed under (decision 0068).
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/task.h"
+
+namespace cc::identity {
+struct Caller;
+}
+
+namespace cc::service {
+
+struct MergedInstance;
+struct RequestContext;
+struct ServiceContext;
+
+struct ReportedText {
+  // A part of the config tree that the reporter could read. An empty name matches anything.
+  struct Scope {
+    std::string environment{}, application{};
+    bool can_reveal = true;
+    auto operator<=>(const Scope&) const = default;
+  };
+
+  std::string text{};
+  std::vector<Scope> reporter_scopes{};
+};
+using ReportedTextPtr = std::shared_ptr<const ReportedText>;
+
+// Makes `text` one short, printable line, and notes what `reporter` may read now. Returns null if `text` is blank.
+ReportedTextPtr make_reported_text(const identity::Caller& reporter, std::string_view text);
+
+// Returns true if a node that holds the secrets of `peer_environments` holds all that the text can quote.
+bool can_send_to_peer(const ReportedText& text, std::span<const std::string> peer_environments);
+
+// Removes the refusal reasons that the caller may not see, and records a reveal for those that can quote a secret. To
+// see one, the caller needs these permissions in each application that its reporter could read:
+//
+// * `reveal`, if the reporter had that too, and the application has or had a secret.
+// * `read`, and `read_draft` if it has or had a gray release. Every application reads the shared one, so there they are
+//   needed only for a refusal of a shared config.
+Task<void> reveal_refusal_reasons(ServiceContext& services, const RequestContext& ctx,
+                                  std::span<MergedInstance> instances);
+
+}  // namespace cc::service

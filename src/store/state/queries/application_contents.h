@@ -1,0 +1,16 @@
+// Tells what kinds of restricted content applications hold, or have held within the retained history.
+#pragma once
+
+#include <string>
+
+namespace cc::state {
+
+// Describes one application in one environment. A flag is also set if the history was too long to search.
+struct ApplicationContents {
+  std::string environment, application;
+  bool has_secrets = false;  // a release or gray content is secret, or has encrypted values
+  bool has_gray_contents = false;
+  bool operator==(const ApplicationContents&) const = default;
+};
+
+}  // namespace cc::state
