@@ -70,13 +70,56 @@ PropertySourceQuery make_source_query(const ServiceContext& services, const Requ
   return query;
 }
 
+// Returns `release` if it has keys, and otherwise null.
+ReleasePtr keep_if_source(ReleasePtr release) {
+  return release && !release->deleted && can_flatten(release->format) ? std::move(release) : nullptr;
+}
+
 // The release that the calling instance gets; null if there is none, or if it has no keys.
 ReleasePtr find_source_release(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
-  const ConfigAddressParts parts = split_config_address(address);
-  ReleasePtr release =
-      find_config(services.view, parts.environment, parts.application, parts.cluster, parts.name, ctx.instance);
-  return release && can_flatten(release->format) ? release : nullptr;
+  return keep_if_source(services.view.find(address, ctx.instance));
 }
+
+// The releases and tombstones that a query can select, as of one revision. They are immutable, so any thread can search
+// them for as long as parsing takes, while the view moves on.
+class PinnedReleases {
+ public:
+  PinnedReleases(const view::ConfigView& view, const PropertySourceQuery& query) {
+    const auto pin = [&](const ConfigAddressPrefixes& prefixes) {
+      for (const std::string& prefix : prefixes) {
+        const auto [entry, is_new] = by_directory_.try_emplace(std::string(directory_of(prefix)));
+        if (is_new) entry->second = view.list_by_prefix(entry->first, "", SIZE_MAX, view::TombstonePolicy::include);
+      }
+    };
+    pin(query.shared_prefixes);
+    std::ranges::for_each(query.application_prefixes, pin);
+  }
+
+  // Returns null if there is no such config.
+  const view::PackedRelease* find(std::string_view address) const {
+    const auto directory = by_directory_.find(directory_of(address));
+    if (directory == by_directory_.end()) return nullptr;
+    const auto found = std::ranges::lower_bound(directory->second, address, {}, &view::PackedRelease::address);
+    return found != directory->second.end() && (*found)->address() == address ? found->get() : nullptr;
+  }
+
+  // Like find_source_release().
+  ReleasePtr find_source(std::string_view address, const InstanceIdentity& instance) const {
+    const view::PackedRelease* const packed = find(address);
+    if (packed == nullptr) return nullptr;
+    if (const GrayReleases* const gray = packed->gray_releases())
+      return keep_if_source(gray->select_release(packed->unpack(), instance));
+    return can_flatten(packed->format()) ? keep_if_source(packed->unpack()) : nullptr;
+  }
+
+ private:
+  // Returns the part up to the third slash, such as "prod/shop/default/".
+  static std::string_view directory_of(std::string_view address) {
+    return address.substr(0, address.size() - split_config_address(address).name.size());
+  }
+
+  std::map<std::string, std::vector<view::PackedReleasePtr>, std::less<>> by_directory_;  // each sorted by address
+};
 
 using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
 
@@ -86,7 +129,7 @@ bool has_placeholders(const PropertySource& source) {
 }
 
 ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, const LoadedConfigs& loaded,
-                                            const std::function<bool(const std::string&)>& exists) {
+                                            const PinnedReleases& pinned) {
   ResolvedPropertySources found;
   for (SelectedDocument& entry : selection.documents) {
     const FlatConfigPtr& config = loaded.at(entry.address);
@@ -95,10 +138,12 @@ ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, c
         .add_parameter(std::to_string(entry.document_index));
     found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
   }
-  std::erase_if(selection.searched_configs, [&](const SearchedConfig& position) { return !exists(position.address); });
+  std::erase_if(selection.searched_configs,
+                [&](const SearchedConfig& position) { return pinned.find(position.address) == nullptr; });
   found.config_precedences = std::move(selection.searched_configs);
   for (const SearchedConfig& position : found.config_precedences) {
     found.cache_key.add_parameter(position.address).add_version(position.cumulative_document_count);
+    found.searched_releases.emplace_back(pinned.find(position.address));
     if (const auto config = loaded.find(position.address); config != loaded.end())
       found.releases.push_back(config->second->release);
   }
@@ -116,24 +161,25 @@ Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const Requ
 
 using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const RequestContext&, ReleasePtr);
 
-// One search for the sources of a request. A config can import others, and parsing may need a worker, so the selection
-// is repeated until every config that it needs is loaded.
-//
-// A worker must not use the view. It treats unknown configs as absent and records their addresses, and the selection is
-// repeated if any of them exists.
+// One search for the sources of a request, among the releases that the view has when it is constructed. A config can
+// import others, and parsing may need a worker, so the selection is repeated until every config that it needs is
+// loaded.
 class SourceSearch {
  public:
   SourceSearch(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request,
                LoadConfig load)
-      : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {}
+      : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {
+    services.cpu_budget.run_and_charge(services.clock, ctx.quota_owner(),
+                                       [&] { pinned_.emplace(services.view, query_); });
+  }
+
+  ReleasePtr find_source(std::string_view address) const { return pinned_->find_source(address, ctx_.instance); }
 
   // Null if that needs more than kMaxQuickSteps.
   Task<Result<ResolvedPropertySourcesPtr>> run_inline() {
     const ContinuePredicate is_quick = [](std::size_t steps) { return steps <= kMaxQuickSteps; };
-    const auto in_view = [this](const std::string& address) { return look_up(address); };
-    const auto exists = [this](const std::string& address) { return services_.view.find_packed(address) != nullptr; };
     for (;;) {
-      CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, [&] { select(is_quick, in_view, exists); }));
+      CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, [&] { select(is_quick); }));
       if (!selected_) co_return ResolvedPropertySourcesPtr();
       if (missing_.empty()) co_return *std::move(selected_);
       CO_TRYV(co_await load_missing());
@@ -142,60 +188,33 @@ class SourceSearch {
 
   // `ticket` is set for an application's request, and null for a user's.
   Task<Result<ResolvedPropertySourcesPtr>> run_on_workers(ResponseQueueTicket* ticket) {
-    const auto cached_lookup = [this](const std::string& address) {
-      const auto [it, is_new] = lookups_.try_emplace(address);
-      if (is_new) pending_lookups_.push_back(&*it);
-      return it->second;
-    };
-    const auto exists = [&](const std::string& address) {
-      return loaded_.contains(address) || cached_lookup(address).exists;
-    };
-    const auto job = [&](const Deadline& end) {
-      select([&](std::size_t) { return !end.is_expired(); }, cached_lookup, exists);
-    };
+    const auto job = [&](const Deadline& end) { select([&](std::size_t) { return !end.is_expired(); }); };
     const Deadline deadline(services_.clock, ctx_.deadline);
     for (;;) {
       auto running = ticket != nullptr ? ticket->await_turn_and_run([&] { job(deadline); })
                                        : run_worker_job(services_, ctx_, WorkKind::parse, job);
       CO_TRYV(co_await std::move(running));
       if (!selected_) co_return fail(errors::SourceSelectionTimeout{});
-      CO_TRY(const bool has_found_more, co_await resolve_pending_lookups());
-      if (has_found_more) continue;
       if (missing_.empty()) co_return *std::move(selected_);
       CO_TRYV(co_await load_missing());
     }
   }
 
  private:
-  struct ViewLookup {
-    bool exists = false, differs_by_caller = false;
-    ReleasePtr release{};  // see find_source_release()
-  };
-
-  ViewLookup look_up(const std::string& address) const {
-    const view::PackedRelease* const published = services_.view.find_packed(address);
-    if (published == nullptr) return {};
-    return {.exists = true,
-            .differs_by_caller =
-                published->gray_releases() != nullptr || published->is_secret() || published->has_encrypted_values(),
-            .release = find_source_release(services_, ctx_, address)};
-  }
-
   // Sets missing_ and selected_.
-  void select(const ContinuePredicate& should_continue, const std::function<ViewLookup(const std::string&)>& in_view,
-              const std::function<bool(const std::string&)>& exists) {
+  void select(const ContinuePredicate& should_continue) {
     const FlatDocuments not_loaded;
-    std::map<std::string, ReleasePtr> caller_specific;
     missing_.clear();
     selected_.reset();
     const DocumentLookup find = [&](const std::string& address) -> const FlatDocuments* {
       if (const auto cached = loaded_.find(address); cached != loaded_.end()) return &cached->second->documents;
-      ViewLookup found = in_view(address);
-      if (!found.release) {
-        if (found.differs_by_caller) caller_specific.emplace(address, nullptr);
-        return nullptr;
-      }
-      missing_.emplace(address, std::move(found));
+      const view::PackedRelease* const published = pinned_->find(address);
+      if (published == nullptr) return nullptr;
+      ReleasePtr release = find_source(address);
+      if (published->gray_releases() != nullptr || published->is_secret() || published->has_encrypted_values())
+        caller_specific_.emplace(address, release);
+      if (!release) return nullptr;
+      missing_.emplace(address, std::move(release));
       return &not_loaded;
     };
     auto selection = select_property_sources_interruptible(should_continue, query_, find);
@@ -205,34 +224,15 @@ class SourceSearch {
     } else if (!*selection) {
       selected_.emplace(fail(selection->error()));
     } else {
-      ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, exists);
-      caller_specific.insert(loaded_caller_specific_.begin(), loaded_caller_specific_.end());
-      sources.caller_specific_releases.assign(caller_specific.begin(), caller_specific.end());
+      ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, *pinned_);
+      sources.caller_specific_releases.assign(caller_specific_.begin(), caller_specific_.end());
       selected_.emplace(std::make_shared<const ResolvedPropertySources>(std::move(sources)));
     }
   }
 
-  // Returns whether one of them exists.
-  Task<Result<bool>> resolve_pending_lookups() {
-    constexpr int kLookupBatchSize = 256;
-    bool exists = false;
-    const auto look_up_batch = [&] {
-      for (int i = 0; i < kLookupBatchSize && !pending_lookups_.empty(); ++i, pending_lookups_.pop_back()) {
-        auto& [address, found] = *pending_lookups_.back();
-        found = look_up(address);
-        exists = exists || found.exists;
-      }
-    };
-    while (!pending_lookups_.empty())
-      CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, look_up_batch));
-    co_return exists;
-  }
-
   Task<Result<>> load_missing() {
-    for (const auto& [address, found] : missing_) {
-      if (found.differs_by_caller)
-        loaded_caller_specific_[address] = decrypt_values_if_permitted(*ctx_.caller, found.release);
-      CO_TRY(FlatConfigPtr config, co_await load_(services_, ctx_, found.release));
+    for (const auto& [address, release] : missing_) {
+      CO_TRY(FlatConfigPtr config, co_await load_(services_, ctx_, release));
       loaded_.emplace(address, std::move(config));
     }
     co_return Result<>{};
@@ -242,13 +242,11 @@ class SourceSearch {
   const RequestContext& ctx_;
   const PropertySourceQuery query_;
   const LoadConfig load_;
+  std::optional<PinnedReleases> pinned_;  // always set
   LoadedConfigs loaded_;
-  std::map<std::string, ReleasePtr> loaded_caller_specific_;
-  std::map<std::string, ViewLookup> missing_;                   // those that the last selection has lacked
+  std::map<std::string, ReleasePtr> caller_specific_;           // see ResolvedPropertySources
+  std::map<std::string, ReleasePtr> missing_;                   // those that the last selection has lacked
   std::optional<Result<ResolvedPropertySourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
-  std::map<std::string, ViewLookup> lookups_;                   // all that workers have asked for
-  // Those of lookups_ that were not looked up yet.
-  std::vector<std::pair<const std::string, ViewLookup>*> pending_lookups_;
 };
 
 ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
@@ -274,20 +272,12 @@ std::uint64_t property_sources_generation(const view::ConfigView& view, const Pr
   return generation;
 }
 
-ReleasePtr source_for_caller(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
-  return decrypt_values_if_permitted(*ctx.caller, find_source_release(services, ctx, address));
-}
-
-bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx,
-                         const ResolvedPropertySources& selected) {
-  return std::ranges::all_of(selected.caller_specific_releases, [&](const auto& used) {
-    return view::is_same_release(source_for_caller(services, ctx, used.first), used.second);
-  });
-}
-
 std::size_t retained_bytes(const ResolvedPropertySources& selected) {
+  std::size_t content_bytes = 0;
+  for (const view::PackedReleasePtr& release : selected.searched_releases)
+    content_bytes += release->content_size();
   // The names in `sources` and `config_precedences` are also in the key.
-  return selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
+  return content_bytes + selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
          selected.sources.size() * (sizeof(PropertySource) + SizeLimits{}.max_address_bytes()) +
          (selected.config_precedences.size() + selected.caller_specific_releases.size()) *
              kEstimatedResponseBytesPerItem;
@@ -341,12 +331,6 @@ std::string_view readable_shared_application(const ServiceContext& services, con
   const std::string& shared = services.user_directory->auth_policy().shared_application;
   return !shared.empty() && ctx.caller->has_permission(Permission::read, environment, shared) ? std::string_view(shared)
                                                                                               : "";
-}
-
-std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
-                                          const PropertySourcesRequest& request) {
-  return property_sources_generation(services.view, request,
-                                     readable_shared_application(services, ctx, request.environment));
 }
 
 ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
@@ -443,27 +427,34 @@ Result<> authorize_property_sources(ServiceContext& services, const RequestConte
 
 Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                                   const PropertySourcesRequest& request) {
+  const std::string shared(readable_shared_application(services, ctx, request.environment));
+  const std::uint64_t generation = property_sources_generation(services.view, request, shared);
+  std::optional<SourceSearch> search;  // constructed before the first suspension, so it sees the view of `generation`
+  const auto find_source = [&](std::string_view address) {
+    return search ? search->find_source(address) : find_source_release(services, ctx, address);
+  };
+  const auto is_callers_release = [&](const auto& used) {
+    return view::is_same_release(find_source(used.first), used.second);
+  };
   ResolvedPropertySourcesPtr selected;
   // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
   std::optional<ResponseQueueTicket> ticket;
   while (!selected) {
-    const std::string_view shared = readable_shared_application(services, ctx, request.environment);
-    const std::uint64_t generation = property_sources_generation(services.view, request, shared);
     ResponseCacheKey name = selection_cache_key(request, shared);
     selected = services.sources_cache.find(name.request_key(), generation);
     // Callers who get other releases than the first one have a selection of their own, which may have other imports.
-    while (selected && !is_valid_for_caller(services, ctx, *selected)) {
+    while (selected && !std::ranges::all_of(selected->caller_specific_releases, is_callers_release)) {
       for (const auto& [address, used] : selected->caller_specific_releases)
-        name.add_release(source_for_caller(services, ctx, address).get());
+        name.add_release(find_source(address).get());
       selected = services.sources_cache.find(name.request_key(), generation);
     }
     if (selected) {
       for (const auto& [address, used] : selected->caller_specific_releases)
-        CO_TRYV(reveal_release(services, ctx, find_source_release(services, ctx, address), Recipient::program));
+        CO_TRYV(reveal_release(services, ctx, used, Recipient::program));
       break;
     }
-    SourceSearch search(services, ctx, request, load_for_client);
-    auto searching = ticket ? search.run_on_workers(&*ticket) : search.run_inline();
+    if (!search) search.emplace(services, ctx, request, load_for_client);
+    auto searching = ticket ? search->run_on_workers(&*ticket) : search->run_inline();
     CO_TRY(selected, co_await std::move(searching));
     if (selected) {
       services.sources_cache.put(name.request_key(), generation, selected, retained_bytes(*selected),

@@ -74,10 +74,6 @@ bool is_property_source_lookup_expensive(ServiceContext& services, const Request
 // Returns the name of the shared application, or "" if there is none or the caller may not read it.
 std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
                                              std::string_view environment);
-// Returns a number that increases whenever a config that the request could select changes, and sometimes for other
-// changes.
-std::uint64_t property_sources_generation(const ServiceContext& services, const RequestContext& ctx,
-                                          const PropertySourcesRequest& request);
 
 // Checks the permission to read all the applications, and audits a denial. Also rejects invalid or too many names.
 Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx,
@@ -88,18 +84,20 @@ struct ResolvedPropertySources {
   // All configs that the request can refer to, in order of precedence: also those without a source, because they were
   // deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
   std::vector<SearchedConfig> config_precedences;
+  std::vector<view::PackedReleasePtr> searched_releases;  // the release or tombstone of each of them
   // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
   std::vector<ReleasePtr> releases;
   ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
   bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
-  // The examined configs that differ between callers, with the release used for each. A cached selection is only reused
-  // for callers that get the same releases.
+  // The examined configs that differ between callers, with the release chosen for each, before reveal_release(). A
+  // cached selection is only reused for callers that get the same releases.
   std::vector<std::pair<std::string, ReleasePtr>> caller_specific_releases;
 };
 using ResolvedPropertySourcesPtr = std::shared_ptr<const ResolvedPropertySources>;
-// Selects and parses the sources, or returns them from the cache. Fails if reveal_release() withholds one from a
-// program, because an application must not start without it. Call authorize_property_sources() first.
+// Selects and parses the sources, or returns them from the cache. They are those of the revision that the view has at
+// the call, however long parsing takes. Fails if reveal_release() withholds one from a program,
+// because an application must not start without it. Call authorize_property_sources() first.
 Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                                   const PropertySourcesRequest& request);
 

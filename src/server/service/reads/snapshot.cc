@@ -34,19 +34,13 @@ PropertySourcesRequest build_sources_request(const contract::ConfigSnapshotReque
 }
 
 // A mistyped name must not look like an application whose values are all defaults.
-Result<> check_snapshot_exists(const ServiceContext& services, const RequestContext& ctx,
-                               const contract::ConfigSnapshotRequest& request, const ConfigNameList& inventory,
+Result<> check_snapshot_exists(const contract::ConfigSnapshotRequest& request, const ConfigNameList& inventory,
                                const ResolvedPropertySources& selected) {
   const std::string scope = request.environment + "/" + request.application;
   if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.scope = scope});
   for (const std::string& name : request.configs) {
-    const auto has_keys = [&](const SearchedConfig& config) {
-      const ReleasePtr release = split_config_address(config.address).name == name
-                                     ? services.view.find(config.address, ctx.instance)
-                                     : nullptr;
-      return release && !release->deleted && can_flatten(release->format);
-    };
-    if (std::ranges::none_of(selected.config_precedences, has_keys))
+    const auto has_name = [&](const ReleasePtr& release) { return release->address.name == name; };
+    if (std::ranges::none_of(selected.releases, has_name))
       return fail(errors::SnapshotMissingConfig{.scope = scope, .name = name});
   }
   return {};
@@ -69,13 +63,11 @@ std::set<std::string> parse_release_hashes(const ServiceContext& services, std::
   return hashes;
 }
 
-SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const RequestContext& ctx,
-                                    const ResolvedPropertySources& selected, Revision changed) {
-  SnapshotCursor cursor{.revision = changed, .timeline_id = services.timeline_id};
-  for (const SearchedConfig& config : selected.config_precedences) {
-    if (const view::PackedRelease* const release = services.view.find_packed(config.address))
-      cursor.revision = std::max(cursor.revision, view::effective_revision(*release, ctx.instance));
-  }
+SnapshotCursor make_snapshot_cursor(const InstanceIdentity& instance, const ResolvedPropertySources& selected,
+                                    Revision changed, std::string timeline_id) {
+  SnapshotCursor cursor{.revision = changed, .timeline_id = std::move(timeline_id)};
+  for (const view::PackedReleasePtr& release : selected.searched_releases)
+    cursor.revision = std::max(cursor.revision, view::effective_revision(*release, instance));
   for (const ReleasePtr& release : selected.releases)
     cursor.release_hashes += release_cursor_hash(*release);
   return cursor;
@@ -105,25 +97,22 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
                                                   const contract::ConfigSnapshotRequest& request) {
   constexpr std::size_t kMaxConfigs = 100;
   CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
-  // Parsing can take a worker. If a config changes meanwhile, the sources may be of two revisions.
-  while (services.clock.now() < ctx.deadline) {
-    ConfigNameList inventory;
-    const PropertySourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
-    if (!inventory.is_complete || (request.configs.empty() && sources_request.config_names.size() > kMaxConfigs))
-      co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
-    CO_TRYV(authorize_property_sources(services, ctx, sources_request));
-    const std::uint64_t generation = property_sources_generation(services, ctx, sources_request);
-    CO_TRY(ResolvedPropertySourcesPtr selected, co_await resolve_property_sources(services, ctx, sources_request));
-    if (generation != property_sources_generation(services, ctx, sources_request)) continue;
-    if (selected->releases.size() > kMaxSnapshotReleases)
-      co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
-    CO_TRYV(check_snapshot_exists(services, ctx, request, inventory, *selected));
-    SnapshotCursor cursor = make_snapshot_cursor(services, ctx, *selected, inventory.latest_revision);
-    co_return ConfigSnapshot{.property_sources = std::move(selected),
-                             .cursor = std::move(cursor),
-                             .view_revision = services.view.revision()};
-  }
-  co_return fail(errors::SourceSelectionTimeout{});
+  ConfigNameList inventory;
+  const PropertySourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
+  if (!inventory.is_complete || (request.configs.empty() && sources_request.config_names.size() > kMaxConfigs))
+    co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
+  CO_TRYV(authorize_property_sources(services, ctx, sources_request));
+  const Revision view_revision = services.view.revision();
+  std::string timeline_id = services.timeline_id;
+  // The view can change from here on, and must not be read again.
+  CO_TRY(ResolvedPropertySourcesPtr selected, co_await resolve_property_sources(services, ctx, sources_request));
+  if (selected->releases.size() > kMaxSnapshotReleases)
+    co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
+  CO_TRYV(check_snapshot_exists(request, inventory, *selected));
+  SnapshotCursor cursor =
+      make_snapshot_cursor(ctx.instance, *selected, inventory.latest_revision, std::move(timeline_id));
+  co_return ConfigSnapshot{
+      .property_sources = std::move(selected), .cursor = std::move(cursor), .view_revision = view_revision};
 }
 
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,

@@ -36,7 +36,7 @@ struct ConfigSnapshot {
 PropertySourcesRequest make_property_sources_request(ServiceContext& services, const RequestContext& ctx,
                                                      const contract::ConfigSnapshotRequest& request);
 // Requires the permission to read the application. Fails with not_found if it has no config with keys, or a requested
-// config is missing. Starts over if a config changes during parsing, so the result never mixes revisions.
+// config is missing. The snapshot is that of the moment of the call, even if a config changes during parsing.
 Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
                                                   const contract::ConfigSnapshotRequest& request);
 // Returns the response body. Can be slow for large snapshots.
@@ -50,7 +50,7 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
                                                 const contract::ConfigSnapshotRequest& request,
                                                 const ConfigSnapshot& snapshot);
 
-// Turns the report in `request` into reports on the configs of `snapshot`, which must be current. A refusal applies to
+// Turns the report in `request` into reports on the configs of `snapshot`. A refusal applies to
 // the releases that are not in the applied snapshot. Releases that the client has not received yet get no report.
 Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                                       const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot);

@@ -94,7 +94,7 @@ class SnapshotPoll {
 
   Task<Result<http::Response>> respond() {
     const bool is_start = params_.applied_cursor.empty() && params_.refusal_reason.empty();
-    service::record_instance_reads(services_, requester(), service::snapshot_addresses(snapshot_), is_start);
+    service::record_instance_reads(services_, requester(), snapshot_.property_sources->releases, is_start);
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey("snapshot"),
         .quota_owner = ctx_.quota_owner(),
