@@ -18,6 +18,7 @@ set(CC_HOT_FILES base/* documents/formats/* model/* monitoring/request_stats net
   server/api/spring/request server/identity/* server/service/access/rate_limiter server/service/access/session_cache
   server/service/authorization server/service/await_log server/service/checks/content_check
   server/service/checks/content_policy server/service/cluster/propagation server/service/cluster/raft_cluster
+  server/service/command_validation
   server/service/configs/command_conversion server/service/configs/configs server/service/context
   server/service/freshness server/service/instances/instance_codec server/service/instances/instance_queries
   server/service/instances/instance_record server/service/instances/instance_registry

@@ -51,7 +51,8 @@ std::uint64_t ip_ring_position(const IpAddress& address) {
 // An address range, including both ends.
 struct AddressSpan {
   IpAddress first{}, last{};
-  bool operator==(const AddressSpan&) const = default;
+  std::optional<std::uint64_t> prefix_length{};  // if it was written with one
+  bool operator==(const AddressSpan& other) const { return first == other.first && last == other.last; }
 };
 
 std::optional<AddressSpan> parse_span(std::string_view text) {
@@ -73,7 +74,14 @@ std::optional<AddressSpan> parse_span(std::string_view text) {
     if ((span.first.at(bit / 8) & mask) != 0) return std::nullopt;
     span.last.at(bit / 8) |= mask;
   }
+  span.prefix_length = *bits;
   return span;
+}
+
+std::string format_span(const AddressSpan& span) {
+  const std::string first = to_string(span.first);
+  if (span.prefix_length) return fmt::format("{}/{}", first, *span.prefix_length);
+  return span.first == span.last ? first : fmt::format("{}-{}", first, to_string(span.last));
 }
 
 IpAddress next_address(IpAddress address) {
@@ -219,7 +227,7 @@ bool is_valid_member_name(std::string_view name) {
   return !name.empty() && name.size() <= kMaxMemberBytes && validate_display_text(name, "name").has_value();
 }
 
-Result<> validate_gray_rule(const GrayRule& rule) {
+Result<GrayRule> normalize_gray_rule(GrayRule rule) {
   if (rule.labels.size() + rule.ip_ranges.size() + rule.members.size() > kMaxRuleEntries)
     return fail(errors::GrayRuleTooLarge{.limit = kMaxRuleEntries});
   for (const std::string& label : rule.labels) {
@@ -230,15 +238,15 @@ Result<> validate_gray_rule(const GrayRule& rule) {
     if (label.starts_with(kApplicationLabelPrefix))
       TRYV(validate_name(label.substr(kApplicationLabelPrefix.size()), "application"));
   }
-  for (const std::string& address : rule.ip_ranges) {
-    if (!parse_span(address)) {
-      return fail(errors::InvalidGrayAddress{.address = address});
-    }
+  for (std::string& address : rule.ip_ranges) {
+    const auto span = parse_span(address);
+    if (!span) return fail(errors::InvalidGrayAddress{.address = address});
+    address = format_span(*span);
   }
   for (const std::string& member : rule.members) {
     if (!is_valid_member_name(member)) return fail(errors::InvalidGrayMember{.name = member, .limit = kMaxMemberBytes});
   }
-  return {};
+  return rule;
 }
 
 GrayMatcher::GrayMatcher(const GrayRule& rule, std::string_view config_address)

@@ -78,9 +78,10 @@ struct GrayRule {
 };
 // Whether a rule can name the instance: one line of readable text.
 bool is_valid_member_name(std::string_view name);
+// Returns the rule with its addresses as to_string() writes them, so that nothing that parsing ignores is stored.
 // invalid_argument unless each address is "10.0.0.7", "10.0.0.0/24" or "10.0.0.10-10.0.0.20", each label is text
 // without commas and without blanks at its ends, and each member has is_valid_member_name().
-Result<> validate_gray_rule(const GrayRule& rule);
+Result<GrayRule> normalize_gray_rule(GrayRule rule);
 
 // A rule in the form in which instances are compared with it.
 class GrayMatcher {

@@ -242,7 +242,7 @@ TEST(GrayReleases, RecogniseAnInstanceByAnyNotationOfItsAddress) {
 
 TEST(GrayReleases, SelectInstancesWithAMatchingLabelOrAddress) {
   GrayRule rule{.labels = {"blue", "zone=a"}, .ip_ranges = {"10.1.0.0/16", "10.2.0.5-10.2.0.9", "fd00::7"}};
-  ASSERT_TRUE(validate_gray_rule(rule));
+  ASSERT_TRUE(normalize_gray_rule(rule));
   ASSERT_TRUE(allocate_slots(rule, kGraySlotCount, {}));
   GrayHistory history(10);
   history.add(11, 10, {{.rule = rule, .content = 11}});
@@ -337,12 +337,19 @@ TEST(GrayReleases, WakeClientsThatWaitWithoutLabels) {
   EXPECT_EQ(gray.select_revision(10, identity), 10u);
 }
 
+TEST(GrayReleases, KeepOnlyWhatWasParsedOfAnAddress) {
+  const auto rule = normalize_gray_rule(
+      {.ip_ranges = {"10.0.0.1%\xff", "FE80:0::1%eth0", "10.0.0.0%x/24", "10.0.0.5 - ::ffff:10.0.0.9", "10.0.0.7/32"}});
+  const std::vector<std::string> expected{"10.0.0.1", "fe80::1", "10.0.0.0/24", "10.0.0.5-10.0.0.9", "10.0.0.7/32"};
+  EXPECT_EQ(rule.value().ip_ranges, expected);
+}
+
 TEST(GrayReleases, RejectInvalidRulesAndNames) {
   for (const char* const address :
        {"", "10.0.0", "10.0.0.1/33", "10.0.0.1/24", "10.0.0.9-10.0.0.1", "10.0.0.1-fd00::1", "x"})
-    EXPECT_FALSE(validate_gray_rule({.ip_ranges = {address}})) << address;
+    EXPECT_FALSE(normalize_gray_rule({.ip_ranges = {address}})) << address;
   for (const char* const label : {"", " blue", "a,b"})
-    EXPECT_FALSE(validate_gray_rule({.labels = {label}})) << label;
+    EXPECT_FALSE(normalize_gray_rule({.labels = {label}})) << label;
   for (const char* const name : {"", "main", "a b", "ü", "a/b"})
     EXPECT_FALSE(validate_gray_name(name)) << name;
   EXPECT_TRUE(validate_gray_name("canary-2.1_x"));
@@ -376,7 +383,7 @@ TEST(GrayMatcher, SelectsAnApplicationByItsLabel) {
   EXPECT_FALSE(matcher.matches(make_instance_identity("", "application=shop", "10.0.0.7")));
   EXPECT_FALSE(matcher.matches(make_instance_identity("", "mail", "10.0.0.7")));
   EXPECT_EQ(make_instance_identity("", "application=a\tb", "").application, "");
-  EXPECT_FALSE(validate_gray_rule({.labels = {"application="}}));
+  EXPECT_FALSE(normalize_gray_rule({.labels = {"application="}}));
 }
 
 }  // namespace

@@ -31,6 +31,13 @@ constexpr Utf8Char decode_first_utf8_char(std::string_view text) noexcept {
   return {(c & 0x07) << 18 | (byte_at(1) & 0x3F) << 12 | (byte_at(2) & 0x3F) << 6 | (byte_at(3) & 0x3F), 4};
 }
 
+// Returns the first `size` bytes of `text`, and up to three more that complete their last character.
+constexpr std::string_view utf8_prefix(std::string_view text, std::size_t size) noexcept {
+  for (const std::size_t limit = size + 3; size < limit && size < text.size() && (text[size] & 0xC0) == 0x80;)
+    ++size;
+  return text.substr(0, size);
+}
+
 // Returns true for the C0 and C1 control characters and DEL.
 constexpr bool is_control_char(char32_t c) noexcept {
   return c < 0x20 || (c >= 0x7F && c < 0xA0);

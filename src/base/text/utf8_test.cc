@@ -39,5 +39,12 @@ TEST(Utf8, RecognisesControlCharactersOfBothBlocks) {
     EXPECT_FALSE(is_control_char(c)) << static_cast<unsigned>(c);
 }
 
+TEST(Utf8Prefix, NeverEndsInsideACharacter) {
+  EXPECT_EQ(utf8_prefix("a中文", 1), "a");
+  EXPECT_EQ(utf8_prefix("a中文", 2), "a中");
+  EXPECT_EQ(utf8_prefix("a中文", 4), "a中");
+  EXPECT_EQ(utf8_prefix("a中文", 100), "a中文");
+}
+
 }  // namespace
 }  // namespace cc

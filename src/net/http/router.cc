@@ -171,6 +171,7 @@ Router::Match Router::match(Request& request) const {
     request.path_params.push_back(*std::move(decoded));
   }
   if (!request.is_query_valid_utf8()) return reject(errors::RequestQueryNotUtf8{});
+  if (const auto name = request.find_non_utf8_header()) return reject(errors::RequestHeaderNotUtf8{.name = *name});
   request.route_pattern = match.pattern;
   match.handler = &endpoint->handlers[index];
   match.cost = endpoint->costs[index];

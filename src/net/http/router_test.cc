@@ -66,6 +66,17 @@ TEST_F(RouterTest, RejectsInvalidPercentEncoding) {
   }
 }
 
+TEST_F(RouterTest, RejectsInvalidUtf8InHeadersExceptCookies) {
+  auto request = make_request(Method::get, "/livez");
+  request.add_header("X-Config-Labels", "机房=北京");
+  request.add_header("cookie", "of_another_site=\xb1\xb1");
+  EXPECT_NE(router.match(request).handler, nullptr);
+  request.add_header("betaIps", "10.0.0.1%\xff");
+  const auto match = router.match(request);
+  EXPECT_EQ(match.status, 400U);
+  EXPECT_EQ(match.error.reason, "request_header_not_utf8");
+}
+
 TEST_F(RouterTest, RejectsInvalidUtf8InAllPositions) {
   for (const char* target :
        {"/v1/users/%FF", "/v1/users/a%C3", "/v1/users/%ED%A0%80", "/v1/configs/prod/%ff/default/a.yaml",

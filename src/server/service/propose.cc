@@ -13,6 +13,7 @@
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
 #include "server/service/cluster/read_consistency.h"
+#include "server/service/command_validation.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
 #include "server/service/gray/rollouts.h"
@@ -182,6 +183,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   command.set_time_ms(services.clock.wall_time().time_since_epoch().count());
 
   std::string bytes = command.SerializeAsString();
+  CO_TRYV(validate_command(bytes));
   if (ctx.dry_run) {
     CO_TRY(const std::string checked,
            co_await query_state(services, ctx, WorkKind::sql_query,

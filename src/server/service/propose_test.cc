@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "base/test_errors.h"
+#include "server/service/command_validation.h"
 #include "server/service/configs/configs.h"
 #include "server/service/test_node.h"
 
@@ -39,6 +40,28 @@ TEST(Propose, RecordsUserAddressTimeAndRequestId) {
   EXPECT_EQ(records[0].client_ip, "10.0.0.1");
   EXPECT_EQ(records[0].request_id, "my-id");
   EXPECT_EQ(records[0].time, node.clock().wall_time());
+}
+
+TEST(Propose, RefusesTextThatIsNotUtf8OrTooLongAnywhereInACommand) {
+  TestNode node;
+  const auto reason = [&](const log::Command& command) {
+    return node.run(propose(node.services(), node.admin_context(), command)).error().reason;
+  };
+  const Revision revision = node.view().revision();
+  log::Command in_a_list;
+  in_a_list.mutable_put_gray_release()->mutable_rule()->add_addresses("10.0.0.1");
+  in_a_list.mutable_put_gray_release()->mutable_rule()->add_addresses("10.0.0.1%\xff");
+  EXPECT_EQ(reason(in_a_list), "text_not_utf8");
+  log::Command nested = put_environment("test");
+  nested.mutable_put_environment()->add_add_freezes()->set_reason(std::string(kMaxCommandTextBytes + 1, 'x'));
+  EXPECT_EQ(reason(nested), "text_too_long");
+  EXPECT_EQ(node.view().revision(), revision);
+}
+
+TEST(Propose, AcceptsAnyBytesAsAContent) {
+  log::Command command;
+  command.mutable_publish_configs()->add_configs()->set_content(std::string(kMaxCommandTextBytes + 1, '\xff'));
+  EXPECT_TRUE(validate_command(command.SerializeAsString()));
 }
 
 TEST(Propose, ReturnsARejectionAsAnError) {

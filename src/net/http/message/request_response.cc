@@ -231,6 +231,14 @@ bool Request::is_query_valid_utf8() const {
   return valid;
 }
 
+std::optional<std::string_view> Request::find_non_utf8_header() const {
+  if (find_invalid_utf8(headers_) == std::string_view::npos) return std::nullopt;
+  for (const auto& [name, value] : all_headers()) {
+    if (find_invalid_utf8(value) != std::string_view::npos && !equals_ignore_case(name, "Cookie")) return name;
+  }
+  return std::nullopt;
+}
+
 bool is_valid_request_id(std::string_view text) {
   constexpr std::size_t kMaxRequestIdSize = 64;
   return !text.empty() && text.size() <= kMaxRequestIdSize && std::ranges::all_of(text, [](char c) {

@@ -95,6 +95,8 @@ class Request {
   std::string peer_endpoint() const;    // Returns the socket's remote "ip:port", or "" without a connection.
   bool is_tls() const;
   bool is_query_valid_utf8() const;  // Checks the query after percent-decoding it.
+  // Returns the name of the first header whose value is not UTF-8. Ignores Cookie, which other sites can fill.
+  std::optional<std::string_view> find_non_utf8_header() const;
   // Returns the name of the first query parameter that is repeated.
   std::optional<std::string> find_duplicate_query_param() const;
 

@@ -12,6 +12,7 @@
 #include "base/crypto/crypto.h"
 #include "base/error_json.h"
 #include "base/system/ip_address.h"
+#include "base/text/utf8.h"
 #include "server/api/errors.h"
 #include "server/api/forwarding.h"
 #include "server/api/json_body.h"
@@ -198,9 +199,9 @@ void GrpcClient::on_message(std::string_view, std::string message) {
   std::string labels;
   bool negotiates = false;
   if (const auto setup = parse_json(payload->json, kMessageLimits); setup && setup->is_object()) {
-    name_ = get_string(setup->get_object(), "clientVersion").substr(0, kMaxClientName);
+    name_ = utf8_prefix(get_string(setup->get_object(), "clientVersion"), kMaxClientName);
     labels = format_labels(setup->get_object());
-    app_name_ = get_string(get_object(setup->get_object(), "labels"), "AppName").substr(0, kMaxClientName);
+    app_name_ = utf8_prefix(get_string(get_object(setup->get_object(), "labels"), "AppName"), kMaxClientName);
     const json::value* const abilities = setup->get_object().if_contains("abilityTable");
     negotiates = abilities != nullptr && abilities->is_object();
   }
@@ -240,7 +241,7 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
   if (discovery != kDiscovery.end())
     co_return encode_error_reply(discovery->second, "", ErrorCode::not_implemented, kDiscoveryUnsupportedMessage);
   co_return encode_error_reply("ErrorResponse", "", ErrorCode::no_handler,
-                               fmt::format("{} is not served", payload.message_type.substr(0, kMaxClientName)));
+                               fmt::format("{} is not served", utf8_prefix(payload.message_type, kMaxClientName)));
 }
 
 // --- requests ---

@@ -134,6 +134,13 @@ class NacosClients : public testing::Test {
   GrpcClientRegistry clients{node.services(), std::make_shared<const NameMapping>(node.services())};
 };
 
+TEST_F(NacosClients, RefusesMetadataThatIsNotUtf8) {
+  const std::string message = encode_grpc_payload("HealthCheckRequest", "{}");
+  EXPECT_TRUE(parse_grpc_payload(message + header("app", "订单")));
+  EXPECT_FALSE(parse_grpc_payload(message + header("app", "\xff")));
+  EXPECT_FALSE(parse_grpc_payload(encode_grpc_payload("\xff", "{}")));
+}
+
 TEST_F(NacosClients, MustRegisterFirst) {
   Connection stranger = connect(false);
   EXPECT_EQ(send_request(stranger, "ServerCheckRequest", {}).body.at("supportAbilityNegotiation"), true);

@@ -14,10 +14,7 @@ Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_conte
                                                        ApiVersion version, http::Request& request) {
   service::ServiceContext& services = route_context.services;
   const RequestParameters parameters(request);
-  if (!parameters.is_well_formed())
-    co_return fail(Code::invalid_argument,
-                   "The multipart form is invalid or incomplete: send it as curl -F does, or send "
-                   "application/x-www-form-urlencoded");
+  CO_TRYV(parameters.validate());
   Credential credential = parameters.credential();
   std::string authorization = std::move(credential.authorization);
   std::optional<service::FreshnessProof> current;

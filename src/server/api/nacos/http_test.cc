@@ -66,6 +66,19 @@ TEST_F(NacosHttp, PublishesContentThatIsNotEncodedCompletely) {
       << "what follows counts, too";
 }
 
+TEST_F(NacosHttp, RefusesHeadersAndFormsThatAreNotUtf8) {
+  publish("a", "1");
+  EXPECT_EQ(publish("a", "2", {{"betaIps", "10.0.0.1%\xff"}}).status, 400u);
+  EXPECT_EQ(api.post("/nacos/v1/cs/configs", "dataId=a&group=shop&content=2&betaIps=10.0.0.1%25%FF").status, 400u);
+  EXPECT_EQ(api.node.view().find("dev/shop/default/a")->gray_releases, nullptr);
+}
+
+TEST_F(NacosHttp, StoresTheAddressOfABetaReleaseWithoutItsZone) {
+  publish("a", "1");
+  EXPECT_EQ(text(publish("a", "2", {{"betaIps", "fe80::1%eth0"}})), "true");
+  EXPECT_THAT(text(api.get(at("a", "&beta=true"))), HasSubstr(R"("betaIps":"fe80::1")"));
+}
+
 TEST_F(NacosHttp, MapsNamespacesToEnvironments) {
   publish("a", "1");
   EXPECT_EQ(text(api.get(at("a", "&tenant="))), "1");

@@ -53,6 +53,7 @@ Result<http::Response> log_in_with_access_key(service::ServiceContext& services,
 
 Task<http::Response> log_in(service::ServiceContext& services, http::Request& request) {
   const RequestParameters parameters(request);
+  if (const auto valid = parameters.validate(); !valid) co_return error_response(ApiVersion::v1, valid.error());
   std::string user = parameters.get("username"), password = parameters.get("password");
   if (is_access_key(password)) {
     auto response = log_in_with_access_key(services, request, password, user);

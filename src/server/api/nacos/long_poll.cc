@@ -149,6 +149,8 @@ Task<http::Response> log_in_and_listen(RouteContext& route_context, http::Reques
 
 Task<http::Response> handle_poll(RouteContext& route_context, http::Request& request) {
   const RequestParameters parameters(request);
+  if (const auto valid = parameters.validate(); !valid)
+    return make_ready_task(error_response(ApiVersion::v1, valid.error()));
   Credential credential = parameters.credential();
   std::string listened = parameters.get("Listening-Configs");
   if (credential.needs_login())

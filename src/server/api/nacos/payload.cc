@@ -7,6 +7,8 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
+#include "base/text/text.h"
+
 namespace cc::api::nacos {
 namespace {
 
@@ -53,6 +55,10 @@ bool for_each_field(std::string_view message, Visit visit) {
   return static_cast<std::size_t>(in.CurrentPosition()) == message.size();
 }
 
+bool is_utf8_string(std::string_view bytes) {
+  return find_invalid_utf8(bytes) == std::string_view::npos;
+}
+
 bool read_header(std::string_view entry, GrpcPayload& payload) {
   std::string_view key, value;
   const bool is_complete = for_each_field(entry, [&](std::uint32_t tag, std::string_view bytes) {
@@ -61,14 +67,15 @@ bool read_header(std::string_view entry, GrpcPayload& payload) {
     return true;
   });
   payload.credentials.set_from_header(key, value);
-  return is_complete;
+  return is_complete && is_utf8_string(key) && is_utf8_string(value);
 }
 
 bool read_metadata(std::string_view metadata, GrpcPayload& payload) {
   return for_each_field(metadata, [&](std::uint32_t tag, std::string_view bytes) {
+    if (tag == kHeaders) return read_header(bytes, payload);
     if (tag == kType) payload.message_type = bytes;
     if (tag == kClientIp) payload.client_ip = bytes;
-    return tag != kHeaders || read_header(bytes, payload);
+    return (tag != kType && tag != kClientIp) || is_utf8_string(bytes);
   });
 }
 

@@ -110,6 +110,16 @@ RequestParameters::RequestParameters(http::Request& request) : request_(request)
   form_.target.insert(form_.target.begin(), '?');
 }
 
+Result<> RequestParameters::validate() const {
+  if (!is_well_formed_) {
+    return fail(Code::invalid_argument,
+                "The multipart form is invalid or incomplete: send it as curl -F does, or send "
+                "application/x-www-form-urlencoded");
+  }
+  if (form_.is_query_valid_utf8()) return {};
+  return fail(Code::invalid_argument, "The form is not valid UTF-8: send its names and values as UTF-8");
+}
+
 std::string RequestParameters::get(std::string_view name) const {
   if (auto value = request_.query_param(name); value && !value->empty()) return *std::move(value);
   return form_.query_param(name).value_or("");

@@ -22,8 +22,8 @@ class RequestParameters {
  public:
   explicit RequestParameters(http::Request& request);
 
-  // Returns false if a multipart form is malformed, in which case all its parts are ignored.
-  bool is_well_formed() const { return is_well_formed_; }
+  // Fails with invalid_argument if the form is malformed or not UTF-8. The router has checked the query and headers.
+  Result<> validate() const;
 
   // Returns "" if the parameter is absent.
   std::string get(std::string_view name) const;

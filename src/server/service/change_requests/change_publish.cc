@@ -186,7 +186,9 @@ Task<Result<PublishResult>> publish_change_request(ServiceContext& services, con
 Task<Result<ChangeRequestResult>> start_gray_change_request(ServiceContext& services, const RequestContext& ctx,
                                                             PublishChangeRequestOptions options, GrayChange gray) {
   CO_TRYV(validate_gray_name(gray.name));
-  if (gray.rule) CO_TRYV(validate_gray_rule(*gray.rule));
+  if (gray.rule) {
+    CO_TRY(gray.rule, normalize_gray_rule(*gray.rule));
+  }
   WarningsByAddress warnings;
   CO_TRY(const log::Outcome outcome, co_await propose_publishing(services, ctx, options, &gray, warnings));
   co_return ChangeRequestResult{.number = options.number, .replayed = outcome.is_duplicate()};

@@ -273,7 +273,9 @@ Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const 
   CO_TRYV(validate_gray_name(change.name));
   CO_TRYV(validate_text_field(services.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(validate_content_size(services.limits, *change.content, address.name));
-  if (change.rule) CO_TRYV(validate_gray_rule(*change.rule));
+  if (change.rule) {
+    CO_TRY(change.rule, normalize_gray_rule(*change.rule));
+  }
   std::optional<UrgentScope> urgent;
   if (change.paused == true && !change.content) urgent.emplace(ctx);
   GrayChangeResult changed;

@@ -38,7 +38,7 @@ Result<GrayRelease> previewed_release(const contract::GrayPreviewRequest& reques
   release.rule.labels = request.labels;
   release.rule.ip_ranges = request.ip_ranges;
   release.rule.members = request.members;
-  TRYV(validate_gray_rule(release.rule));
+  TRY(release.rule, normalize_gray_rule(release.rule));
   TRYV(allocate_slots(release.rule, request.percent ? request.percent->slots : 0, others));
   return release;
 }

@@ -8,7 +8,7 @@
 
 namespace cc::service {
 
-// Requires the permission to read each config. Returns the errors of validate_gray_rule() and allocate_slots().
+// Requires the permission to read each config. Returns the errors of normalize_gray_rule() and allocate_slots().
 Task<Result<contract::GrayPreview>> preview_gray_release(ServiceContext& services, const RequestContext& ctx,
                                                          contract::GrayPreviewRequest request);
 

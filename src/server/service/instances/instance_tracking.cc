@@ -7,6 +7,7 @@
 
 #include "base/system/ip_address.h"
 #include "base/text/text.h"
+#include "base/text/utf8.h"
 #include "model/name_mappings.h"
 #include "server/identity/ip_address.h"
 #include "server/service/reads/readable_configs.h"
@@ -48,7 +49,7 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
   const bool is_named = !requester.instance_name.empty() && !parse_ip(requester.instance_name);
   const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
   InstanceDescriptor descriptor{
-      .instance_name = is_named                     ? std::string(requester.instance_name.substr(0, kMaxName))
+      .instance_name = is_named                     ? std::string(utf8_prefix(requester.instance_name, kMaxName))
                        : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
                                                     : std::string(requester.client_ip),
       .credential_id =
@@ -56,7 +57,7 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
       .quota_owner = requester.caller.quota_owner(requester.client_ip),
       .has_explicit_name = !requester.instance_name.empty(),
       .traits = {.protocol = std::string(requester.protocol),
-                 .user_agent = std::string(requester.user_agent.substr(0, kMaxName)),
+                 .user_agent = std::string(utf8_prefix(requester.user_agent, kMaxName)),
                  .is_anonymous = is_anonymous,
                  .reads_consul_directories = requester.reads_consul_directories,
                  .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
