@@ -2,6 +2,8 @@
 #pragma once
 
 #include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +12,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/system/file.h"
+#include "model/test_served_release.h"
 #include "store/proto/command.pb.h"
 #include "store/state/outcome_error.h"
 #include "store/state/queries/queries.h"
@@ -173,9 +176,25 @@ class StateTest : public testing::Test {
   }
   ChangeSet commit() {
     ChangeSet changes = state->take_changes();
+    const Revision before = revision();
     const auto committed = state->commit();
     EXPECT_TRUE(committed) << committed.error().message;
+    if (checks_views_) check_view(before, changes);
     return changes;
+  }
+  // Expects that a view that has followed the commits equals one that is loaded now, as after a restart.
+  void check_view(Revision before, const ChangeSet& changes) {
+    std::map<std::string, ReleasePtr> loaded;
+    for (const ReleasePtr& release : releases())
+      loaded[release->address_text] = release;
+    if (view_revision_ == before) {  // not after a restore, which makes a node load its view too
+      for (const ConfigChangeEvent& event : changes.events)
+        view_[event.release->address_text] = event.release;
+      for (const auto& [address, release] : loaded)
+        EXPECT_EQ(find_served_difference(view_[address], release), "") << address << " at revision " << revision();
+    }
+    view_ = std::move(loaded);
+    view_revision_ = revision();
   }
   // Applies and commits.
   log::Outcome run(const log::Command& command) {
@@ -219,6 +238,9 @@ class StateTest : public testing::Test {
 
   StateOptions options_;
   LogIndex index_ = 0;
+  bool checks_views_ = false;  // makes each commit() call check_view(), which takes a few milliseconds
+  std::map<std::string, ReleasePtr> view_;
+  std::optional<Revision> view_revision_;
 };
 
 MATCHER_P(IsRejected, code, "is refused with " + std::string(to_string(code))) {

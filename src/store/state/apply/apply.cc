@@ -12,6 +12,7 @@
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/errors.h"
 #include "store/state/errors.h"
+#include "store/state/gray/gray_rows.h"
 #include "store/state/outcome_error.h"
 #include "store/state/restore/timeline.h"
 
@@ -185,6 +186,7 @@ std::string apply_once(ApplyContext& context, std::string_view bytes, Result<> r
   }
   if (apply_state.timeline_id.empty() && !apply_state.position.cluster_id.empty())
     apply_state.timeline_id = assign_timeline_id(database, bytes, from_unix_ms(command.time_ms()));
+  update_gray_histories(context);
   write_change_log(context);
   context.outcome.set_revision(apply_state.position.revision);
   std::string outcome = context.outcome.SerializeAsString();

@@ -210,7 +210,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
     add_release(context, planned.before, std::move(planned.release), planned.flags);
   } else {
     const auto latest = find_latest_release(context, planned.release.address_text);  // may be an imported one
-    add_release(context, latest, std::move(planned.release), planned.flags, 0, planned.authorship);
+    add_release(context, latest, std::move(planned.release), planned.flags, planned.authorship);
     context.outcome.mutable_published()->rbegin()->set_is_first_release(!planned.before);
   }
   if (!planned.immediate_reason.empty())

@@ -60,7 +60,10 @@ class ApplyContext {
   [[nodiscard]] std::unexpected<Error> reject_as_outdated(const LocalizedMessage& reason);
   std::optional<ChangeRequestReview> review;
   std::vector<ChangeLogEntry> change_log_entries;  // see change_log.h
-  std::string on_behalf_of;                        // the user whose change the leader completes
+  // The configs whose gray releases the command has written, or that have some and got a release: see
+  // update_gray_histories(). The value is the GrayRelease::content_id of the content that was published, or else 0.
+  std::map<std::string, Revision> touched_gray_configs;
+  std::string on_behalf_of;  // the user whose change the leader completes
 
   // Returns the author to record in this command's releases.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }

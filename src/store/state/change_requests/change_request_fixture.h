@@ -13,6 +13,7 @@ namespace cc::state {
 class ChangeRequests : public StateTest {
  protected:
   ChangeRequests() {
+    checks_views_ = true;
     for (const char* user : {"li", "zhang"}) {
       run_ok(commands.put_user(user));
       run_ok(commands.change_grant(user, "publisher"));

@@ -40,6 +40,7 @@ bool only_pauses(const log::PutGrayRelease& op, const log::PublishConfigs::Item*
 
 void write(ApplyContext& context, const GrayRelease& gray, const std::string& content) {
   put_row<kGrayTable, "content">(context.db, gray, Blob{content});
+  context.touched_gray_configs.try_emplace(gray.address);
 }
 
 // The number of slots of the gray release. `before`: the number that it has, unless it starts.
@@ -207,7 +208,6 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   context.outcome.set_created(starts);
   add_gray_release_to_change_log(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray,
                                  gray.comment);
-  notify_gray_change(context, gray.address, planned.content != nullptr);
   const std::string_view content = planned.content != nullptr ? planned.content->content() : std::string_view();
   context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.address,
                        starts ? "" : to_audit_json(*planned.before),

@@ -71,7 +71,7 @@ void promote(ApplyContext& context, const log::EndGrayRelease& op, PlannedPromot
   delete_gray_release(context, gray, GrayOutcome::promoted);
   planned.release.draft_author = gray.author == context.author() ? "" : gray.author;
   if (planned.current.sha256 == gray.sha256) planned.release.encrypted_data_key = planned.current.encrypted_data_key;
-  add_release(context, planned.current, std::move(planned.release), {}, gray.content_id);
+  add_release(context, planned.current, std::move(planned.release));
   if (!migration.empty()) record_import(context, gray.address, migration);
   context.change_log_entries.back().gray_name = gray.name;
   const Release& created = *context.apply_state.pending_changes.events.back().release;
@@ -86,7 +86,6 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& op, const GrayRel
   boost::json::object after = describe_end(op);
   if (!op.comment().empty()) after["comment"] = op.comment();
   delete_gray_release(context, gray, GrayOutcome::abandoned);
-  notify_gray_change(context, gray.address);
   add_gray_release_to_change_log(context, AuditAction::gray_abandon, gray,
                                  op.comment().empty() ? op.reason() : op.comment());
   context.audit_change(AuditAction::gray_abandon, gray.address, state::to_audit_json(gray), to_json_string(after));
@@ -219,7 +218,6 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& op) {
     changed.revision = context.get_or_assign_revision();
     update_gray_metadata(context, changed);
     record_gray_period(context, changed);
-    notify_gray_change(context, member.address);
     if (!op.has_members()) add_gray_release_to_change_log(context, AuditAction::gray_change, changed, changed.comment);
     context.audit_change(AuditAction::gray_change, member.address, to_audit_json(member), to_audit_json(changed));
   }

@@ -2,6 +2,7 @@
 #include "model/gray.h"
 #include "store/state/restore/restore.h"
 #include "store/state/sqlite/inspect_file.h"
+#include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {
@@ -9,7 +10,10 @@ namespace {
 
 class ApplyGray : public StateTest {
  protected:
-  ApplyGray() { run_ok(commands.publish(kTestConfigAddress, "a: 1\n")); }
+  ApplyGray() {
+    checks_views_ = true;
+    run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  }
 
   log::Command put(const std::string& name, std::uint32_t percent, const std::string& content = "") {
     log::Command command = commands.make_command();
@@ -319,6 +323,21 @@ TEST_F(ApplyGray, NotifiesAllInstancesAfterARestore) {
     const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
     EXPECT_GT(main->gray_releases->select_release(main, who)->revision, since.revision);
   }
+}
+
+TEST_F(ApplyGray, DerivesTheHistoryAgainInARestore) {
+  run_ok(put("canary", 20, "a: 2\n"));
+  const Path backup = directory.path() / "backup.db";
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(backup));
+  Database(backup, Database::OpenMode::write).execute("DELETE FROM gray_release");  // as 1.1.0 could
+  const ChangesSinceBackup none = compute_changes_since_backup(file, state->applied_position(), Timestamp{}).value();
+  ASSERT_TRUE(
+      restore_state(backup, {.post_backup_changes = RestoreOptions::PostBackupChanges::known, .known_changes = none}));
+  ASSERT_TRUE(state->restore(backup));
+  const ReleasePtr main = find_release(kTestConfigAddress);
+  EXPECT_EQ(main->load_error, nullptr);
+  ASSERT_NE(main->gray_releases, nullptr);
+  EXPECT_THAT(main->gray_releases->contents(), testing::IsEmpty());
 }
 
 TEST_F(ApplyGray, PausesAutomaticStepsAfterARestoreAndRecordsIt) {

@@ -116,6 +116,7 @@ void update_gray_metadata(ApplyContext& context, const GrayRelease& gray) {
       "change_request = ?, reviewed = ?, steps_by = ? WHERE key = ? AND name = ?",
       gray.revision, serialize(gray.rule), serialize(gray.steps), to_unix_ms(gray.due_at), gray.paused, gray.problem,
       gray.comment, gray.change_request, gray.reviewed_revision, gray.steps_actor, gray.address, gray.name);
+  context.touched_gray_configs.try_emplace(gray.address);
 }
 
 }  // namespace cc::state

@@ -93,6 +93,8 @@ void record_gray_period(ApplyContext& context, const GrayRelease& gray) {
 
 void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayOutcome outcome) {
   context.db.execute("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
+  Revision& promoted_content_id = context.touched_gray_configs[gray.address];
+  if (outcome == GrayOutcome::promoted) promoted_content_id = gray.content_id;
   end_gray_period(context, gray,
                   outcome == GrayOutcome::promoted ? AuditAction::gray_promote : AuditAction::gray_abandon);
 }

@@ -36,7 +36,7 @@ struct GrayPeriod {
 void record_gray_period(ApplyContext& context, const GrayRelease& gray);
 
 enum class GrayOutcome : unsigned char { promoted, abandoned };
-// The only way to end a gray release. The caller notifies the views and writes the audit record.
+// The only way to end a gray release. The caller writes the audit record.
 void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayOutcome outcome);
 
 // Returns the stored content that a gray release of the config got in this revision, or null. Its number is that of its

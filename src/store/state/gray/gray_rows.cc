@@ -89,19 +89,58 @@ bool has_same_content(const ApplyContext& context, const GrayRelease& gray, cons
           can_compare_secrets(context, release.address, gray.author, content_author(context, release)));
 }
 
-// Ends the gray releases with contents of a change request that is published now. Returns the content id of the gray
-// release that has the same content, otherwise 0: instances with this gray release get no notification.
-Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
-  Revision promoted_content_id = 0;
+// Ends the gray releases with contents of a change request that is published now.
+void end_reviewed_releases(ApplyContext& context, const Release& release) {
   for (const GrayRelease& entry : find_gray_releases(context.db, release.address_text)) {
     if (entry.change_request != context.review->change_request_number) continue;
     const bool is_same = has_same_content(context, entry, release);
-    if (is_same) promoted_content_id = entry.content_id;
     context.audit_change(is_same ? AuditAction::gray_promote : AuditAction::gray_abandon, release.address_text,
                          state::to_audit_json(entry), R"({"reason":"the change request was published"})");
     delete_gray_release(context, entry, is_same ? GrayOutcome::promoted : GrayOutcome::abandoned);
   }
-  return promoted_content_id;
+}
+
+// Returns the latest release or tombstone of the config, without its gray releases.
+std::shared_ptr<Release> read_latest_release(Database& database, const std::string& address) {
+  RowCursor rows =
+      select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
+          database, address);
+  if (!rows.next()) return nullptr;
+  auto release = read_release(database, rows, address);
+  release->create_revision = rows.get_uint(kReleaseColumnCount);
+  release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
+  return release;
+}
+
+// The views take only one event of a config for each revision, so this replaces that of a release in the same command.
+void put_config_event(std::vector<ConfigChangeEvent>& events, ConfigChangeEvent event) {
+  const auto same = std::ranges::find_if(events, [&](const ConfigChangeEvent& entry) {
+    return entry.revision == event.revision && entry.release->address_text == event.release->address_text;
+  });
+  (same == events.end() ? events.emplace_back() : *same) = std::move(event);
+}
+
+void update_gray_history(ApplyContext& context, const std::string& address, Revision promoted_content_id) {
+  const Revision revision = context.get_or_assign_revision();
+  const std::shared_ptr<Release> release = read_latest_release(context.db, address);
+  const std::vector<GrayRelease> grays = find_gray_releases(context.db, address);
+  const bool is_released = release && release->revision == revision;
+  if (!release || (is_released && grays.empty() && promoted_content_id == 0)) {
+    delete_history(context, address);  // all instances get the release, which has its event already
+    return;
+  }
+  GrayHistory history = find_history(context.db, address).value_or(GrayHistory(release->revision));
+  Revision main = history.latest().main;
+  // Instances with the promoted gray release already have this content, so nothing changes for them.
+  if (is_released) main = promoted_content_id != 0 ? promoted_content_id : revision;
+  if (!history.add(revision, main, to_history_entries(grays))) {
+    // A content that was written again is new to no instance, but the views must get its author and comment.
+    if (!is_released && std::ranges::find(grays, revision, &GrayRelease::content_revision) == grays.end()) return;
+    history.add_unchanged(revision);
+  }
+  write_history(context, address, history);
+  release->gray_releases = load_gray_releases(context.db, *release);
+  put_config_event(context.apply_state.pending_changes.events, {.revision = revision, .release = release});
 }
 
 }  // namespace
@@ -199,69 +238,39 @@ Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray) {
   return history ? history->latest().main : current->revision;
 }
 
-void notify_gray_change(ApplyContext& context, const std::string& address, bool has_content) {
-  RowCursor rows =
-      select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
-          context.db, address);
-  if (!rows.next()) return;
-  const auto release = read_release(context.db, rows, address);
-  release->create_revision = rows.get_uint(kReleaseColumnCount);
-  release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
-  GrayHistory history = find_history(context.db, address).value_or(GrayHistory(release->revision));
-  if (!history.add(context.get_or_assign_revision(), history.latest().main,
-                   to_history_entries(find_gray_releases(context.db, address)))) {
-    if (!has_content) return;
-    history.add_unchanged(context.get_or_assign_revision());
-  }
-  write_history(context, address, history);
-  release->gray_releases = load_gray_releases(context.db, *release);
-  // The views take only one event of a config for each revision. This command may have published it before.
-  std::vector<ConfigChangeEvent>& events = context.apply_state.pending_changes.events;
-  std::erase_if(events, [&](const ConfigChangeEvent& entry) {
-    return entry.revision == context.get_or_assign_revision() && entry.release->address_text == address;
-  });
-  events.push_back({.revision = context.get_or_assign_revision(), .release = release});
+void update_gray_histories(ApplyContext& context) {
+  if (!context.has_changes()) return;  // without a revision, only the problem or due time of a step has changed
+  for (const auto& [address, promoted_content_id] : context.touched_gray_configs)
+    update_gray_history(context, address, promoted_content_id);
 }
 
-std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
-                                                         Revision promoted_content_id) {
+void reconcile_gray_releases(ApplyContext& context, const Release& release) {
   const std::string& address = release.address_text;
-  if (context.review && !release.deleted && promoted_content_id == 0)
-    promoted_content_id = end_reviewed_releases(context, release);
-  const auto remaining = find_gray_releases(context.db, address);
+  Revision& promoted_content_id = context.touched_gray_configs[address];
   if (release.deleted) {
-    for (const GrayRelease& entry : remaining) {
+    for (const GrayRelease& entry : find_gray_releases(context.db, address)) {
       context.audit_change(AuditAction::gray_abandon, address, to_audit_json(entry),
                            R"({"reason":"the config was deleted"})");
       delete_gray_release(context, entry, GrayOutcome::abandoned);
     }
+    return;
   }
-  if (release.deleted || (remaining.empty() && promoted_content_id == 0)) {  // all instances get this
-    delete_history(context, address);
-    return nullptr;
-  }
-  auto history = find_history(context.db, address);
-  if (!history) return nullptr;
-  if (promoted_content_id == 0) {
-    const auto same = std::ranges::find_if(
-        remaining, [&](const GrayRelease& entry) { return has_same_content(context, entry, release); });
-    // A second publish of the same content notifies the instances that have it.
-    if (same != remaining.end() && same->content_id != history->latest().main) promoted_content_id = same->content_id;
-  }
-  // Instances with the promoted gray release already have this content, so nothing changes for them.
-  history->add(release.revision, promoted_content_id != 0 ? promoted_content_id : release.revision,
-               to_history_entries(remaining));
-  write_history(context, address, *history);
-  return load_gray_releases(context.db, release);
+  if (context.review && promoted_content_id == 0) end_reviewed_releases(context, release);
+  if (promoted_content_id != 0) return;
+  const auto remaining = find_gray_releases(context.db, address);
+  const auto same = std::ranges::find_if(
+      remaining, [&](const GrayRelease& entry) { return has_same_content(context, entry, release); });
+  if (same == remaining.end()) return;
+  // A second publish of the same content notifies the instances that have it.
+  const auto history = find_history(context.db, address);
+  if (history && same->content_id != history->latest().main) promoted_content_id = same->content_id;
 }
 
 void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request) {
   if (!context.apply_state.addresses_with_gray_history.contains(address)) return;
-  auto ending = find_gray_releases(context.db, address);
-  std::erase_if(ending, [&](const GrayRelease& entry) { return entry.change_request != change_request; });
-  for (const GrayRelease& entry : ending)
-    delete_gray_release(context, entry, GrayOutcome::abandoned);
-  if (!ending.empty()) notify_gray_change(context, address);
+  for (const GrayRelease& entry : find_gray_releases(context.db, address)) {
+    if (entry.change_request == change_request) delete_gray_release(context, entry, GrayOutcome::abandoned);
+  }
 }
 
 void discard_gray_releases(ApplyContext& context, const std::string& address) {
@@ -270,15 +279,20 @@ void discard_gray_releases(ApplyContext& context, const std::string& address) {
                          R"({"reason":"the config could not be loaded"})");
     delete_gray_release(context, entry, GrayOutcome::abandoned);
   }
-  delete_history(context, address);
 }
 
-void renotify_gray_releases(ApplyContext& context) {
+void restart_gray_histories(ApplyContext& context) {
   for (const std::string& address : std::set(context.apply_state.addresses_with_gray_history)) {
-    auto history = find_history(context.db, address);
-    if (!history) continue;
-    history->restart(context.get_or_assign_revision());
-    write_history(context, address, *history);
+    try {
+      // Also for the configs that the restore has not touched: 1.1.0 could leave a history out of date.
+      update_gray_history(context, address, context.touched_gray_configs[address]);
+      if (auto history = find_history(context.db, address)) {
+        history->restart(context.get_or_assign_revision());
+        write_history(context, address, *history);
+      }
+    } catch (const InvariantViolation&) {  // NOLINT(bugprone-empty-catch): a node names the config when it loads it
+    }
+    context.apply_state.pending_changes.events.clear();  // there are no views yet
   }
 }
 

@@ -75,7 +75,7 @@ struct PlannedGrayRelease {
 Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& op,
                                              const log::ConfigAddress& config, const log::PublishConfigs::Item* content,
                                              const GrayGroup& group);
-// Saves the gray release, writes an audit record, and notifies the views.
+// Saves the gray release, and writes an audit record.
 void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned);
 // Ends the gray releases with contents of a change request that was published for all instances.
 void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request);
@@ -84,20 +84,20 @@ void end_request_gray_releases(ApplyContext& context, const std::string& address
 // Throws InvariantViolation if the rows are inconsistent.
 std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const Release& published);
 
-// Must be called after rows of gray_release were changed: stores which instance gets which content from now on, and
-// notifies the views. `has_content`: a gray release got a content. If it is the same as before, no instance is
-// notified.
-void notify_gray_change(ApplyContext& context, const std::string& address, bool has_content = false);
+// Runs at the end of each command, and alone derives gray_history from gray_release. For each of
+// ApplyContext::touched_gray_configs, it stores which instance gets which content from now on, and notifies the views.
+// An instance whose content stays the same is not notified.
+void update_gray_histories(ApplyContext& context);
 // GrayRelease::content_id for the new content of a gray release.
 Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray);
-// Call after adding a release or tombstone of a config in ApplyState::gray_addresses. Its gray releases continue or
-// end. See add_release() for `promoted_content_id`.
-std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
-                                                         Revision promoted_content_id);
 // Abandons all gray releases of a config, even if they cannot be loaded. The command must then add a release for it.
 void discard_gray_releases(ApplyContext& context, const std::string& address);
-// After a restore, notifies each instance again, because it may have received later content.
-void renotify_gray_releases(ApplyContext& context);
+// For a new release or tombstone of a config in ApplyState::addresses_with_gray_history. Ends the gray releases that it
+// replaces; the others continue.
+void reconcile_gray_releases(ApplyContext& context, const Release& release);
+// Ends a restore in place of update_gray_histories(). Notifies each instance again, because it may have received later
+// content.
+void restart_gray_histories(ApplyContext& context);
 
 // Fails with conflict if the config has gray releases with unencrypted contents, which a secret config must not have.
 Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& address);

@@ -140,8 +140,6 @@ Result<> RolloutGate::plan_config(PlannedRelease& planned) {
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
   if (!planned.unchanged) TRYV(check_change_allowed(context_, release.address));
-  if (!planned.unchanged && context_.apply_state.addresses_with_gray_history.contains(address))
-    released_.insert(address);
   // Jobs that synchronize by other protocols write the published content again and again.
   if (running && !(planned.unchanged && commit_.from_compat_protocol)) replace(*running);
   if (!planned.abandon_gray_revisions.empty()) {
@@ -234,12 +232,8 @@ void RolloutGate::start() {
                         planned.draft ? planned.draft->revision : Revision{0}, planned.release.warnings_json,
                         commit_.migration, planned.release.address_text, started_[i].release.name);
   }
-  std::set<std::string> notified = released_;
   for (const GrayRelease& gray : replaced_)
     delete_gray_release(context_, gray, GrayOutcome::abandoned);
-  for (const GrayRelease& gray : replaced_) {
-    if (notified.insert(gray.address).second) notify_gray_change(context_, gray.address);
-  }
 }
 
 void RolloutGate::finish() {
@@ -269,7 +263,6 @@ void abandon_request_rollout(ApplyContext& context, const StoredChangeRequest& r
     const std::vector<GrayRelease> members = find_gray_members(context.db, running->name, running->rule.group);
     for (const GrayRelease& gray : members) {
       delete_gray_release(context, gray, GrayOutcome::abandoned);
-      notify_gray_change(context, gray.address);
       record_abandoned_rollout(context, gray, reason);
     }
     record_gray_stopped(context, members, AuditAction::change_request_gray_abandon, reason);

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -78,7 +77,6 @@ class RolloutGate {
   std::vector<PlannedGrayRelease> started_;          // likewise
   std::optional<GrayRelease> joined_;                // a running rollout that has contents of the commit
   std::vector<GrayRelease> replaced_;                // all members of their groups
-  std::set<std::string> released_;                   // the configs with gray releases that get a release now
 };
 
 // Abandons the rollout that has contents of the change request, if there is one, and adds the event to the stored

@@ -126,6 +126,16 @@ TEST_F(Rollouts, EndAsAWholeWithARollbackOrAnEmergency) {
   }
 }
 
+TEST_F(Rollouts, StopServingAGrayReleaseThatTheirCommandAbandons) {
+  const Revision canary = run_ok(start_gray("canary", 30)).revision();
+  log::Command command = publish_both();
+  command.mutable_publish_configs()->mutable_configs(0)->add_abandon_gray_revisions(canary);
+  const std::string name = start(command);
+  const auto served = find_release(kTestConfigAddress)->gray_releases;
+  EXPECT_EQ(served->find("canary"), nullptr);
+  EXPECT_NE(served->find(name), nullptr);
+}
+
 TEST_F(Rollouts, CannotDeleteOrHideAConfigWithInstances) {
   EXPECT_THAT(run(commands.delete_config(kTestConfigAddress)), IsRejected(Code::permission_denied));
   EXPECT_THAT(run(commands.publish_uncompressed(kTestConfigAddress, "a: 2\n")), IsRejected(Code::permission_denied));

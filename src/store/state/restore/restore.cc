@@ -275,7 +275,7 @@ Result<std::vector<AuditRecord>> restore(Database& database, ApplyState& apply_s
   std::vector<AuditRecord> kept = load_changes_after(database, last_earlier_audit_id);
   database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.get_or_assign_revision(), changes.backup_revision,
                    to_unix_ms(options.backup_time));
-  renotify_gray_releases(context);
+  restart_gray_histories(context);
   database.execute("UPDATE user SET token_epoch = ?", context.get_or_assign_revision());
   // A scheduled publish or a gray step may be the reason for the restore, so neither must run again on its own.
   cancel_scheduled_publishes(context, "restored from the backup " + options.backup_name);

@@ -241,13 +241,12 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
 }
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
-                 std::optional<std::uint64_t> consul_flags, Revision promoted_content_revision,
-                 const std::optional<Authorship>& authorship) {
+                 std::optional<std::uint64_t> consul_flags, const std::optional<Authorship>& authorship) {
   const std::uint64_t id = write_release_rows(context, previous_release, release, consul_flags,
                                               authorship.value_or(Authorship{context.author(), context.now()}));
   add_release_to_change_log(context, release, id);
   if (context.apply_state.addresses_with_gray_history.contains(release.address_text))
-    release.gray_releases = update_gray_releases(context, release, promoted_content_revision);
+    reconcile_gray_releases(context, release);
 
   log::PublishResult& published = *context.outcome.add_published();
   published.set_address(release.address_text);

@@ -66,11 +66,9 @@ struct Authorship {
 
 // Writes the release or tombstone that follows `previous_release`, and adds it to the change set and the outcome. Fills
 // in its number, revision, etag, size, author, time, change request and emergency reason. `consul_flags` defaults to
-// the config's current flags, and `authorship` to the command's. When promoting a gray release, pass its
-// GrayRelease::content_id as `promoted_content_revision`.
+// the config's current flags, and `authorship` to the command's.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
-                 std::optional<std::uint64_t> consul_flags = {}, Revision promoted_content_revision = 0,
-                 const std::optional<Authorship>& authorship = {});
+                 std::optional<std::uint64_t> consul_flags = {}, const std::optional<Authorship>& authorship = {});
 // Writes the release without notifying clients, and returns its ID. The same command must then call add_release() for
 // the config.
 std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
