@@ -127,6 +127,9 @@ class IoThread {
   };
   Stats stats() const;  // call it on this I/O thread
   asio::io_context& io_context() { return io_; }
+  // For tests that run io_context() themselves instead of calling start().
+  service::ServiceContext& services() { return services_; }
+  const http::Router& router() const { return router_; }
   const monitoring::RequestStats& request_stats() const { return request_stats_; }
   const CounterMap& config_read_counts() const { return *services_.read_counts; }
   const monitoring::Histogram& watch_latency() const { return watch_latency_; }

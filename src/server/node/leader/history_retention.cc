@@ -41,29 +41,6 @@ class ElapsedTimeTracker {
   std::optional<milliseconds> stored_;
 };
 
-log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, const state::ArchiveProgress& archived,
-                                Timestamp now) {
-  log::Command command;
-  command.set_time_ms(now.time_since_epoch().count());
-  command.set_actor("system");
-  log::PurgeHistory& operation = *command.mutable_purge_history();
-  operation.set_archive_enabled(archived.enabled);
-  operation.set_archived_release(archived.last_release_id);
-  operation.set_archived_audit(archived.last_audit_id);
-  for (const std::uint64_t id : expired.release_ids)
-    operation.add_releases(id);
-  for (const std::uint64_t id : expired.tombstone_ids)
-    operation.add_tombstones(id);
-  for (const std::uint64_t number : expired.change_request_numbers)
-    operation.add_change_requests(number);
-  operation.set_max_audit_id(expired.max_audit_id);
-  for (const std::string& token : expired.revoked_token_ids)
-    operation.add_tokens(token);
-  for (const std::string& key : expired.access_key_ids)
-    operation.add_access_keys(key);
-  return command;
-}
-
 // Returns whether there is more to delete. `cursor`: the key at which it continues with the configs.
 Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, ElapsedTimeTracker& elapsed,
                          std::string& cursor, const std::stop_token& stop) {
@@ -99,6 +76,29 @@ Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, Elaps
 }
 
 }  // namespace
+
+log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, const state::ArchiveProgress& archived,
+                                Timestamp now) {
+  log::Command command;
+  command.set_time_ms(now.time_since_epoch().count());
+  command.set_actor("system");
+  log::PurgeHistory& operation = *command.mutable_purge_history();
+  operation.set_archive_enabled(archived.enabled);
+  operation.set_archived_release(archived.last_release_id);
+  operation.set_archived_audit(archived.last_audit_id);
+  for (const std::uint64_t id : expired.release_ids)
+    operation.add_releases(id);
+  for (const std::uint64_t id : expired.tombstone_ids)
+    operation.add_tombstones(id);
+  for (const std::uint64_t number : expired.change_request_numbers)
+    operation.add_change_requests(number);
+  operation.set_max_audit_id(expired.max_audit_id);
+  for (const std::string& token : expired.revoked_token_ids)
+    operation.add_tokens(token);
+  for (const std::string& key : expired.access_key_ids)
+    operation.add_access_keys(key);
+  return command;
+}
 
 void run_history_retention(const HistoryRetentionDependencies& dependencies, const std::stop_token& stop) {
   const milliseconds max = kClusterClockInterval;

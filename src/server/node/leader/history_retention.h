@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "server/archive/archive.h"
 #include "store/consensus/log.h"
+#include "store/proto/command.pb.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::node {
@@ -20,6 +21,10 @@ struct HistoryRetentionDependencies {
   state::Queries::RetentionPolicy policy;
   std::chrono::milliseconds interval{2'000};
 };
+
+// Returns the command that deletes `expired`, and stores the position of the archive.
+log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, const state::ArchiveProgress& archived,
+                                Timestamp now);
 
 // Periodically, until a stop is requested: stores the position of the archive in the state, and deletes history that
 // is older than the retention and was archived at the previous run. The age is measured by the cluster clock
