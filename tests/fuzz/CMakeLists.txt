@@ -42,7 +42,13 @@ cc_fuzz(fuzz_migration_plan LINK cc_importers)
 cc_fuzz(fuzz_peer LINK cc_consensus)
 cc_fuzz(fuzz_consul LINK cc_api)
 cc_fuzz(fuzz_nacos LINK cc_api)
-cc_fuzz(fuzz_api MUTATIONS 2000 LINK cc_api cc_service_testing OpenSSL::SSL)
+
+add_library(checked_node STATIC checked_node.cc)
+target_link_libraries(checked_node PUBLIC cc_node PRIVATE cc_service_testing cc_warnings OpenSSL::SSL SQLiteCpp)
+target_compile_options(checked_node PRIVATE ${CC_UNOPTIMIZED})
+target_precompile_headers(checked_node REUSE_FROM cc_base)
+cc_fuzz(fuzz_api MUTATIONS 2000 LINK checked_node)
+cc_fuzz(fuzz_sequences MUTATIONS 12 LINK checked_node cc_base_testing yaml-cpp)
 
 cc_test(fuzz/api_seeds fuzz ci COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/generate_api_seeds.py --check)
 
