@@ -122,18 +122,25 @@ def test_what_is_not_served_is_never_shown_as_empty_or_masked(cluster):
 def test_an_observer_gets_no_reason_that_can_quote_a_secret_of_others(cluster):
     plain = "prod/shop/default/plain.properties"
     cluster.client(1).publish(plain, b"a=1\n")
-    client = Client(cluster[1], create_key(cluster, application="shop")["key"], validate=False)
-    instance = {"X-Config-Instance": "one"}
-    for address, is_notified in ((SERVED, True), (plain, True), (OTHER, False)):
+    for number, (address, scope, is_notified) in enumerate(
+        (
+            (SERVED, {"environment": "dev"}, True),
+            (plain, {"secrets": False}, True),
+            (SERVED, {}, False),  # This access key also reads the secrets of prod.
+            (plain, {"environment": "prod"}, False),
+        )
+    ):
+        client = Client(cluster[1], create_key(cluster, application="shop", **scope)["key"], validate=False)
+        instance, reason = {"X-Config-Instance": "one"}, f"bad value horse-{number}"
         revision = client.get(config_path(address), headers=instance, expect=200).revision
         report = {
             "state": "refused",
-            "reason": "bad value horse",
+            "reason": reason,
             "configs": [{"address": address, "revision": revision}],
         }
         client.post("/v1/instances/reports", report, headers=instance)
         at_voter, at_site = (
             cluster.client(n).get("/v1/instances", query={"address": address}, expect=200).text for n in (1, 2)
         )
-        assert "horse" in at_voter and "refused" in at_site
-        assert ("horse" in at_site) == is_notified, address
+        assert reason in at_voter and "refused" in at_site
+        assert (reason in at_site) == is_notified, (address, scope)

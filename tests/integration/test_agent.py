@@ -533,7 +533,7 @@ def test_agent_writes_no_value_that_it_may_not_decrypt(node, admin, address, app
     token = admin.post("/v1/keys", {"application": app, "secrets": False}, expect=201).json()["key"]
     command = Command(tmp_path / "other-home", node, CONFIG_CENTER_TOKEN=token)
     rejected = command("agent", "--once", "--file", f"{address}={tmp_path}/a.yaml", expect=1)
-    assert has_reason(rejected.stderr, "agent_value_denied") and not (tmp_path / "a.yaml").exists()
+    assert has_reason(rejected.stderr, "access_key_missing_permission") and not (tmp_path / "a.yaml").exists()
 
 
 def test_agent_updates_files_and_runs_a_command_once_per_change(start, admin, app, tmp_path):
@@ -599,7 +599,9 @@ def test_agent_keeps_good_files_when_new_content_is_invalid(start, admin, addres
     running.wait_for(lambda: target.read_text() == "a: good again\n", "the next good one is taken")
 
 
-def test_agent_reports_checks_and_commands_for_the_config_that_has_changed(start, admin, address, app, tmp_path):
+def test_agent_reports_checks_and_commands_for_the_config_that_has_changed(
+    start, admin, make_user, address, app, tmp_path
+):
     other, go = f"dev/{app}/default/other.yaml", tmp_path / "go"
     go.touch()
     admin.publish(address, b"a: 1\n")
@@ -628,7 +630,9 @@ files:
     wait_for_state(agent, admin, other, "applied", admin.publish(other, b"b: 2\n", secret="true")["revision"])
     admin.publish(address, b"a: fatal\n")
     reason = wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
-    assert "reload failed" in reason and "a=fatal" not in reason
+    assert "reload failed" in reason and "a=fatal" in reason
+    (seen,) = make_user("developer", application=app).items("/v1/instances", address=address)
+    assert "reason" not in seen["refusal"]
 
 
 def test_agent_reports_again_after_a_restart_of_the_node(make_node, tmp_path, address):

@@ -213,7 +213,7 @@ def test_pipeline_cannot_see_or_take_over_a_secret_config(node, admin, namespace
         admin_reads.set("b", "2")
     assert "configurations" not in one.release()
     assert admin_reads.items() == {"password": "hunter2", "b": "2"}
-    assert Client(node, one.token).get(config_path(address)).text == "***"
+    Client(node, one.token).get(config_path(address), expect=403)
 
 
 def test_encrypted_values_stay_encrypted(node, admin, namespace, app, address):

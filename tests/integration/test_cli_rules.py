@@ -10,6 +10,7 @@ import pytest
 from harness import ROOT, TESTS
 from harness.client import config_path
 from harness.command import Command, collect_help, parse_subcommands
+from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD
 
 ADDRESS = "prod/shop/default/application.yaml"
@@ -446,7 +447,7 @@ def test_get_prints_no_value_of_a_secret_config_without_permission(run, admin, m
     admin.publish(address, b"password: hunter2\n", secret="true")
     assert run("get", address, "password").stdout == "hunter2\n"
     viewer = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer").token)
-    assert "reveal permission" in viewer("get", address, "password", expect=1).stderr
+    assert has_reason(viewer("get", address, "password", expect=1).stderr, "user_missing_permission_in_scope")
 
 
 def test_set_removes_keys_and_keeps_the_rest(run, admin, address):

@@ -7,6 +7,7 @@ import pytest
 
 from harness.client import config_path, log_in
 from harness.command import Command
+from harness.errors import has_reason
 from harness.node import TIMEOUT_FACTOR, free_port, wait_until
 
 
@@ -52,13 +53,11 @@ def test_command_does_not_run_with_a_masked_secret(cli, admin, make_user, app, a
     admin.publish(f"dev/{app}/default/z.txt", b"readable")
     out = tmp_path / "out"
     cli.variables["CONFIG_CENTER_TOKEN"] = make_user("viewer").token
-    assert (
-        "requires the reveal permission"
-        in cli("watch", address, "--initial", "--once", "--exec", f"cat > {out}", expect=1).stderr
-    )
+    rejected = cli("watch", address, "--initial", "--once", "--exec", f"cat > {out}", expect=1)
+    assert has_reason(rejected.stderr, "user_missing_permission_in_scope")
     assert not out.exists()
     output = cli("watch", f"dev/{app}", "--initial", "--timeout", "200ms", "--exec", f"cat >> {out}").stderr
-    assert "requires the reveal permission" in output and out.read_text() == "readable"
+    assert has_reason(output, "user_missing_permission_in_scope") and out.read_text() == "readable"
 
 
 def test_reports_a_failing_command_once(cli, admin, address):

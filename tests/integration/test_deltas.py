@@ -170,7 +170,10 @@ def test_content_with_decrypted_values_is_sent_whole_and_is_no_base(
     for line in (f"password={encrypted}\na=2", f"password={encrypted}\na=3", "a=4"):
         admin.publish(address, document(line))
         assert not gets_delta(one, document(line.replace(encrypted, "word")))
-        assert gets_delta(viewer, document(line))
+        if isinstance(viewer, Apollo) and encrypted in line:  # It is a program, which gets no ciphertext.
+            viewer.client.get(viewer.path, query={"releaseKey": viewer.release_key}, expect=403)
+        else:
+            assert gets_delta(viewer, document(line))
 
 
 def test_finds_the_base_after_a_restart_and_does_not_mistake_it_after_a_restore(make_node, address, follower, tmp_path):

@@ -223,6 +223,15 @@ def test_reason_is_only_for_those_who_may_see_the_content(admin, make_user, prog
     assert rejection["gray"] == "canary" and "reason" not in rejection
 
 
+def test_reason_can_quote_an_encrypted_value_of_another_config(admin, make_user, program):
+    value = admin.post(f"/v1/encrypt/dev/{program.app}", b"hunter2", expect=200).json()["encrypted"]
+    admin.publish(f"dev/{program.app}/default/db.properties", f"password={value}\n")
+    program.read()
+    program.report("refused", "hunter2 is no port")
+    assert "reason" not in program.listed(make_user("developer"))[0]["refusal"]
+    assert program.listed()[0]["refusal"]["reason"] == "hunter2 is no port"
+
+
 def test_report_reaches_only_the_instance_of_its_own_credential(node, admin, program):
     program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
     body = {"state": "refused", "configs": [{"address": program.config_address, "revision": program.revision}]}

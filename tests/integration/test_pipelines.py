@@ -54,7 +54,7 @@ def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, a
         "access_key_missing_permission",
     )
     admin.put(config_path(address), b"password: x\n", query={"secret": "true"}, expect=200)
-    assert "reveal permission" in pipeline("get", address, expect=1).stderr, (
+    assert has_reason(pipeline("get", address, expect=1).stderr, "access_key_missing_permission"), (
         "a pipeline publishes, and is no application"
     )
     assert has_reason(pipeline("user", "list", expect=1).stderr, "access_key_missing_permission")

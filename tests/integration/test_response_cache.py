@@ -197,6 +197,40 @@ def test_secrets_reach_only_callers_who_may_see_them_now(
     grpc.close()
 
 
+@pytest.mark.parametrize("where", ["own config", "gray release", "shared config", "encrypted twice"])
+def test_a_program_gets_the_plain_value_or_an_error(node, admin, app, publish, new_key, fetch, where):
+    def encrypt(value, application=app):
+        return admin.post(f"/v1/encrypt/dev/{application}", value, expect=200).json()["encrypted"]
+
+    address, shared, paths = f"dev/{app}/default/{OWN}", f"dev/application/default/{OWN}", ALL
+    publish("password=none")
+    if where == "gray release":
+        gray = {"content": "password=" + encrypt("hunter2"), "percent": 100}
+        admin.put("/v1/gray/" + address, gray, query={"gray": "canary"}, expect=201)
+    elif where == "shared config":
+        admin.publish(shared, "shared.password=" + encrypt("hunter2", "application"))
+        paths = MERGING
+    else:
+        publish("password=" + encrypt(encrypt("hunter2") if where == "encrypted twice" else "hunter2"))
+        paths = [*ALL, f"/v1/configs/{address}?release=2"]
+    if where != "shared config":
+        paths = [*paths, f"/v1/configs/{address}?after=0&wait=1s"]
+    grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], None)
+    # The first access key fills the caches.
+    for token, is_served in ((new_key(), where != "encrypted twice"), (new_key(secrets=False), False)):
+        snapshot = Client(node, token).post(f"/v1/merged/dev/{app}/default", {})
+        for path, response in [("snapshot", snapshot), *((path, fetch(path, token)) for path in paths)]:
+            assert (response.status == 200) == ("hunter2" in decode_body(response)) == is_served, (path, response)
+            assert response.status in (200, 403, 409) and not re.search(r"SEALED\(\w", decode_body(response)), path
+        if where != "shared config":
+            grpc.headers = {"accessToken": token}
+            reply = grpc.request("ConfigQueryRequest", {"tenant": "dev", "group": app, "dataId": OWN})
+            assert "hunter2" in reply["content"] if is_served else reply["errorCode"] == 403
+    grpc.close()
+    if where == "shared config":
+        admin.delete(config_path(shared), expect=200)
+
+
 @pytest.mark.parametrize("encrypted", [False, True], ids=["secret config", "sealed value"])
 def test_each_reveal_from_a_shared_response_is_audited(admin, app, publish, new_key, make_user, fetch, encrypted):
     if encrypted:

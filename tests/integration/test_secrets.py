@@ -296,6 +296,48 @@ def test_anonymous_callers_see_no_secret(tmp_path):
         with_anonymous.close()
 
 
+def test_anonymous_callers_learn_no_name_of_a_secret_config(make_node):
+    node = make_node(security_anonymous_read="true")
+    admin, stranger = log_in(node, validate=False), Client(node, validate=False)
+    plain, secret = "dev/shop/default/plain.yaml", "dev/shop/default/root-keys.yaml"
+    start = admin.publish(plain, "a: 0\n")["revision"]
+    alone = admin.publish(secret, "a: 0\n", secret="true", comment="new root-keys")["revision"]
+    admin.put("/v1/schemas/" + secret, {}, expect=201)
+    program = Client(node, admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"])
+
+    def change_both(value):
+        for address in (plain, secret):
+            program.get(config_path(address), headers={"X-Config-Instance": "shop-1"}, expect=200)
+        configs = [{"address": address, "content": f"a: {value}\n"} for address in (plain, secret)]
+        return admin.post("/v1/configs", {"configs": configs}).json()
+
+    together = change_both(1)["revision"]
+    admin.put("/v1/environments/dev", {"steps": {"percents": [50, 100], "every": "1h"}}, expect=200)
+    rollout = change_both(2)["rollout"]["name"]
+    for path in (
+        "/v1/changes",
+        f"/v1/revisions/{together}",
+        f"/v1/rollback?revision={together}",
+        f"/v1/rollback?scope=dev/shop&to={start}",
+        f"/v1/rollouts/{rollout}",
+        "/v1/gray?prefix=dev/",
+        "/v1/instances",
+    ):
+        assert "root-keys" in admin.get(path, expect=200).text, path
+        seen = stranger.get(path, expect=200).text
+        assert "root-keys" not in seen and "plain.yaml" in seen, path
+    assert "root-keys" not in stranger.get("/v1/schemas", expect=200).text
+    admin.publish("staging/shop/default/plain.yaml", "a: 0\n")
+    program.get(config_path("staging/shop/default/plain.yaml"), expect=200)
+    first = stranger.get("/v1/instances?limit=1", expect=200).json()
+    second = stranger.get("/v1/instances", query={"limit": 1, "cursor": first["next"]}, expect=200).json()
+    assert [item["address"] for item in second["items"]] == ["staging/shop/default/plain.yaml"]
+    assert not second.get("next"), "a cursor would contain the address of the secret config"
+    stranger.get(f"/v1/rollback?revision={alone}", expect=404)
+    changes = {change["revision"]: change for change in stranger.items("/v1/changes")}
+    assert alone not in changes and changes[together]["config_count"] == 1
+
+
 # --- storage ---
 
 WORDS = [f"correct-horse-{number}" for number in range(1, 6)]
@@ -520,11 +562,11 @@ def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret,
         ("get", secret, "--release", 1),
         ("get", secret, "--gray", "canary"),
         ("get", secret, "--output-file", "-"),
-        ("get", secret, "--output-file", file),
         (*promote, "--change-request", "Promote"),
     ):
         assert_requires_reveal(publisher, *words)
-    assert file.read_text() == SECRET
+    rejected = publisher("get", secret, "--output-file", file, expect=1)
+    assert has_reason(rejected.stderr, "user_missing_permission_in_scope") and file.read_text() == SECRET
 
     other = secret.replace("application.yaml", "other.yaml")
     admin.publish(other, b"pool: 1\n")
@@ -580,18 +622,30 @@ def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, applicat
         f"/apollo/dev/configs/{app}/default/application",
     ):
         for client, sees in ((application, True), (viewer, False), (application, True), (viewer, False)):
-            response = plain.get(path, headers={"Authorization": f"Bearer {client.token}"}, expect=200)
+            response = plain.get(path, headers={"Authorization": f"Bearer {client.token}"}, expect=200 if sees else 403)
             assert ("correct-horse" in response.text) == sees, (path, response)
-    for client, sees in ((application, True), (viewer, False)):
-        (pair,) = plain.get("/v1/kv/" + config_with_secret, headers={"X-Consul-Token": client.token}, expect=200).json()
-        assert (b"correct-horse" in base64.b64decode(pair["Value"])) == sees
-        got = plain.put(
-            "/v1/txn",
-            json.dumps([{"KV": {"Verb": "get", "Key": config_with_secret}}]).encode(),
-            headers={"X-Consul-Token": client.token},
-            expect=200,
-        )
-        assert (b"correct-horse" in base64.b64decode(got.json()["Results"][0]["KV"]["Value"])) == sees
+
+
+def test_only_people_and_editors_get_ciphertext_or_a_mask(node, admin, viewer, app, config_with_secret, tmp_path):
+    secret = f"dev/{app}/default/secret.yaml"
+    admin.publish(secret, SECRET, secret="true")
+    key = Client(node, admin.post("/v1/keys", {"application": app, "secrets": False}, expect=201).json()["key"])
+    for address, placeholder in ((config_with_secret, "SEALED("), (secret, "***")):
+        path = config_path(address)
+        assert placeholder in viewer.get(path, expect=200).text
+        assert placeholder in key.get(path, headers={"X-Config-Values": "encrypted"}, expect=200).text
+        assert has_reason(key.get(path, expect=403), "access_key_missing_permission")
+        for program in ({"X-Config-Values": "decrypted"}, {"X-Config-Instance": "laptop"}):
+            assert has_reason(viewer.get(path, headers=program, expect=403), "user_missing_permission_in_scope")
+    exported = zipfile.ZipFile(io.BytesIO(key.get(f"/v1/export/dev/{app}", expect=200).body))
+    assert any(b"SEALED(" in exported.read(name) for name in exported.namelist())
+    Client(node, key.token, validate=False).get(f"/v1/kv/dev/{app}/?keys", expect=200)
+
+    person = Command(tmp_path / "viewer", node, CONFIG_CENTER_TOKEN=viewer.token)
+    assert "SEALED(" in person("get", config_with_secret).stdout
+    assert "SEALED(" in person("get", config_with_secret, "password", "--encrypted").stdout
+    for for_a_program in (["password"], ["--output-file", tmp_path / "file"]):
+        assert "--encrypted" in person("get", config_with_secret, *for_a_program, expect=1).stderr
 
 
 def test_set_takes_the_output_of_seal(node, admin, cli, tmp_path):

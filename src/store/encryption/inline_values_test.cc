@@ -30,6 +30,14 @@ std::string read(ConfigFormat format, const std::string& content, std::string_vi
   return "there is no such key";
 }
 
+TEST(SealedValues, InCommentsDoNotReachAProgram) {
+  const std::string token = encrypted("x");
+  EXPECT_TRUE(has_encrypted_values_outside_comments(ConfigFormat::yaml, "a: " + token));
+  EXPECT_FALSE(has_encrypted_values_outside_comments(ConfigFormat::yaml, "a: 1 # " + token));
+  EXPECT_FALSE(has_encrypted_values_outside_comments(ConfigFormat::xml, "<a><!-- " + token + " --></a>"));
+  EXPECT_TRUE(has_encrypted_values_outside_comments(ConfigFormat::text, "# " + token));
+}
+
 TEST(SealedValues, RoundTripAnyText) {
   const std::string value = encrypted(kHard);
   EXPECT_EQ(read(ConfigFormat::yaml, "a: 1\npassword: " + value + "  # of the database\n", "password"), kHard);

@@ -1,9 +1,11 @@
 #include "server/service/reads/property_sources.h"
 
+#include <boost/asio/post.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "server/service/configs/configs.h"
+#include "server/service/reads/snapshot.h"
 #include "server/service/test_node.h"
 
 namespace cc::service {
@@ -99,6 +101,33 @@ TEST(SourceNames, CountOnceAtTheirFirstPlace) {
 }
 
 // --- flat keys of one config ---
+
+TEST_F(PropertySourcesTest, OfASnapshotAreThoseOfItsStartIfConfigsChangeDuringParsing) {
+  const std::string large = "dev/shop/default/application.properties", imported = "dev/shop/default/db.properties";
+  publish_test_config(imported, "db=old");
+  publish_test_config(large, "spring.config.import=db.properties\na=" + std::string(100'000, 'x'));
+  const Revision start = node.view().revision();
+  const RequestContext ctx = node.admin_context();
+  const contract::ConfigSnapshotRequest request{
+      .environment = "dev", .application = "shop", .cluster = "default", .configs = {"application.properties"}};
+  const auto taking = node.start(take_config_snapshot(node.services(), ctx, request));
+  // This runs while a worker parses the large config, and therefore before its import is known.
+  asio::post(node.services().io, [&] {
+    for (const std::string& address : {large, imported}) {
+      Release changed = *node.view().find(address);
+      changed.revision = node.view().revision() + 1;
+      changed.content = "db=new";
+      const Revision revision = changed.revision;
+      node.view().update(std::array{view::PackedRelease::pack(std::move(changed))}, revision);
+    }
+  });
+  const ConfigSnapshot snapshot = taking->wait_for_result().value();
+  EXPECT_EQ(node.view().revision(), start + 2);
+  EXPECT_EQ(snapshot.view_revision, start);
+  EXPECT_EQ(snapshot.cursor.revision, start);
+  EXPECT_THAT(names(snapshot.property_sources->sources), ElementsAre(imported, large));
+  EXPECT_EQ(snapshot.property_sources->sources.front().document->keys, (FlatKeyValues{{"db", "old"}}));
+}
 
 class FlatConfigsTest : public PropertySourcesTest {
  protected:
