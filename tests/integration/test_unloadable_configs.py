@@ -2,7 +2,8 @@
 
 import pytest
 
-from harness.change_requests import open_request, publish, read, review
+from harness.accounts import make_user
+from harness.change_requests import REQUESTS, open_request, review
 from harness.client import config_path, log_in
 from harness.errors import has_reason
 from harness.state_file import edited_state
@@ -28,7 +29,7 @@ READS = [
 
 @pytest.fixture(params=DAMAGE)
 def node(request, make_node):
-    node = make_node()
+    node = make_node(protocols_nacos="true")
     admin = log_in(node)
     for address, content in [(HEALTHY, "a=0"), (BROKEN, "a=1"), (BROKEN, "a=2")]:
         admin.publish(address, content)
@@ -51,7 +52,7 @@ def test_only_its_reads_fail(node):
 
 
 @pytest.mark.parametrize(
-    ("repair", "content"), [(("publish", BROKEN, "--file", "-"), b"a=2"), (("rollback", BROKEN, "--yes"), b"a=1")]
+    ("repair", "content"), [(("publish", BROKEN, "--file", "-"), b"a=2"), (("rollback", BROKEN, "1"), b"a=1")]
 )
 def test_a_new_release_repairs_it(node, cli, repair, content):
     admin = log_in(node)
@@ -64,15 +65,13 @@ def test_a_new_release_repairs_it(node, cli, repair, content):
 
 def test_its_repair_is_reviewed_like_any_change(node):
     admin = log_in(node)
-    admin.put("/v1/users/li", {"password": "a good password"}, expect=201)
-    admin.post("/v1/users/li/grants", {"role": "publisher"}, expect=200)
-    reviewer = log_in(node, "li", "a good password")
+    reviewer = make_user(admin, "li", "publisher")
     admin.put("/v1/environments/dev", {"approvals": 1}, expect=200)
     assert admin.put(config_path(BROKEN), "a=4").status == 403
-    request = open_request(admin, BROKEN, "a=4")
-    assert "+a=4" in read(reviewer, request)["configs"][0]["diff"]
-    review(reviewer, request)
-    publish(admin, request)
+    number = open_request(admin, BROKEN, "a=4")["number"]
+    assert "+a=4" in reviewer.get(f"{REQUESTS}/{number}", expect=200).json()["configs"][0]["diff"]
+    review(reviewer, number)
+    admin.post(f"{REQUESTS}/{number}/publish", {}, expect=200)
     assert admin.read(BROKEN).body == b"a=4"
 
 

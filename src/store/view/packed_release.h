@@ -45,6 +45,8 @@ class PackedRelease {
   std::uint64_t content_size() const;
   bool has_encrypted_values() const;  // Returns true if it has a `revealed_copy`, or undecryptable values.
   bool is_revealed() const;
+  // Returns true if some callers get an error or another content instead of this one, apart from gray releases.
+  bool is_restricted() const { return secret_ || is_unloadable_ || has_encrypted_values(); }
   bool is_unloadable() const { return is_unloadable_; }  // see Release::load_error
   // Returns null if the config has no gray releases.
   const GrayReleases* gray_releases() const;

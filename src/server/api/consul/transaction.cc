@@ -203,7 +203,7 @@ Result<> Planner::get_tree(const TxnOperation& operation) {
   const auto first = static_cast<std::ptrdiff_t>(plan.results.size());
   for (view::PackedReleasePtr& release : releases) {
     if (changed_.contains(release->address())) continue;
-    if (!release->is_secret() && !release->has_encrypted_values() && release->gray_releases() == nullptr) {
+    if (!release->is_restricted() && release->gray_releases() == nullptr) {
       const Revision modified = release->revision();
       TRYV(add_result({.modify_index = modified, .packed_release = std::move(release)}, true));
       continue;

@@ -33,6 +33,15 @@
 namespace cc::service {
 namespace {
 
+// Returns the published release. One that cannot be loaded counts as empty, so that its repair can be reviewed.
+ReleasePtr find_diff_base(const ServiceContext& services, const ConfigAddress& address) {
+  ReleasePtr release = services.view.find(address.to_string());
+  if (!release || !release->load_error) return release;
+  auto empty = std::make_shared<Release>(*release);
+  empty->load_error = nullptr;
+  return empty;
+}
+
 constexpr std::size_t kMaxTitle = 200;  // bytes
 constexpr std::size_t kMaxProposed = 1000;
 constexpr std::size_t kMaxReviewers = 20, kMaxReviewerName = 256, kMaxPossibleApprovers = 200;
@@ -503,7 +512,7 @@ Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(
          }));
   for (ProposedConfig& config : request.configs) {
     config.size = 0;
-    const ReleasePtr published = services.view.find(config.address.to_string());
+    const ReleasePtr published = find_diff_base(services, config.address);
     response.configs.push_back(
         describe_proposed_config(ctx, nullptr, config, published, false, true, request.is_closed()));
     response.configs.back().masked = true;
@@ -675,7 +684,7 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   std::vector<ReleasePtr> published;
   std::vector<bool> masked, secret;
   for (const ProposedConfig& config : request.configs) {
-    published.push_back(services.view.find(config.address.to_string()));
+    published.push_back(find_diff_base(services, config.address));
     masked.push_back(is_hidden_from_caller(services, ctx, config));
     secret.push_back(is_secret_proposal(services, config));
   }

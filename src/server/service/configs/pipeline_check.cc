@@ -375,7 +375,7 @@ std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const l
   std::vector<PipelineFile> files;
   const auto add = [&](const log::ConfigAddress& key, const auto& item, bool from_draft, std::string_view draft_md5) {
     ReleasePtr current = services.view.find(format_log_address(key));
-    if (!current || item.rolled_back_from() != 0) return;
+    if (!current || current->load_error || item.rolled_back_from() != 0) return;
     files.push_back({std::move(current), item.remove(), parse_format(item.format()).value_or(ConfigFormat::text),
                      item.content(), from_draft, draft_md5});
   };

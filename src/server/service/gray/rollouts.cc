@@ -26,7 +26,7 @@ ReleasePtr published_with_steps(const ServiceContext& services, const log::Confi
   if (!services.user_directory->requires_rollout(key.environment(), key.application(), key.name())) return nullptr;
   ReleasePtr release =
       services.view.find(fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
-  return release && !release->deleted ? release : nullptr;
+  return release && !release->deleted && !release->load_error ? release : nullptr;
 }
 
 // False if the caller may not see the published content: the answer would confirm a guess.

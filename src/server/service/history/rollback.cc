@@ -47,7 +47,9 @@ struct RollbackItem {
   bool changed_since = false;
   std::vector<GrayRelease> abandoned_grays{};  // also if `restored` is the published release
 
-  bool keeps_release() const { return restored && !current->deleted && restored->number == current->number; }
+  bool keeps_release() const {
+    return restored && !current->deleted && !current->load_error && restored->number == current->number;
+  }
   bool is_secret() const { return current->is_secret || (restored && restored->is_secret); }
   bool is_hidden_from(const identity::Caller& caller) const {
     return is_secret() && !can_reveal_secret(caller, current->address);
@@ -56,6 +58,7 @@ struct RollbackItem {
   // Hidden contents are not compared: the result would confirm a guess.
   bool changes_release(const RequestContext& ctx) const {
     if (!restored || current->deleted) return restored || !current->deleted;
+    if (current->load_error) return true;
     if (keeps_release()) return false;
     return is_hidden_from(*ctx.caller) || reveal_content(ctx, *restored) != reveal_content(ctx, *current) ||
            restored->format != current->format;
@@ -297,7 +300,7 @@ Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const
         TRY(const ReleaseNumber restored_number,
             source.release_number_at(current->address, moment, HistorySource::HistoryGapPolicy::reject));
         TRY(item.restored, load_optional_release(source, current->address, restored_number));
-      } else if (current->deleted) {
+      } else if (current->deleted || current->load_error) {  // an unloadable config must not fail its whole scope
         continue;
       }
     }
@@ -584,7 +587,7 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
                                  item.restored ? item.restored->number : 0, is_hidden);
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
-    if (!is_hidden && !current.deleted && item.restored) {
+    if (!is_hidden && !current.deleted && !current.load_error && item.restored) {
       if (budget.try_consume(undone->format, reveal_content(ctx, *undone), item.restored->format,
                              reveal_content(ctx, *item.restored))) {
         if (is_listed)

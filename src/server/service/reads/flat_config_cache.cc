@@ -93,6 +93,7 @@ Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const Reque
 
 Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& services, const RequestContext& ctx,
                                                           ReleasePtr release, WorkKind work_kind) {
+  if (release->load_error) co_return fail(Error(*release->load_error));
   if (release->requires_reveal_permission() && !authorize_secret_reveal(ctx, release->address_text, release->number))
     co_return fail(errors::SecretNotOpened{.key = release->address_text});
   const std::string key = has_gray_etag(*release) ? release->address_text + release->etag : release->address_text;

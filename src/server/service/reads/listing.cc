@@ -46,7 +46,7 @@ std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& ser
   for (view::PackedReleasePtr& release : releases) {
     if (release->gray_releases() != nullptr)
       release = view::PackedRelease::pack(services.view.find(release->address(), ctx.instance));
-    if (!release->is_secret() && !release->has_encrypted_values()) continue;
+    if (!release->is_restricted()) continue;
     const Result<ReleasePtr> served = release_for_recipient(*ctx.caller, release->unpack(), Recipient::program);
     if (!served && withheld != nullptr && withheld->empty()) *withheld = release->address();
     if (served && (*served)->is_revealed) release = view::PackedRelease::pack(*served);

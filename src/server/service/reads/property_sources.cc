@@ -211,7 +211,7 @@ class SourceSearch {
       const view::PackedRelease* const published = pinned_->find(address);
       if (published == nullptr) return nullptr;
       ReleasePtr release = find_source(address);
-      if (published->gray_releases() != nullptr || published->is_secret() || published->has_encrypted_values())
+      if (published->gray_releases() != nullptr || published->is_restricted())
         caller_specific_.emplace(address, release);
       if (!release) return nullptr;
       missing_.emplace(address, std::move(release));

@@ -54,7 +54,7 @@ std::vector<view::PackedReleasePtr> published_configs(const ServiceContext& serv
   std::vector<view::PackedReleasePtr> found =
       list_readable_configs(services.view, *ctx.caller, literal_prefix(address_pattern));
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
-    return !matches_address_pattern(address_pattern, release->address()) ||
+    return !matches_address_pattern(address_pattern, release->address()) || release->is_unloadable() ||
            (release->is_secret() &&
             !can_reveal_secret(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });

@@ -66,10 +66,10 @@ bool needs_reveal(const Release& release) {
   return release.requires_reveal_permission() && !is_content_masked(release);
 }
 
-bool fail_if_undecryptable(const RequestContext& ctx, const Release& release) {
-  if (!is_encrypted(release.content.unchecked_bytes())) return false;
-  set_decryption_error(ctx, encryption::missing_data_key_error(release.address_text));
-  return true;
+bool fail_if_unreadable(const RequestContext& ctx, const Release& release) {
+  const Result<> readable = check_readable(release);
+  if (!readable) set_decryption_error(ctx, readable.error());
+  return !readable;
 }
 
 bool was_revealed(const std::any* any, const Release& release) {
@@ -90,7 +90,8 @@ bool is_content_masked(const Release& release) {
          release.content.unchecked_bytes() == kSecretMask;
 }
 
-Result<> check_decryptable(const Release& release) {
+Result<> check_readable(const Release& release) {
+  if (release.load_error) return fail(Error(*release.load_error));
   if (!is_encrypted(release.content.unchecked_bytes())) return {};
   return fail(encryption::missing_data_key_error(release.address_text));
 }
@@ -101,8 +102,8 @@ bool is_hidden_from_caller(const RequestContext& ctx, const Release& release) {
 }
 
 const std::string& reveal_content(const RequestContext& ctx, const Release& release) {
-  if (!needs_reveal(release)) return release.content.unchecked_bytes();
-  if (fail_if_undecryptable(ctx, release)) return mask_text();
+  if (!needs_reveal(release) && !release.load_error) return release.content.unchecked_bytes();
+  if (fail_if_unreadable(ctx, release)) return mask_text();
   const bool can_record = ctx.secret_accesses != nullptr || !is_audited_caller(*ctx.caller);
   if (can_record && authorize_secret_reveal(ctx, release.address_text, release.number))
     return release.content.unchecked_bytes();
@@ -123,14 +124,14 @@ bool has_blank_content(const Release& release) {
 }
 
 const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release) {
-  if (fail_if_undecryptable(ctx, release)) return mask_text();
+  if (fail_if_unreadable(ctx, release)) return mask_text();
   if (needs_reveal(release)) begin_secret_validation(ctx, release.address_text, release.number);
   return release.content.unchecked_bytes();
 }
 
 const std::string& read_content_for_validation(const RequestContext& ctx, const Release& release,
                                                ContentPolicy& policy) {
-  if (fail_if_undecryptable(ctx, release)) return mask_text();
+  if (fail_if_unreadable(ctx, release)) return mask_text();
   if (needs_reveal(release)) {
     policy.is_secret = true;
     if (!authorize_secret_reveal(ctx, release.address_text, release.number)) policy.redact_errors = true;
@@ -200,7 +201,7 @@ Task<Result<>> flush_reveal_audit(ServiceContext& services, const RequestContext
 
 Task<Result<>> finalize_reveal_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
                                      bool is_validation_error) {
-  if (sent_release != nullptr) CO_TRYV(check_decryptable(*sent_release));
+  if (sent_release != nullptr) CO_TRYV(check_readable(*sent_release));
   if (sent_release != nullptr && !was_revealed(ctx.secret_accesses, *sent_release))
     co_return fail(errors::SecretNotOpened{.key = sent_release->address_text});
   SecretAccessLog* const access_log = find_access_log(ctx);

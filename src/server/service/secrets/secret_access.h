@@ -26,9 +26,9 @@ struct ServiceContext;
 inline constexpr std::string_view kSecretMask = "***";
 // Returns true if `release` is a masked copy. See mask_secrets_unless_permitted().
 bool is_content_masked(const Release& release);
-// Fails with encryption::missing_data_key_error() on an observer that cannot decrypt the content. reveal_content()
-// treats such content like hidden content.
-Result<> check_decryptable(const Release& release);
+// Fails with Release::load_error, or with encryption::missing_data_key_error() on an observer that cannot decrypt the
+// content. reveal_content() then fails the request with the same error.
+Result<> check_readable(const Release& release);
 bool is_hidden_from_caller(const RequestContext& ctx, const Release& release);
 
 // Returns the content. If it is hidden from the caller, returns kSecretMask and fails the request: its response is

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/errors.h"
 #include "server/service/authorization.h"
 #include "server/service/secrets/errors.h"
 
@@ -41,13 +42,14 @@ bool can_see_checksums(const identity::Caller& caller, const ConfigAddress& addr
 
 Result<ReleasePtr> release_for_recipient(const identity::Caller& caller, ReleasePtr release, Recipient recipient) {
   if (!release || is_same_for_all_recipients(*release)) return release;
+  if (release->load_error && !release->is_secret) return fail(Error(*release->load_error));
   if (!can_reveal_secret(caller, release->address)) {
     if (recipient == Recipient::program || (release->is_secret && !can_list_secret_configs(caller)))
       TRYV(caller.require_permission(Permission::reveal, release->address.environment, release->address.application));
     return masked_copy(std::move(release));
   }
   if (recipient != Recipient::editor && release->revealed_copy) release = release->revealed_copy;
-  TRYV(check_decryptable(*release));
+  TRYV(check_readable(*release));
   if (recipient == Recipient::program && release->has_undecryptable_values)
     return fail(errors::ValueUndecryptable{.key = release->address_text});
   return release;
@@ -61,6 +63,7 @@ Result<ReleasePtr> reveal_release(ServiceContext& services, const RequestContext
     if (exposes_secret(*served)) authorize_secret_reveal(ctx, release->address_text, release->number);
     return served;
   }
+  if (served.error().is<errors::ConfigUnloadable>()) return served;
   Result<> allowed = authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address);
   if (allowed) return served;
   // The error does not name a secret config, because an anonymous caller may have reached it through a merge.

@@ -26,7 +26,8 @@ inline constexpr std::string_view kMaskedEtagSuffix = "-masked";
 //   Recipient::editor    | plain      encrypted | masked     encrypted
 //
 // An anonymous caller gets an error instead of a mask. So does a caller who is due plaintext that this node cannot
-// decrypt. Null and tombstones are returned unchanged. Records nothing: responses are built with reveal_release().
+// decrypt, and every caller of a config that it cannot load. Null and tombstones are returned unchanged. Records
+// nothing: responses are built with reveal_release().
 Result<ReleasePtr> release_for_recipient(const identity::Caller& caller, ReleasePtr release, Recipient recipient);
 // Like release_for_recipient(), and audits the reveal or the denial.
 Result<ReleasePtr> reveal_release(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
@@ -37,8 +38,8 @@ Result<ReleasePtr> reveal_past_release(ServiceContext& services, const RequestCo
                                        Recipient recipient);
 // Returns true if release_for_recipient() returns the release itself, whoever asks.
 inline bool is_same_for_all_recipients(const Release& release) {
-  return release.deleted ||
-         !(release.is_secret || release.revealed_copy || release.is_revealed || release.has_undecryptable_values);
+  return release.deleted || !(release.is_secret || release.revealed_copy || release.is_revealed ||
+                              release.has_undecryptable_values || release.load_error);
 }
 
 // Only checks the permission, to choose the form of a response. Does not record a reveal.

@@ -24,7 +24,7 @@ Result<> mask_hidden_releases(ServiceContext& services, const RequestContext& ct
   if (!can_list_secret_configs(*ctx.caller))
     std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
   for (view::PackedReleasePtr& release : releases) {
-    if (!release->is_secret()) continue;
+    if (!release->is_secret() && !release->is_unloadable()) continue;
     TRY(const ReleasePtr exported, reveal_release(services, ctx, release->unpack(), Recipient::editor));
     if (is_content_masked(*exported)) release = view::PackedRelease::pack(exported);
   }

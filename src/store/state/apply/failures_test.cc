@@ -257,6 +257,14 @@ TEST_F(FailingCommand, EndsEvenIfItsFailureCannotBeRecorded) {
   run_ok(commands.publish(kTestConfigAddress, "a: 3\n"));
 }
 
+TEST_F(FailingCommand, IsNotOneThatReadsAContentWithAWrongChecksum) {
+  run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
+  execute("UPDATE release SET content = x'00' WHERE version = 1");
+  const auto outcome = state->apply(index_ + 1, commands.roll_back(kTestConfigAddress, 1).SerializeAsString());
+  ASSERT_FALSE(outcome) << "other nodes may have the right content";
+  EXPECT_EQ(outcome.error().code, Code::corruption);
+}
+
 TEST(LocalFailures, AreWhatOtherNodesMayNotSee) {
   for (const int code : {SQLITE_FULL, SQLITE_IOERR_WRITE, SQLITE_NOMEM, SQLITE_CORRUPT, SQLITE_BUSY, SQLITE_READONLY})
     EXPECT_TRUE(is_local_failure(SQLite::Exception("", code))) << code;

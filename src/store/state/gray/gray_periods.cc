@@ -123,10 +123,8 @@ ReleasePtr find_gray_content(Database& db, const std::string& address, Revision 
   release->content = rows.get_string_view(10);
   release->provenance_json = rows.get_string(11);
   release->size_bytes = release->content.size();
-  if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
-    throw InvariantViolation(
-        fmt::format("the content of the gray release {} of {} is not what was given", release->gray_name, address));
-  }
+  if (sha256_hex(release->content.unchecked_bytes()) != release->sha256)
+    mark_unloadable(*release, fmt::format("the gray release {} does not match its checksum", release->gray_name));
   return release;
 }
 

@@ -75,10 +75,6 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
   if (gray.format == published.format) release->declared_type = published.declared_type;
   if (gray.sha256 == published.sha256) release->encrypted_data_key = published.encrypted_data_key;
   release->gray_name = gray.name;
-  if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
-    throw InvariantViolation(fmt::format("the content of the gray release {} of {} is not what was given", gray.name,
-                                         published.address_text));
-  }
   return release;
 }
 
@@ -106,7 +102,7 @@ std::shared_ptr<Release> read_latest_release(Database& database, const std::stri
       select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
           database, address);
   if (!rows.next()) return nullptr;
-  auto release = read_release(database, rows, address);
+  auto release = read_release_or_mark(database, rows, address);
   release->create_revision = rows.get_uint(kReleaseColumnCount);
   release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
   return release;
@@ -139,7 +135,7 @@ void update_gray_history(ApplyContext& context, const std::string& address, Revi
     history.add_unchanged(revision);
   }
   write_history(context, address, history);
-  release->gray_releases = load_gray_releases(context.db, *release);
+  load_gray_releases(context.db, *release);
   put_config_event(context.apply_state.pending_changes.events, {.revision = revision, .release = release});
 }
 
@@ -207,9 +203,9 @@ GrayGroup find_gray_group(Database& database, const std::string& address, const 
   return group;
 }
 
-std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const Release& published) {
+void load_gray_releases(Database& database, Release& published) {
   auto history = find_history(database, published.address_text);
-  if (!history) return nullptr;
+  if (!history) return;
   for (RowCursor rows = database.query("SELECT rule, steps FROM gray_release WHERE key = ?", published.address_text);
        rows.next();) {
     if (!parse_gray_rule(rows.get_string_view(0)) || !parse_gray_steps(rows.get_string_view(1)))
@@ -220,7 +216,14 @@ std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const
     contents.push_back(load_gray_content(database, entry, published));
   if (contents.size() != history->latest().assignments.size())
     throw InvariantViolation("the gray releases do not match their history");
-  return std::make_shared<const GrayReleases>(published.address_text, *std::move(history), std::move(contents));
+  // A wrong checksum may be a fault of this node alone, so it must not change the outcome of a command.
+  for (const ReleasePtr& gray : contents) {
+    if (sha256_hex(gray->content.unchecked_bytes()) != gray->sha256)
+      mark_unloadable(published, fmt::format("the gray release {} does not match its checksum", gray->gray_name));
+  }
+  if (published.load_error) return;
+  published.gray_releases =
+      std::make_shared<const GrayReleases>(published.address_text, *std::move(history), std::move(contents));
 }
 
 Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray) {

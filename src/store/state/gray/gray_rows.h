@@ -80,9 +80,9 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned);
 // Ends the gray releases with contents of a change request that was published for all instances.
 void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request);
 
-// The gray releases for the views, in addition to the published release; null: all instances get the published release.
-// Throws InvariantViolation if the rows are inconsistent.
-std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const Release& published);
+// Sets Release::gray_releases if the config has any, or Release::load_error if one does not match its checksum. Throws
+// InvariantViolation if the rows are inconsistent.
+void load_gray_releases(Database& database, Release& published);
 
 // Runs at the end of each command, and alone derives gray_history from gray_release. For each of
 // ApplyContext::touched_gray_configs, it stores which instance gets which content from now on, and notifies the views.

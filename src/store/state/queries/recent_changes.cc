@@ -244,6 +244,7 @@ class ChangeLogReader {
     config.is_secret = rows.get_bool(3);
     config.before = release_with_id(rows.get_uint(0), config.address);
     config.after = find_gray_content(db_, config.address, change.revision);
+    if (config.after && config.after->load_error) config.after = nullptr;
     return config;
   }
 

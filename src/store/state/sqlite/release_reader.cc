@@ -21,8 +21,9 @@ Result<> read_shard_rows(Database& database, const std::string& start, const Rel
     read_release_or_mark(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
     release.create_revision = rows.get_uint(kReleaseColumnCount + 1);
     release.consul_flags = rows.get_uint(kReleaseColumnCount + 2);
+    release.gray_releases = nullptr;
     try {
-      release.gray_releases = any_gray && !release.load_error ? load_gray_releases(database, release) : nullptr;
+      if (any_gray) load_gray_releases(database, release);
     } catch (const std::exception& exception) {
       if (is_local_failure(exception)) throw;
       mark_unloadable(release, exception.what());

@@ -5,6 +5,7 @@
 
 #include <fmt/compile.h>
 #include <fmt/format.h>
+#include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/audit_quotas.h"
@@ -35,8 +36,9 @@ std::string describe_release(const auto& release, std::string_view format, std::
 
 void throw_if_unloadable(const Release& release) {
   if (!release.load_error) return;
-  throw InvariantViolation(
-      fmt::format("release {} of {} does not match its checksum", release.number, release.address_text));
+  throw SQLite::Exception(
+      fmt::format("release {} of {} does not match its checksum", release.number, release.address_text),
+      SQLITE_CORRUPT);
 }
 
 // Skips releases that still have to be archived.

@@ -27,8 +27,8 @@ template <SqlLiteral Suffix>
 }
 constexpr int kReleaseColumnCount = decltype(kReleaseTable)::kColumnCount + 2;
 constexpr int kReleaseIdColumn = kReleaseColumnCount - 1;
-// Reads the current row of select_releases(). Always read contents this way, because they may be compressed. Throws
-// InvariantViolation if the content does not match its checksum.
+// Reads the current row of select_releases(). Always read contents this way, because they may be compressed. Throws an
+// SQLite::Exception with SQLITE_CORRUPT if the content does not match its checksum.
 std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address);
 // Like read_release(), but sets Release::load_error instead of throwing. For work that goes on without that content.
 std::shared_ptr<Release> read_release_or_mark(Database& db, const RowCursor& cursor, std::string_view address);
