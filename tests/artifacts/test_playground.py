@@ -6,6 +6,7 @@ import hashlib
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import urllib.request
@@ -88,6 +89,20 @@ def test_full_installation(start_playground):
     full.command("app", "add", "shop", server=balancer)
     full.publish("a: 1\n", balancer)
     wait_until(lambda: full.is_replicated(balancer), "it is in the archive and in Redis", 60)
+
+    def failed_health_checks():
+        with urllib.request.urlopen(full.info["statistics"][1] + ";csv") as response:
+            return len(re.findall(r"^nodes,node\d,.*?,DOWN", response.read().decode(), re.MULTILINE))
+
+    # On a busy machine, the health checks of all nodes can time out together.
+    nodes = [full.find_pid(f"node{number}") for number in (1, 2, 3)]
+    for pid in nodes:
+        os.kill(pid, signal.SIGSTOP)
+    wait_until(lambda: failed_health_checks() == 3, "the load balancer counts all nodes as down", 60)
+    for pid in nodes:
+        os.kill(pid, signal.SIGCONT)
+    assert full.command("get", ADDRESS, server=balancer) == "a: 1\n"
+
     assert [item["package"] for item in full.info["skipped"]] == ["grafana"]  # in no release of Debian
 
     def targets():

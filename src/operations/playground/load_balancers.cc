@@ -16,7 +16,8 @@ deploy::HaproxyConfig make_haproxy_config(const PlaygroundSpec& spec, const std:
   deploy::HaproxyConfig config{
       .https_bind = bind(spec.port(name), false),
       .default_server_arguments = fmt::format("ssl verify required ca-file {}", (directory / "ca.pem").string()),
-      .is_edge_proxy = true};
+      .is_edge_proxy = true,
+      .fallback = deploy::HaproxyConfig::Fallback::all_nodes};
   deploy::HaproxyProtocol nacos{
       .name = "nacos", .is_grpc = true, .bind_lines = {bind(deploy::nacos_grpc_port(spec.port(name)), true)}};
   for (unsigned number = 1; number <= spec.layout.node_count; ++number) {
@@ -42,7 +43,7 @@ frontend statistics
     bind {statistics}
     no log
     http-request use-service prometheus-exporter if {{ path {metrics} }}
-    # The playground waits for this. An open port is not enough: after a slow start, all nodes count as down at first.
+    # The playground waits for this. An open port does not show that the nodes can be reached.
     use_backend {backend} if {{ path /readyz }}
     stats enable
     stats uri {page}

@@ -47,6 +47,8 @@ frontend plain_http
       fmt::arg("bind", config.http_bind), fmt::arg("port", port));
 }
 
+using Fallback = HaproxyConfig::Fallback;
+
 constexpr std::string_view kLivenessBackend = "running";
 
 std::string render_server_line(const HaproxyServer& node, Port port, std::string_view extra_arguments,
@@ -55,13 +57,13 @@ std::string render_server_line(const HaproxyServer& node, Port port, std::string
                      node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, extra_arguments);
 }
 
-// For HaproxyConfig::fall_back_to_unready_nodes. The alert rules know these servers by the end of their names.
+// For HaproxyConfig::fallback. The alert rules know these servers by the end of their names.
 std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServer& node, Port port,
                                  std::string_view extra_arguments) {
-  if (!config.fall_back_to_unready_nodes) return "";
-  return render_server_line(node, port,
-                            fmt::format("{} backup no-check track {}/{}", extra_arguments, kLivenessBackend, node.name),
-                            ":fallback");
+  if (config.fallback == Fallback::none) return "";
+  std::string arguments = fmt::format("{} backup no-check", extra_arguments);
+  if (config.fallback == Fallback::running_nodes) arguments += fmt::format(" track {}/{}", kLivenessBackend, node.name);
+  return render_server_line(node, port, arguments, ":fallback");
 }
 
 // Returns the arguments common to all servers of a backend, each preceded by a space.
@@ -83,7 +85,7 @@ std::string render_tracking_servers(const HaproxyConfig& config, const HaproxyPr
                                 fmt::format("{} track {}/{}", alpn, kBalancerBackendName, node.name));
     lines += render_fallback_line(config, node, protocol.node_ports[i], alpn);
   }
-  return config.fall_back_to_unready_nodes ? lines + "    option allbackups\n" : lines;
+  return config.fallback != Fallback::none ? lines + "    option allbackups\n" : lines;
 }
 
 std::string render_liveness_backend(const HaproxyConfig& config) {
@@ -156,10 +158,8 @@ std::string render_haproxy_sections(const HaproxyConfig& config) {
   std::string servers, routes, other_sections;
   for (const HaproxyServer& node : config.nodes)
     servers += render_server_line(node, node.port, "") + render_fallback_line(config, node, node.port, "");
-  if (config.fall_back_to_unready_nodes) {
-    servers += "    option allbackups\n";
-    other_sections = render_liveness_backend(config);
-  }
+  if (config.fallback != Fallback::none) servers += "    option allbackups\n";
+  if (config.fallback == Fallback::running_nodes) other_sections = render_liveness_backend(config);
   for (const HaproxyProtocol& protocol : config.protocols) {
     if (protocol.is_grpc) {
       other_sections += render_grpc_section(config, protocol);

@@ -38,9 +38,15 @@ struct HaproxyConfig {
   // Whether clients connect directly, without another proxy before it. Then client addresses in request headers are
   // removed, and nodes can trust the header of this proxy even if they only know its address range.
   bool is_edge_proxy = false;
-  // Whether nodes that run but are not ready get the requests while no node is ready. A site may have only two
-  // observers: the second can begin to stop before the health check has found the first one ready again.
-  bool fall_back_to_unready_nodes = false;
+  // Which nodes get the requests while the health check finds none ready.
+  enum class Fallback {
+    none,
+    // A site may have only two observers: the second can begin to stop before the first is found ready again.
+    running_nodes,
+    // If the nodes share a machine, one busy second fails all their checks at once.
+    all_nodes,
+  };
+  Fallback fallback = Fallback::none;
 };
 
 // The section "defaults", and those for clients and nodes. The caller adds "global" and the

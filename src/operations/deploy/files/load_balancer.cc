@@ -52,7 +52,7 @@ HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
       .https_port = balancer.tls_port,
       .default_server_arguments = tls.enabled ? fmt::format("ssl verify required ca-file {}", kInstalledCaFile) : "",
       .is_trusted_by_nodes = uses_proxy_protocol(topology),
-      .fall_back_to_unready_nodes = !topology.app.site.empty()};
+      .fallback = topology.app.site.empty() ? HaproxyConfig::Fallback::none : HaproxyConfig::Fallback::running_nodes};
   // A certificate contains the name of its host besides the address.
   for (const std::string& name : topology.app.hosts) {
     config.nodes.push_back({.name = name,
