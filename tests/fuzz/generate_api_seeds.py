@@ -70,6 +70,16 @@ PROTOCOL_PATHS = {
         "/apollo/prod/notifications?appId=shop&cluster=default&namespace=a.txt&notificationId=-1",
         "/apollo/prod/notifications/v2?appId=shop&notifications=%5B%7B%22namespaceName%22%3A%22a.txt%22%2C%22notificationId%22%3A1%7D%5D",
     ],
+    "consul": [
+        "/v1/kv/prod/shop/default/a.txt?raw",
+        "/v1/kv/prod/?recurse&dc=dc1&index=1&wait=1s",
+        "/v1/kv/prod/shop/?keys&separator=/",
+    ],
+    "nacos": [
+        "/nacos/v1/cs/configs?tenant=prod&group=shop&dataId=a.txt",
+        "/nacos/v3/client/cs/config?namespaceId=prod&groupName=shop&dataId=a.txt",
+        "/nacos/v3/admin/cs/config/list?namespaceId=prod&search=blur&dataId=a*&pageNo=1&pageSize=10",
+    ],
     "spring": [
         "/spring/prod/order-service/default",
         "/spring/prod/shop,order-service/dev,b/feature(_)x",
@@ -95,7 +105,29 @@ APOLLO_PIPELINE = [
 ]
 
 
+NACOS_FORM = b"tenant=prod&group=shop&dataId=a.txt&content=2&type=text&desc=A+comment"
+NACOS_MESSAGE = {"tenant": "prod", "group": "shop", "dataId": "a.txt", "content": "3", "additionMap": {"desc": "a"}}
+CONSUL_OPERATION = {"Verb": "set", "Key": "prod/shop/default/a.txt", "Value": "NA==", "Flags": 1}
+PROTOCOL_WRITES = {
+    "nacos_writes": [
+        request("post", "/nacos/v1/cs/configs", body=NACOS_FORM),
+        request("post", "/nacos/v1/cs/configs", header=("betaIps", "10.0.0.1,fe80::1%eth0"), body=NACOS_FORM),
+        request("delete", "/nacos/v1/cs/configs?tenant=prod&group=shop&dataId=a.txt&beta=true"),
+        request(
+            "grpc", "ConfigPublishRequest", header=("clientIp", "10.0.0.1"), body=json.dumps(NACOS_MESSAGE).encode()
+        ),
+    ],
+    "consul_writes": [
+        request("put", "/v1/kv/prod/shop/default/b.txt?flags=7&cas=0", body=b"text"),
+        request("put", "/v1/txn", body=json.dumps([{"KV": CONSUL_OPERATION}]).encode()),
+        request("delete", "/v1/kv/prod/shop/default/b?recurse"),
+    ],
+}
+
+
 def seeds():
+    for name, requests in PROTOCOL_WRITES.items():
+        yield name, SEPARATOR.join(requests)
     yield (
         "apollo_open_api",
         SEPARATOR.join(
