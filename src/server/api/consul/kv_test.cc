@@ -140,6 +140,16 @@ TEST_F(ConsulKv, ReportsAWriteThatFailsBecauseOfAnotherChange) {
   EXPECT_THAT(text(rejection), HasSubstr("try again"));
 }
 
+TEST_F(ConsulKv, DoesNotAskToRetryAConflictThatWouldRecur) {
+  const native::TestApi::Headers pipeline{{"X-Config-Pipeline", "repository=shop&commit=abc"}};
+  const std::string key = "dev/shop/default/a.properties";
+  ASSERT_EQ(api.put("/v1/kv/" + key, "a=1", pipeline).status, 200u);
+  put(key, "a=2");  // a change by hand, which the pipeline would undo
+  EXPECT_EQ(api.put("/v1/kv/" + key, "a=1", pipeline).status, 412u);
+  EXPECT_EQ(api.put("/v1/txn", R"([{"KV":{"Verb":"set","Key":")" + key + R"(","Value":"YT0x"}}])", pipeline).status,
+            412u);
+}
+
 TEST_F(ConsulKv, DeletesATreeInOneCommit) {
   for (const char* key : {"dev/shop/default/b/2", "dev/shop/default/b/1", "dev/shop/default/c"})
     put(key, "x");

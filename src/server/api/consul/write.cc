@@ -23,6 +23,7 @@
 #include "server/service/configs/transaction.h"
 #include "server/service/response_queue.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/errors.h"
 
 namespace cc::api::consul {
 namespace {
@@ -43,10 +44,9 @@ Task<Result<http::Response>> write_single(service::ServiceContext& services, con
     co_return response;
   }
   Error error = change.error();
-  if (error.code == Code::conflict) {
-    if (is_conditional) co_return make_write_response(false);
-    error.code = Code::unavailable;  // a schema, or whether the config is secret, was changed at the same time
-  }
+  if (error.code == Code::conflict && is_conditional) co_return make_write_response(false);
+  // A schema, or whether the config is secret, was changed at the same time. Other conflicts would only recur.
+  if (error.is<errors::Outdated>()) error.code = Code::unavailable;
   co_return fail(std::move(error));
 }
 
@@ -102,10 +102,15 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
                                              const std::vector<TxnOperation>& operations) {
   // Each role that may change configs may also read them.
   CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_read));
+  std::optional<Error> conflict;  // of the previous attempt, which was planned at `planned_revision`
+  Revision planned_revision = 0;
   for (int attempt = 1;; ++attempt) {
     const bool has_latest_data = attempt == 1 && ctx.freshness && ctx.freshness->is_leader_confirmed();
     CO_TRYV(
         co_await service::await_consistency(services, ctx.session, ctx.deadline, {.linearizable = !has_latest_data}));
+    // If nothing has changed, the conflict was no race, and would only recur.
+    if (conflict && services.view.revision() == planned_revision) co_return fail(*std::move(conflict));
+    planned_revision = services.view.revision();
     TxnOutcome outcome{
         .plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes, ctx.instance),
         .change = std::nullopt};
@@ -134,6 +139,7 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
                      fmt::format("other clients changed the same keys {} times, and nothing was written: try again",
                                  kMaxAttempts));
     }
+    conflict = std::move(change).error();
     ctx.request_id = random_id();
     if (!ctx.idempotency_key.empty()) ctx.idempotency_key += "-again";  // a rejected key stays rejected
   }
