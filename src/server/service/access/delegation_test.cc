@@ -150,6 +150,16 @@ TEST_F(DelegationTest, NobodyGivesThemselvesARoleThatOutlastsTheirOwn) {
   EXPECT_TRUE(add_member("lead", {.team = {"sales"}, .user = "lead", .admin = false})) << "stepping down is allowed";
 }
 
+TEST_F(DelegationTest, NobodyKeepsARoleByGivingItToTheirOwnTeam) {
+  node.change_grant("lead", {.role = Role::admin, .scope = {.application = "ledger"}});
+  const auto grant_to_sales = [&](const char* application) {
+    const Grant role{.role = Role::publisher, .scope = {.application = application}};
+    return run("lead", add_or_revoke_team_grant, contract::TeamGrantRequest{.team = {"sales"}, .grant = role}, false);
+  };
+  EXPECT_THAT(grant_to_sales("ledger").error(), HasReason("grant_to_self"));
+  EXPECT_TRUE(grant_to_sales("shop"));
+}
+
 TEST_F(DelegationTest, AKeyRevealsTheSharedSecretsThatItsCreatorCould) {
   const std::string of_admin = create_key("admin", {.applications = {"shop"}});
   const std::string of_lead = create_key("lead", {.applications = {"shop"}});

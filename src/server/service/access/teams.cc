@@ -112,6 +112,24 @@ bool promotes_user(const identity::UserDirectory& directory, const contract::Tea
   return member == team->members.end() || (change.admin && !member->is_admin);
 }
 
+// Returns true if `change` makes a group of `user` administrators of the team.
+bool promotes_group_of(const identity::UserDirectory& directory, const contract::TeamMemberRequest& change,
+                       std::string_view user) {
+  const Team* const team = directory.find_team(change.team.name);
+  const User* const found = directory.find_user(user);
+  return team != nullptr && found != nullptr && change.admin && std::ranges::count(found->groups, change.group) != 0 &&
+         std::ranges::count(team->groups, TeamMember{.name = change.group, .is_admin = true}) == 0;
+}
+
+// Returns true if the caller would get a role beyond the team's own applications by giving it to the team.
+bool extends_own_team(const identity::UserDirectory& directory, const identity::Caller& caller, const std::string& team,
+                      const AccessScope& scope) {
+  const User* const user = directory.find_user(caller.name);
+  if (user == nullptr || scope.team == team || caller.application_team(scope.application) == team) return false;
+  return std::ranges::any_of(directory.team_memberships().find_memberships(*user),
+                             [&](const auto& membership) { return membership.team->name == team; });
+}
+
 Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemberRequest& change) {
   if (change.user.empty() == change.group.empty()) return fail(errors::TeamMemberUserOrGroup{});
   if (change.group.empty()) return validate_user_name(change.user, limits);
@@ -201,6 +219,8 @@ Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, c
   CO_TRYV(validate_team_member(services.limits, request));
   if (!remove && promotes_user(*services.user_directory, request))
     CO_TRYV(authorize_grantee(services, ctx, action, name, request.user));
+  if (!remove && promotes_group_of(*services.user_directory, request, ctx.caller->name))
+    CO_TRYV(authorize_grantee(services, ctx, action, name, ctx.caller->name));
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
@@ -229,6 +249,8 @@ Task<Result<CommitResult>> add_or_revoke_team_grant(ServiceContext& services, co
   // A role from another team would keep the administrators of this one from adding members.
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name, scope.environment));
   if (!revoke) CO_TRYV(authorize_grant(services, ctx, action, name, request.grant));
+  if (!revoke && extends_own_team(*services.user_directory, *ctx.caller, name, scope))
+    CO_TRYV(authorize_grantee(services, ctx, action, name, ctx.caller->name));
   CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
   CO_TRYV(validate_grant(services, request.grant, revoke));
   log::Command command;
