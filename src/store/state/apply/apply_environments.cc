@@ -262,6 +262,10 @@ Result<> check_application_name_is_free(ApplyContext& context, const std::string
   if (application_exists(context.db, name)) return fail(errors::ApplicationExists{.name = name});
   TRYV(check_application_name(context, name));
   if (has_releases(context.db, name)) return fail(errors::ApplicationNameHasHistory{.name = name});
+  // A label creates no application, because anyone who may start a gray release can write one.
+  const std::string label = fmt::format(R"("{}{}")", kApplicationLabelPrefix, name);
+  if (context.db.query("SELECT 1 FROM gray_release WHERE instr(rule, ?)", label).next())
+    return fail(errors::ApplicationNameInGrayRule{.name = name});
   return {};
 }
 

@@ -1,8 +1,8 @@
 // Tests gray releases in the state: the changes for the views, and what ends gray releases.
 #include "model/gray.h"
 #include "store/state/restore/restore.h"
-#include "store/state/sqlite/inspect_file.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/sqlite/inspect_file.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {
@@ -84,6 +84,16 @@ TEST_F(ApplyGray, NotifiesViewsAndIsRestoredAfterARestart) {
   EXPECT_EQ(find_release(kTestConfigAddress)->revision, published);
   EXPECT_EQ(queries.list_releases(make_address(kTestConfigAddress), {}).value().items.size(), 1u)
       << "the history has what was published";
+}
+
+TEST_F(ApplyGray, KeepsTeamsFromTakingTheNameOfAnApplicationInItsRule) {
+  log::Command start = put("canary", 100, "a: 2\n");
+  start.mutable_put_gray_release()->mutable_rule()->add_labels("application=billing");
+  run_ok(start);
+  log::Command create = commands.make_command();
+  create.mutable_put_application()->set_name("billing");
+  create.mutable_put_application()->set_create_only(true);
+  EXPECT_THAT(run(create), IsRejected(Code::permission_denied));
 }
 
 TEST_F(ApplyGray, ContinuesBesideANewRelease) {
