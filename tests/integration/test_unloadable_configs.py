@@ -2,9 +2,8 @@
 
 import pytest
 
-from harness.accounts import make_user
-from harness.change_requests import REQUESTS, open_request, review
-from harness.client import config_path, log_in
+from harness.change_requests import open_request, publish, read, review
+from harness.client import config_path, log_in, releases_path
 from harness.errors import has_reason
 from harness.state_file import edited_state
 
@@ -65,16 +64,39 @@ def test_a_new_release_repairs_it(node, cli, repair, content):
 
 def test_its_repair_is_reviewed_like_any_change(node):
     admin = log_in(node)
-    reviewer = make_user(admin, "li", "publisher")
+    admin.put("/v1/users/li", {"password": "a good password"}, expect=201)
+    admin.post("/v1/users/li/grants", {"role": "publisher"}, expect=200)
+    reviewer = log_in(node, "li", "a good password")
     admin.put("/v1/environments/dev", {"approvals": 1}, expect=200)
     assert admin.put(config_path(BROKEN), "a=4").status == 403
-    number = open_request(admin, BROKEN, "a=4")["number"]
-    assert "+a=4" in reviewer.get(f"{REQUESTS}/{number}", expect=200).json()["configs"][0]["diff"]
-    review(reviewer, number)
-    admin.post(f"{REQUESTS}/{number}/publish", {}, expect=200)
+    request = open_request(admin, BROKEN, "a=4")
+    assert "+a=4" in read(reviewer, request)["configs"][0]["diff"]
+    review(reviewer, request)
+    publish(admin, request)
     assert admin.read(BROKEN).body == b"a=4"
 
 
 def test_verification_of_a_backup_names_it(node, cli):
     backup = cli.json("backup", "create", "--data-dir", node.data)["file"]
     assert BROKEN in cli("backup", "verify", backup, "--data-dir", node.data, expect=1).stderr
+
+
+def test_it_cannot_be_restored_by_a_rollback_or_get_a_gray_release(node):
+    admin = log_in(node)
+    refused = admin.put(f"/v1/gray/{BROKEN}", {"content": "a=5", "percent": 1}, query={"gray": "other"})
+    assert has_reason(refused, "config_unloadable")
+    admin.publish(BROKEN, "a=4")
+    is_intact = admin.get(config_path(BROKEN), query={"release": 2}).status == 200
+    admin.post(releases_path(BROKEN), query={"rollback": 2}, expect=200 if is_intact else 500)
+    admin.publish(HEALTHY, "a=the log goes on")
+
+
+def test_a_backup_with_it_can_be_restored(node, cli):
+    backup = cli.json("backup", "create", "--data-dir", node.data)["file"]
+    log_in(node).publish(BROKEN, "a=4")
+    node.stop()
+    cli("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
+    admin = log_in(node.start())
+    assert admin.read(HEALTHY).body == b"a=0"
+    response = admin.get(config_path(BROKEN))
+    assert has_reason(response, "config_unloadable") or response.body == b"a=2"

@@ -105,6 +105,8 @@ Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestCont
 Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
                                 log::PutGrayRelease& out, std::vector<lint::Problem>& warnings) {
   const ConfigAddress& address = change.address;
+  if (const ReleasePtr published = services.view.find(address.to_string()); published && published->load_error)
+    co_return fail(Error(*published->load_error));  // No instance would get the content.
   const bool secret = is_secret(services, address);
   std::string content = *change.content;
   if (!change.allow_empty) CO_TRYV(check_content_not_cleared(services, address, content));

@@ -178,24 +178,25 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
     if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
     const bool encrypts = services.keyring && is_secret(services, address);
     const ContentPolicy policy = make_content_policy(services, address, is_secret(services, address));
-    if (services.archive != nullptr || encrypts || !policy.schemas.empty()) {
-      auto old = co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
-        return source.load_release(address, target_release);
-      });
-      // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
-      // now.
-      if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
-        const Release& release = *old->value;
-        CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
-        log::PublishConfigs::Item& archived = *payload.mutable_archived();
-        copy_format_metadata(release, archived);
-        set_command_content(services.keyring.get(), address, release.is_secret || is_secret(services, address),
-                            read_content_for_validation(ctx, release),
-                            {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
-                            archived);
-        end_secret_validation(ctx);
-        archived.set_secret(release.is_secret);
-      }
+    auto old = co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
+      return source.load_release(address, target_release);
+    });
+    // The state explains a release that is missing. One that no node can read would stop the log.
+    if (!old && old.error().code != Code::not_found && old.error().code != Code::unavailable)
+      co_return fail(std::move(old).error());
+    // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
+    // now.
+    if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
+      const Release& release = *old->value;
+      CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
+      log::PublishConfigs::Item& archived = *payload.mutable_archived();
+      copy_format_metadata(release, archived);
+      set_command_content(services.keyring.get(), address, release.is_secret || is_secret(services, address),
+                          read_content_for_validation(ctx, release),
+                          {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
+                          archived);
+      end_secret_validation(ctx);
+      archived.set_secret(release.is_secret);
     }
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));

@@ -100,7 +100,8 @@ Release load_latest_live_release(ApplyContext& context, const std::string& addre
       " FROM release WHERE release.config = ? AND release.deleted = 0 ORDER BY release.version DESC LIMIT 1">(
       context.db, config);
   if (!rows.next()) throw InvariantViolation("there is no release of " + address);
-  return *read_release(context.db, rows, address);
+  // If its content is corrupt, the copy has none but keeps the checksum, so the config stays unloadable.
+  return *read_release_or_mark(context.db, rows, address);
 }
 
 // Encrypts the release that is about to be published, and the gray releases of its config. Earlier releases are hidden
@@ -111,10 +112,12 @@ Result<> make_secret(ApplyContext& context, const RestoreOptions& options, Relea
     return options.encrypt ? options.encrypt(address, content) : std::string(content);
   };
   release.is_secret = true;
-  release.content = encrypt(release.content.unchecked_bytes());
-  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), true));
-  release.md5 = md5_hex(release.content.unchecked_bytes());
-  release.sha256 = sha256_hex(release.content.unchecked_bytes());
+  if (!release.load_error) {
+    release.content = encrypt(release.content.unchecked_bytes());
+    TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), true));
+    release.md5 = md5_hex(release.content.unchecked_bytes());
+    release.sha256 = sha256_hex(release.content.unchecked_bytes());
+  }
   std::map<std::string, std::string> gray_contents;
   for (RowCursor rows =
            context.db.query("SELECT name, content FROM gray_release WHERE key = ? AND secret = 0", address);

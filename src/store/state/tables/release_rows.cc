@@ -34,13 +34,6 @@ std::string describe_release(const auto& release, std::string_view format, std::
   return fmt::to_string(text);
 }
 
-void throw_if_unloadable(const Release& release) {
-  if (!release.load_error) return;
-  throw SQLite::Exception(
-      fmt::format("release {} of {} does not match its checksum", release.number, release.address_text),
-      SQLITE_CORRUPT);
-}
-
 // Skips releases that still have to be archived.
 void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, ReleaseNumber last) {
   std::vector<std::uint64_t> ids;
@@ -81,9 +74,13 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
   return current;
 }
 
+std::string describe_checksum_mismatch(const Release& release) {
+  return fmt::format("release {} of {} does not match its checksum", release.number, release.address_text);
+}
+
 std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address) {
   auto release = read_release_or_mark(db, cursor, address);
-  throw_if_unloadable(*release);
+  if (release->load_error) throw SQLite::Exception(describe_checksum_mismatch(*release), SQLITE_CORRUPT);
   return release;
 }
 
@@ -123,7 +120,7 @@ void for_each_release(Database& db, const std::function<bool(const Release&)>& v
       "ORDER BY release.config DESC, release.version DESC, release.id DESC">(db);
   while (rows.next()) {
     read_release_or_mark(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
-    throw_if_unloadable(release);
+    if (release.load_error) throw InvariantViolation(describe_checksum_mismatch(release));
     if (!visitor(release)) return;
   }
 }

@@ -35,8 +35,9 @@ std::shared_ptr<Release> read_release_or_mark(Database& db, const RowCursor& cur
 // Like the above, but reuses the memory of `release`.
 void read_release_or_mark(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
                           Release& release);
-// Calls `visitor` for every release, config by config and latest first, until it returns false. Throws like
-// read_release().
+std::string describe_checksum_mismatch(const Release& release);
+// Calls `visitor` for every release, config by config and latest first, until it returns false. Throws
+// InvariantViolation at one that does not match its checksum.
 void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor);
 
 // Returns true if the config has a later release in the same revision. Migrations create such releases, and clients
