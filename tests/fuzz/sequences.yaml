@@ -69,7 +69,7 @@ env: [20 * prod, 3 * dev, test]
 app: [12 * shop, 2 * application, cart]
 cluster: [15 * default, north]
 name: [5 * application.yaml, 2 * application.properties, a.txt]
-address: [$env/$app/$cluster/$name]
+address: [prod/shop/default/application.yaml, $env/$app/$cluster/$name]
 scope_path: [6 * prod/shop, $env/$app, $env, $config.address]
 content: ['pool: <1|2|3|4|5>']  # valid as YAML, properties and text
 text: [fix, 修复]
