@@ -1,5 +1,5 @@
 // Keeps a restore from lifting rules. Each change that the rules of the backup or those of the later state refuse is
-// refused by the restored state (decision 0105).
+// refused by the restored state (decision 0092).
 #pragma once
 
 #include <map>
