@@ -30,7 +30,9 @@ std::string_view find_truncated_value(std::string_view text) {
   constexpr std::size_t kMinPayloadLength = 20;
   for (std::size_t at = text.find(kValuePrefix); at != std::string_view::npos; at = text.find(kValuePrefix, at + 1)) {
     const std::size_t end = std::min(text.size(), text.find_first_not_of(kCharacters, at + kValuePrefix.size()));
-    if (end - at - kValuePrefix.size() >= kMinPayloadLength &&
+    // A parser of properties or YAML joins a continued line with the next, however early a writer has wrapped it.
+    const bool is_continued = text.substr(end).starts_with("\\\n") || text.substr(end).starts_with("\\\r\n");
+    if ((is_continued || end - at - kValuePrefix.size() >= kMinPayloadLength) &&
         find_encrypted_value(text.substr(at, end + 1 - at), 0).empty())
       return text.substr(at, end - at);
   }

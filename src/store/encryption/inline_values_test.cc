@@ -72,6 +72,8 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
               english_message(errors::EncryptedValueMisplaced{}));
     EXPECT_EQ(refused(ConfigFormat::text, "a\n" + encrypted(value).substr(0, 60)),
               english_message(errors::EncryptedValueIncomplete{.line = 2}));
+    EXPECT_EQ(refused(ConfigFormat::properties, "a=" + encrypted(value).insert(10, "\\\n  ")),
+              english_message(errors::EncryptedValueIncomplete{.line = 1}));
     EXPECT_THAT(refused(ConfigFormat::xml, "<a><![CDATA[" + encrypted(value) + "]]></a>"),
                 HasReason("encrypted_value_in_cdata"));
   }
