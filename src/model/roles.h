@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -45,7 +46,7 @@ inline constexpr std::array kAllPermissions{
 
 // Returns true if `role` includes `permission`:
 //
-//   admin      everything
+//   admin      everything, but see grant_allows()
 //   viewer     read
 //   developer  read, read_draft, edit_draft
 //   publisher  read, read_draft, edit_draft, publish, remove
@@ -76,6 +77,10 @@ struct Grant {
   auto operator<=>(const Grant&) const = default;
 };
 
+// Returns true if `grant` gives `permission` within its scope. An administrator of a team or an application cannot
+// change the rules of an environment, and so lacks the permission `emergency`, which bypasses them.
+bool grant_allows(const Grant& grant, Permission permission) noexcept;
+
 struct User {
   std::string name;
   std::string display_name;
@@ -91,9 +96,16 @@ struct User {
   std::string external_account{};
   std::vector<std::string> groups{};  // The external account's groups as of the last login or check, sorted.
   Timestamp password_reset_at{};      // When the password was reset locally on a node, or zero if it was set otherwise.
-  // True if LDAP, rather than an administrator, disabled the user. This is undone when the account is active again.
+  // True if the user was disabled not by an administrator, but because LDAP reported the account as inactive, or
+  // because `confirmed_at` became too old. This is undone when the account is confirmed again.
   bool disabled_by_directory = false;
+  Timestamp confirmed_at{};  // When single sign-on or LDAP last vouched for the external account.
 };
+
+// A user is disabled once User::confirmed_at is this old, so that a person who has left keeps nothing.
+inline constexpr std::chrono::days kAccountConfirmationTtl{30};
+// Storing a confirmation takes a command, so it is skipped while the stored one is younger than this.
+inline constexpr std::chrono::days kAccountConfirmationInterval{1};
 
 // A credential for programs. Most have the viewer role, and can read and watch their own applications and the shared
 // application. Pipelines use other roles, which give the same access as a user with that role in the same scope.
@@ -115,6 +127,9 @@ struct AccessKey {
   bool can_read_secrets = true;  // Covers secret configs and encrypted values. Only for the viewer role.
   bool delegated = false;        // Created through the `keys` role, not by an administrator of its scope.
   std::string name{};            // An optional, immutable label, which need not be unique.
+  // Whether the creator could reveal the shared application's secrets. If not, `can_read_secrets` extends to them only
+  // through Application::shared_secret_environments. For a delegated key, the creator's current permission counts.
+  bool can_read_shared_secrets = true;
 
   // Returns true if the access key works only while its creator would still be allowed to create it.
   bool requires_creator_permissions() const { return delegated || role != Role::viewer; }

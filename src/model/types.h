@@ -119,14 +119,22 @@ struct Release : ReleaseInfo {
   // A copy with the inline encrypted values decrypted, for callers who may see them. Null if there are no such values.
   std::shared_ptr<const Release> revealed_copy = nullptr;
   bool is_revealed = false;  // True if this is another release's `revealed_copy`.
+  // True if a value is still "SEALED(…)" after decryption, for example because it was encrypted twice.
+  bool has_undecryptable_values = false;
   // The gray releases of the config, which some instances get instead. Null if there are none.
   std::shared_ptr<const GrayReleases> gray_releases = nullptr;
   std::string gray_name{};  // The gray release that this content belongs to, or empty.
+  // Set if the node could not load the config. It then has no content and no gray releases, and reading it fails with
+  // this error until a new release repairs it.
+  std::shared_ptr<const Error> load_error = nullptr;
   // Returns true if reading `content` requires Permission::reveal.
   bool requires_reveal_permission() const { return (is_secret || is_revealed) && !deleted; }
   bool operator==(const Release&) const = delete;  // The inherited operator would ignore the content.
 };
 using ReleasePtr = std::shared_ptr<const Release>;
+
+// Sets Release::load_error, and drops all contents. `cause` is shown to everyone who may read the config.
+void mark_unloadable(Release& release, std::string_view cause);
 
 // Unpublished content of a config, which applications do not see.
 struct Draft {
@@ -186,6 +194,8 @@ struct Application {
   TeamByConfigName config_teams{};     // Empty except in the shared application.
   // The sorted environments in which its configs can be read without a credential.
   std::vector<std::string> anonymous_read_environments{};
+  // The sorted environments in which its access keys reveal the shared application's secrets, whoever created them.
+  std::vector<std::string> shared_secret_environments{};
   // When a config that the caller may read last changed. Computed for listings, and not stored.
   std::optional<Timestamp> last_changed_at{};
   bool operator==(const Application&) const = default;

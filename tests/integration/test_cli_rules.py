@@ -10,6 +10,7 @@ import pytest
 from harness import ROOT, TESTS
 from harness.client import config_path
 from harness.command import Command, collect_help, parse_subcommands
+from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD
 
 ADDRESS = "prod/shop/default/application.yaml"
@@ -370,11 +371,12 @@ def test_no_filter_by_a_person_responds_to_a_mistyped_one(run, all_commands):
 
 def test_names_that_may_exist_later_get_a_warning(run):
     for words in (
-        "key add shpo",
         "user grant admin viewer --application shpo --dry-run",
         "watch prod/shpo --timeout 1ms",
+        "key add shpo",
     ):
         assert re.search(r'warning: .*"shpo".*; did you mean "(prod/)?shop"\?', run(*words.split()).stderr)
+    run("app", "delete", "shpo", "--yes")  # the access key has created it
 
 
 def test_a_response_from_the_default_cluster_warns_of_a_mistyped_one(run):
@@ -445,7 +447,7 @@ def test_get_prints_no_value_of_a_secret_config_without_permission(run, admin, m
     admin.publish(address, b"password: hunter2\n", secret="true")
     assert run("get", address, "password").stdout == "hunter2\n"
     viewer = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer").token)
-    assert "reveal permission" in viewer("get", address, "password", expect=1).stderr
+    assert has_reason(viewer("get", address, "password", expect=1).stderr, "user_missing_permission_in_scope")
 
 
 def test_set_removes_keys_and_keeps_the_rest(run, admin, address):

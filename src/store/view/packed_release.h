@@ -43,8 +43,11 @@ class PackedRelease {
   ConfigFormat format() const;
   Revision create_revision() const;
   std::uint64_t content_size() const;
-  bool has_encrypted_values() const;  // Returns true if the release has a `revealed_copy`.
+  bool has_encrypted_values() const;  // Returns true if it has a `revealed_copy`, or undecryptable values.
   bool is_revealed() const;
+  // Returns true if some callers get an error or another content instead of this one, apart from gray releases.
+  bool is_restricted() const { return secret_ || is_unloadable_ || has_encrypted_values(); }
+  bool is_unloadable() const { return is_unloadable_; }  // see Release::load_error
   // Returns null if the config has no gray releases.
   const GrayReleases* gray_releases() const;
   // Returns the revision of the last change to the release or to its gray releases.
@@ -97,7 +100,7 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> ref_count_ = 0;
   std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool has_gray_releases_ : 1;
+  bool has_gray_releases_ : 1, is_unloadable_ : 1;
   bool has_optional_fields_ : 1;  // Rarely used fields are appended to the trailing data.
   Revision revision_;
   Storage storage_;

@@ -264,8 +264,7 @@ OpenApiResult create_release(OpenApiRequest& request) {
 
 OpenApiResult get_latest_release(OpenApiRequest& request) {
   CO_TRY(const ReleasePtr release,
-         service::reveal_secrets_or_deny(request.services, request.ctx,
-                                         find_published_release(request.services, request.address)));
+         reveal_for_editing(request.services, request.ctx, find_published_release(request.services, request.address)));
   if (!release) co_return json::value();
   co_return co_await release_json(request, release);
 }
@@ -299,6 +298,8 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
   ctx.instance = {};            // the main release, not a gray one
   ctx.idempotency_key.clear();  // one request can make several commands
   OpenApiRequest request{.services = services, .ctx = std::move(ctx), .http = http, .address = {}};
+  std::optional<service::UrgentScope> urgent;  // also for finding the environment and the release
+  if (route.action == AuditAction::config_rollback) urgent.emplace(request.ctx);
   NamespaceAddress& address = request.address;
   if (route.path.contains("{cluster}")) {
     address.application =

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/team.h"
+#include "server/ldap/user_searcher.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/run_on_worker.h"
@@ -30,7 +31,8 @@ class AccessReport {
     if (contract::AccessReportEntry entry = anonymous_entry(); !entry.read_environments.empty())
       result.push_back(std::move(entry));
     for (const User& user : directory_.users()) {
-      if (!user.disabled)
+      // A user whose single sign-on has expired only needs to log in again.
+      if (!user.disabled || (user.disabled_by_directory && !ldap::is_ldap_account(user.external_account)))
         add_user_entry(result, {.kind = "user", .name = user.name, .description = user.display_name}, user);
     }
     // Their members have access before their first login makes them users.
@@ -60,7 +62,8 @@ class AccessReport {
  private:
   void add_user_entry(std::vector<contract::AccessReportEntry>& result, contract::AccessReportEntry entry,
                       const User& user) {
-    const identity::Caller caller = directory_.make_caller(user);
+    identity::Caller caller = directory_.make_caller(user);
+    add_secrets_obtainable_through_keys(caller);
     probe_.config_teams = caller.config_teams;
     for (const GrantWithSource& held : directory_.team_memberships().grants_with_sources(user)) {
       const char* const source = held.team.empty() ? "own" : held.group.empty() ? "team" : "group";
@@ -68,6 +71,23 @@ class AccessReport {
     }
     add_other_grants(entry, caller, "implied");
     if (!entry.reasons.empty()) result.push_back(with_permissions(std::move(entry), caller));
+  }
+
+  // Whoever can create an access key for an application can read the shared secrets that were granted to it.
+  void add_secrets_obtainable_through_keys(identity::Caller& caller) const {
+    for (const ConfigAddress& target : scopes_) {
+      const std::string& environment = target.environment;
+      if (target.application != caller.shared_application || caller.has_permission(Permission::reveal, target) ||
+          !caller.has_permission_anywhere(Permission::manage_keys, environment))
+        continue;
+      const auto can_create_key = [&](const identity::EnvironmentsByApplication::value_type& granted) {
+        return std::ranges::binary_search(granted.second, environment) &&
+               caller.has_permission(Permission::manage_keys, environment, granted.first) &&
+               caller.has_permission(Permission::reveal, environment, granted.first);
+      };
+      if (std::ranges::any_of(directory_.shared_secret_grants(), can_create_key))
+        caller.grants.push_back({.role = Role::secrets, .scope = {environment, target.application}});
+    }
   }
 
   // If `target` names no config, access to any config counts.

@@ -105,6 +105,8 @@ Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestCont
 Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
                                 log::PutGrayRelease& out, std::vector<lint::Problem>& warnings) {
   const ConfigAddress& address = change.address;
+  if (const ReleasePtr published = services.view.find(address.to_string()); published && published->load_error)
+    co_return fail(Error(*published->load_error));  // No instance would get the content.
   const bool secret = is_secret(services, address);
   std::string content = *change.content;
   if (!change.allow_empty) CO_TRYV(check_content_not_cleared(services, address, content));
@@ -273,7 +275,11 @@ Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const 
   CO_TRYV(validate_gray_name(change.name));
   CO_TRYV(validate_text_field(services.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(validate_content_size(services.limits, *change.content, address.name));
-  if (change.rule) CO_TRYV(validate_gray_rule(*change.rule));
+  if (change.rule) {
+    CO_TRY(change.rule, normalize_gray_rule(*change.rule));
+  }
+  std::optional<UrgentScope> urgent;
+  if (change.paused == true && !change.content) urgent.emplace(ctx);
   GrayChangeResult changed;
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -353,6 +359,7 @@ Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const
 Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx,
                                                  const ConfigAddress& address, std::string name, std::string comment,
                                                  std::optional<ExpectedRevision> expected) {
+  const UrgentScope urgent(ctx);
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_abandon, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   WarningsByAddress none;
@@ -365,6 +372,7 @@ Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const
 
 Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string address, std::string name) {
   CO_TRY(const RequestContext ctx, co_await make_system_context(services));
+  const UrgentScope urgent(ctx);  // the thread that waits for this also stops the gray releases that fail
   std::vector<ConfigAddress> addresses{ConfigAddress::from_parts(split_config_address(address))};
   CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, addresses.front(), name));
   if (gray.name.empty()) co_return gray_not_found_error(addresses.front(), name);
@@ -388,10 +396,12 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
   CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address, is_prefix, make_visibility_filter(ctx, Permission::read));
          }));
-  if (ctx.caller->kind == identity::Caller::Kind::anonymous) {
+  if (!can_list_secret_configs(*ctx.caller)) {
     std::erase_if(found, [](const GrayRelease& entry) { return entry.secret; });
-    for (GrayRelease& entry : found)
-      entry.grouped_configs.clear();  // it can contain secret configs
+    for (GrayRelease& entry : found) {  // The other configs of a group can be secret, and its problem can name one.
+      if (!entry.grouped_configs.empty()) entry.problem.clear();
+      entry.grouped_configs.clear();
+    }
   }
   for (GrayRelease& entry : found)
     redact_gray_release(services, ctx, entry);
@@ -399,13 +409,12 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
 }
 
 Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                     std::string_view name, ValueEncryptionMode value_mode) {
+                                     std::string_view name, Recipient recipient) {
   TRYV(authorize(services, ctx, name == "main" ? Permission::read : Permission::read_draft, AuditAction::config_read,
                  address));
   ReleasePtr release = name == "main" ? services.view.find(address.to_string()) : find_gray(services, address, name);
   if (!release && name != "main") return gray_not_found_error(address, name);
-  if (value_mode == ValueEncryptionMode::encrypted && release && !release->is_secret) return release;
-  return reveal_or_mask_secrets(services, ctx, std::move(release));
+  return reveal_release(services, ctx, inherit_secret_flag(services, std::move(release)), recipient);
 }
 
 }  // namespace cc::service

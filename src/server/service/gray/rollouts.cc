@@ -26,7 +26,7 @@ ReleasePtr published_with_steps(const ServiceContext& services, const log::Confi
   if (!services.user_directory->requires_rollout(key.environment(), key.application(), key.name())) return nullptr;
   ReleasePtr release =
       services.view.find(fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
-  return release && !release->deleted ? release : nullptr;
+  return release && !release->deleted && !release->load_error ? release : nullptr;
 }
 
 // False if the caller may not see the published content: the answer would confirm a guess.
@@ -103,9 +103,14 @@ Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx,
 
 Task<Result<RolloutStatus>> read_rollout(ServiceContext& services, const RequestContext& ctx, std::string name) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::gray_list));
-  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-    return queries.get_rollout(name, make_visibility_filter(ctx, Permission::read));
-  });
+  CO_TRY(RolloutStatus status,
+         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.get_rollout(name, make_visibility_filter(ctx, Permission::read));
+         }));
+  const auto is_left_out = [&](const auto& config) { return is_unlisted(services, *ctx.caller, config.address); };
+  if (std::erase_if(status.configs, is_left_out) != 0) status.reason.clear();  // It can name one of them.
+  if (status.configs.empty()) co_return fail(errors::RolloutNotFound{.name = name});
+  co_return status;
 }
 
 }  // namespace cc::service

@@ -99,7 +99,7 @@ Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& servi
          }));
   for (ReleaseInfo& info : found.value.items)
     redact_secret_checksums(services, ctx, info);
-  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+  if (!can_list_secret_configs(*ctx.caller))
     std::erase_if(found.value.items, [](const ReleaseInfo& info) { return info.is_secret; });
   co_return found;
 }
@@ -115,12 +115,12 @@ Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& se
 }
 
 Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
-                                           const ConfigAddress& address, Revision revision) {
+                                           const ConfigAddress& address, Revision revision, Recipient recipient) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
   CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.load_gray_content(address, revision);
          }));
-  co_return reveal_or_mask_secrets(services, ctx, without_decrypted_values(std::move(found)));
+  co_return reveal_past_release(services, ctx, std::move(found), recipient);
 }
 
 Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx,
@@ -133,7 +133,7 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
     CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_diff, address));
   }
   const ReleasePtr published = services.view.find(address.to_string());
-  if (published && published->is_secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
+  if (published && published->is_secret && !can_list_secret_configs(*ctx.caller))
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_diff, address));
   co_return co_await query_history(
       services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<DiffContents> {
@@ -162,6 +162,7 @@ Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy,
 Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
                                              const ConfigAddress& address, ReleaseNumber target_release,
                                              std::string comment, std::optional<ExpectedRevision> expected_revision) {
+  const UrgentScope urgent(ctx);
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));
@@ -177,24 +178,25 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
     if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
     const bool encrypts = services.keyring && is_secret(services, address);
     const ContentPolicy policy = make_content_policy(services, address, is_secret(services, address));
-    if (services.archive != nullptr || encrypts || !policy.schemas.empty()) {
-      auto old = co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
-        return source.load_release(address, target_release);
-      });
-      // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
-      // now.
-      if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
-        const Release& release = *old->value;
-        CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
-        log::PublishConfigs::Item& archived = *payload.mutable_archived();
-        copy_format_metadata(release, archived);
-        set_command_content(services.keyring.get(), address, release.is_secret || is_secret(services, address),
-                            read_content_for_validation(ctx, release),
-                            {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
-                            archived);
-        end_secret_validation(ctx);
-        archived.set_secret(release.is_secret);
-      }
+    auto old = co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
+      return source.load_release(address, target_release);
+    });
+    // The state explains a release that is missing. One that no node can read would stop the log.
+    if (!old && old.error().code != Code::not_found && old.error().code != Code::unavailable)
+      co_return fail(std::move(old).error());
+    // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
+    // now.
+    if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
+      const Release& release = *old->value;
+      CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
+      log::PublishConfigs::Item& archived = *payload.mutable_archived();
+      copy_format_metadata(release, archived);
+      set_command_content(services.keyring.get(), address, release.is_secret || is_secret(services, address),
+                          read_content_for_validation(ctx, release),
+                          {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
+                          archived);
+      end_secret_validation(ctx);
+      archived.set_secret(release.is_secret);
     }
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));

@@ -10,7 +10,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
-#include "documents/formats/format.h"
+#include "documents/diff/diff_budget.h"
 #include "documents/merge/source_selection.h"
 #include "model/rollout.h"
 #include "server/service/authorization.h"
@@ -37,7 +37,7 @@ namespace {
 using contract::RollbackTarget;
 
 constexpr std::size_t kMaxPreviewConfigs = 1000, kMaxPreviewKeys = 50, kMaxPreviewNotes = 100;
-constexpr std::size_t kMaxPreviewConfigBytes = 512u << 10, kMaxPreviewBytes = 8u << 20;  // of contents that are parsed
+constexpr std::size_t kMaxPreviewConfigBytes = 256u << 10, kMaxPreviewBytes = 8u << 20;  // of contents that are parsed
 
 // One config of a rollback.
 struct RollbackItem {
@@ -47,7 +47,9 @@ struct RollbackItem {
   bool changed_since = false;
   std::vector<GrayRelease> abandoned_grays{};  // also if `restored` is the published release
 
-  bool keeps_release() const { return restored && !current->deleted && restored->number == current->number; }
+  bool keeps_release() const {
+    return restored && !current->deleted && !current->load_error && restored->number == current->number;
+  }
   bool is_secret() const { return current->is_secret || (restored && restored->is_secret); }
   bool is_hidden_from(const identity::Caller& caller) const {
     return is_secret() && !can_reveal_secret(caller, current->address);
@@ -56,6 +58,7 @@ struct RollbackItem {
   // Hidden contents are not compared: the result would confirm a guess.
   bool changes_release(const RequestContext& ctx) const {
     if (!restored || current->deleted) return restored || !current->deleted;
+    if (current->load_error) return true;
     if (keeps_release()) return false;
     return is_hidden_from(*ctx.caller) || reveal_content(ctx, *restored) != reveal_content(ctx, *current) ||
            restored->format != current->format;
@@ -89,8 +92,10 @@ std::vector<view::PackedReleasePtr> find_latest_release(const ServiceContext& se
   return found;
 }
 
-Result<std::vector<GrayRelease>> running_gray_releases(const state::Queries& queries) {
-  return queries.list_gray_releases("", true, {});
+Result<std::vector<GrayRelease>> running_gray_releases(const state::Queries& queries, const identity::Caller& caller) {
+  TRY(std::vector<GrayRelease> running, queries.list_gray_releases("", true, {}));
+  if (!can_list_secret_configs(caller)) std::erase_if(running, [](const GrayRelease& gray) { return gray.secret; });
+  return running;
 }
 
 // `running` must be sorted by address.
@@ -214,9 +219,13 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
     is_complete = changes.size() >= release_count;
     std::erase_if(changes,
                   [&](const auto& change) { return !is_in_rollback_scope(target, change.release.address_text); });
-    TRY(running, running_gray_releases(queries));
+    TRY(running, running_gray_releases(queries, *ctx.caller));
     return {};
   }));
+  std::erase_if(changes, [&](const state::ConfigChange& change) {
+    return is_unlisted(services, *ctx.caller, change.release.address_text) ||
+           (change.release.is_secret && !can_list_secret_configs(*ctx.caller));
+  });
   std::vector<GrayRelease> started;
   for (const GrayRelease& gray : running) {
     if (is_undone_with_revision(*ctx.caller, target, running, gray)) started.push_back(gray);
@@ -260,10 +269,15 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
 }
 
 // Includes tombstones.
-std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const RollbackTarget& target) {
-  if (targets_single_config(target)) return find_latest_release(services, target.scope);
-  return services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
-                                      view::TombstonePolicy::include);
+std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const identity::Caller& caller,
+                                                         const RollbackTarget& target) {
+  auto latest = targets_single_config(target)
+                    ? find_latest_release(services, target.scope)
+                    : services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
+                                                   view::TombstonePolicy::include);
+  if (!can_list_secret_configs(caller))
+    std::erase_if(latest, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
+  return latest;
 }
 
 // Takes the configs back to `moment`, or to `release_number` unless that is 0.
@@ -286,7 +300,7 @@ Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const
         TRY(const ReleaseNumber restored_number,
             source.release_number_at(current->address, moment, HistorySource::HistoryGapPolicy::reject));
         TRY(item.restored, load_optional_release(source, current->address, restored_number));
-      } else if (current->deleted) {
+      } else if (current->deleted || current->load_error) {  // an unloadable config must not fail its whole scope
         continue;
       }
     }
@@ -305,7 +319,7 @@ void add_same_name_configs(const ServiceContext& services, const identity::Calle
   for (const view::PackedReleasePtr& entry : found) {
     const std::string_view other = split_config_address(entry->address()).name;
     const bool is_visible = has_config_permission(caller, Permission::read, entry->address()) &&
-                            !(entry->is_secret() && caller.kind == identity::Caller::Kind::anonymous);
+                            !is_unlisted(services, caller, entry->address());
     if (is_visible && (other == name || (stem && config_name_stem(other) == stem)))
       addresses.emplace_back(entry->address());
   }
@@ -405,20 +419,20 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
       co_return fail(errors::RollbackToFuture{.to = target.restore_point});
   }
   RollbackPlan plan{.revision = services.view.revision()};
-  const auto latest = list_latest_releases(services, target);
+  const auto latest = list_latest_releases(services, *ctx.caller, target);
   if (latest.empty()) co_return fail(errors::RollbackScopeEmpty{.scope = target.scope});
   const bool should_warn = ctx.dry_run && target.release_number == 0;
   std::map<std::string, std::vector<view::PackedReleasePtr>> inherited;
   if (should_warn) {
     for (const std::string& scope : inherited_scopes(services, *ctx.caller, target))
-      inherited[scope] = list_latest_releases(services, {.scope = scope});
+      inherited[scope] = list_latest_releases(services, *ctx.caller, {.scope = scope});
   }
   const auto mappings = services.mappings;
   const WorkKind work = target.scope.contains('/') ? WorkKind::sql_query : WorkKind::scan;
   CO_TRYV(co_await query_history(services, ctx, work, [&](const HistorySource& source) -> Result<> {
     if (!targets_single_config(target)) TRYV(check_tombstones_retained(source.local_queries(), target.scope, moment));
     const identity::Caller& caller = *ctx.caller;
-    TRY(plan.running, running_gray_releases(source.local_queries()));
+    TRY(plan.running, running_gray_releases(source.local_queries(), caller));
     TRYV(plan_configs(ctx, services.limits, source, latest, moment, target.release_number, plan));
     for (const auto& [scope, configs] : inherited) {
       RollbackPlan other{.running = plan.running};
@@ -428,7 +442,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
         plan.warnings.push_back(errors::RollbackLeavesOtherScope{.scope = scope, .to = target.restore_point});
     }
     // The name of a mapping could be that of a secret config.
-    if (!should_warn || caller.kind == identity::Caller::Kind::anonymous) return {};
+    if (!should_warn || !can_list_secret_configs(caller)) return {};
     return warn_changed_mappings(caller, source, *mappings, latest, moment, plan);
   }));
   co_return plan;
@@ -561,7 +575,7 @@ ReleasePtr find_undone_release(const RequestContext& ctx, const RollbackItem& it
 
 Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, const Deadline& deadline,
                         contract::RollbackPreview& preview) {
-  std::size_t remaining_bytes = kMaxPreviewBytes;
+  DiffBudget budget(kMaxPreviewBytes, kMaxPreviewConfigBytes);
   for (const RollbackItem& item : plan.configs) {
     if (deadline.is_expired()) return fail(errors::CompareTimeout{});
     if (!item.has_changes(ctx)) continue;
@@ -573,13 +587,9 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
                                  item.restored ? item.restored->number : 0, is_hidden);
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
-    if (!is_hidden && !current.deleted && item.restored) {
-      const std::size_t limit = std::min(kMaxPreviewConfigBytes, remaining_bytes);
-      const std::uint64_t bytes =
-          estimate_parse_cost(undone->format, reveal_content(ctx, *undone), limit) +
-          estimate_parse_cost(item.restored->format, reveal_content(ctx, *item.restored), limit);
-      if (bytes <= limit) {
-        remaining_bytes -= bytes;
+    if (!is_hidden && !current.deleted && !current.load_error && item.restored) {
+      if (budget.try_consume(undone->format, reveal_content(ctx, *undone), item.restored->format,
+                             reveal_content(ctx, *item.restored))) {
         if (is_listed)
           summarize_key_changes(ctx, *undone, *item.restored, item.is_secret() || undone->is_secret, kMaxPreviewKeys,
                                 summary);
@@ -693,17 +703,18 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
                                                          RollbackTarget target) {
   RequestContext dry = ctx;
   dry.dry_run = true;
+  const UrgentScope urgent(dry);  // the command line and the console show a preview before each rollback
   CO_TRYV(authorize_in_any_scope(services, dry, Permission::read, AuditAction::config_rollback));
   // A node that is behind would find nothing to roll back.
   CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   CO_TRY(RollbackPlan plan, co_await plan_rollback(services, dry, target, std::nullopt));
   std::vector<ChangeRequest> scheduled;
-  CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
+  CO_TRYV(co_await query_state(services, dry, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
     TRY(scheduled, scheduled_requests(queries, make_visibility_filter(ctx, Permission::read_draft)));
     return warn_deleted_applications(queries, plan);
   }));
   contract::RollbackPreview preview{.revision = plan.revision, .unreverted_change_warnings = std::move(plan.warnings)};
-  CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
+  CO_TRYV(co_await run_on_worker(services, dry, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
     TRYV(summarize_plan(ctx, plan, deadline, preview));
     preview.gray_releases_to_abandon = list_ended_grays(*ctx.caller, plan);
     return {};
@@ -726,6 +737,7 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
 
 Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
                                               contract::RollbackRequest request) {
+  const UrgentScope urgent(ctx);
   const std::string prefix = rollback_prefix(request.target);
   const ConfigAddressParts scope = split_config_address(prefix);
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
@@ -743,6 +755,7 @@ Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const Re
 
 Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
                                                         contract::ProposeRollbackRequest request) {
+  const UrgentScope urgent(ctx);
   constexpr auto kAction = AuditAction::change_request_open;
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::edit_draft, kAction));
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, request.preview_revision));

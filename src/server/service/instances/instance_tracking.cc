@@ -7,6 +7,7 @@
 
 #include "base/system/ip_address.h"
 #include "base/text/text.h"
+#include "base/text/utf8.h"
 #include "model/name_mappings.h"
 #include "server/identity/ip_address.h"
 #include "server/service/reads/readable_configs.h"
@@ -20,7 +21,7 @@ constexpr std::size_t kMaxConfigsPerWait = 1000, kMaxDirectoriesPerWait = 100;
 
 std::string credential_application(const identity::Caller& caller) {
   if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
-  // The grant for the shared application is the last one.
+  // The grants for its own applications come first.
   const std::string& application = caller.grants.front().scope.application;
   const auto matches = [&](const identity::CallerPtr& key_caller) {
     return key_caller->grants.front().scope.application == application;
@@ -48,7 +49,7 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
   const bool is_named = !requester.instance_name.empty() && !parse_ip(requester.instance_name);
   const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
   InstanceDescriptor descriptor{
-      .instance_name = is_named                     ? std::string(requester.instance_name.substr(0, kMaxName))
+      .instance_name = is_named                     ? std::string(utf8_prefix(requester.instance_name, kMaxName))
                        : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
                                                     : std::string(requester.client_ip),
       .credential_id =
@@ -56,7 +57,7 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
       .quota_owner = requester.caller.quota_owner(requester.client_ip),
       .has_explicit_name = !requester.instance_name.empty(),
       .traits = {.protocol = std::string(requester.protocol),
-                 .user_agent = std::string(requester.user_agent.substr(0, kMaxName)),
+                 .user_agent = std::string(utf8_prefix(requester.user_agent, kMaxName)),
                  .is_anonymous = is_anonymous,
                  .reads_consul_directories = requester.reads_consul_directories,
                  .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
@@ -85,12 +86,16 @@ TimeAndRevision request_stamp(const ServiceContext& services) {
   return {.time = services.clock.wall_time(), .revision = services.view.revision()};
 }
 
-// Reasons are program output. Replaces line breaks with spaces, and escapes other control characters.
-std::string sanitize_reason(std::string_view reason) {
-  constexpr std::size_t kMax = contract::InstanceReport::kMaxReasonBytes;
-  std::string line(trim(reason).substr(0, 2 * kMax));
-  std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return escape_unprintable(line, kMax);
+// Returns what the instance has of a config after it was sent `release`.
+DeliveredContent describe_sent_release(const view::PackedRelease& published, const InstanceIdentity& instance,
+                                       const Release& release) {
+  DeliveredContent content = resolve_delivered_content(published, instance);
+  if (content.revision == release.revision && !published.is_deleted()) return content;
+  // The config has changed since the request began.
+  return {.release_number = release.number,
+          .revision = release.revision,
+          .content_id = content_id(release),
+          .gray_name = release.gray_name};
 }
 
 }  // namespace
@@ -108,8 +113,8 @@ void assign_instance_application(InstanceIdentity& instance, const identity::Cal
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
   const ConfigAddressParts parts = split_config_address(release.address());
   return caller.has_permission(Permission::read, parts.environment, parts.application) &&
-         (!release.is_secret() || (caller.kind != identity::Caller::Kind::anonymous &&
-                                   can_reveal_secret(caller, ConfigAddress::from_parts(parts))));
+         (!(release.is_secret() || release.has_encrypted_values()) ||
+          can_reveal_secret(caller, ConfigAddress::from_parts(parts)));
 }
 
 void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
@@ -117,16 +122,22 @@ void record_instance_read(ServiceContext& services, const Requester& requester, 
   const view::PackedRelease* const published = services.view.find_packed(release.address_text);
   if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false))
     return;
-  DeliveredContent content = resolve_delivered_content(*published, requester.instance);
-  if (content.revision != release.revision || published->is_deleted()) {  // it has changed since the request began
-    content = {.release_number = release.number,
-               .revision = release.revision,
-               .content_id = content_id(release),
-               .gray_name = release.gray_name,
-               .is_secret = release.is_secret || release.revealed_copy != nullptr || release.is_revealed};
+  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text,
+                                  describe_sent_release(*published, requester.instance, release), is_initial_read,
+                                  request_stamp(services));
+}
+
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const ReleasePtr> releases,
+                           bool is_initial_read) {
+  if (services.instances == nullptr) return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  for (const ReleasePtr& release : releases) {
+    const view::PackedRelease* const published = services.view.find_packed(release->address_text);
+    if (published == nullptr || !counts_as_instance(requester, *published, false)) continue;
+    services.instances->record_read(descriptor, release->address_text,
+                                    describe_sent_release(*published, requester.instance, *release), is_initial_read,
+                                    request_stamp(services));
   }
-  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content,
-                                  is_initial_read, request_stamp(services));
 }
 
 void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
@@ -287,7 +298,7 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   }
   if (services.instances == nullptr) return {};
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
-  const std::string reason = sanitize_reason(report.reason);
+  const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
     if (release == nullptr || release->is_deleted() || !can_read_content(*ctx.caller, *release)) continue;

@@ -50,7 +50,7 @@ inline std::uint64_t hash_instance(const InstanceIdentity& instance) {
   return instance.ring_position ^ std::hash<std::string>()(instance.application);
 }
 
-// Returns true if the caller would receive the release unmasked.
+// Returns true if the caller has the permissions that a program needs to receive the release.
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release);
 
 inline std::uint64_t get_requester_id(const RequestContext& ctx) {
@@ -75,6 +75,9 @@ void record_instance_read(ServiceContext& services, const Requester& requester, 
                           bool is_initial_read);
 // Like record_instance_read(), for the current contents of `addresses`.
 void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
+                           bool is_initial_read);
+// Like record_instance_read(), for the releases of one response.
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const ReleasePtr> releases,
                            bool is_initial_read);
 // Returns the addresses to track for the reader of a directory, or none if they exceed kMaxTrackedConfigsPerPrefix.
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,

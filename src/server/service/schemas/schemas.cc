@@ -54,7 +54,7 @@ std::vector<view::PackedReleasePtr> published_configs(const ServiceContext& serv
   std::vector<view::PackedReleasePtr> found =
       list_readable_configs(services.view, *ctx.caller, literal_prefix(address_pattern));
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
-    return !matches_address_pattern(address_pattern, release->address()) ||
+    return !matches_address_pattern(address_pattern, release->address()) || release->is_unloadable() ||
            (release->is_secret() &&
             !can_reveal_secret(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });
@@ -143,7 +143,7 @@ Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestCon
   TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::schema_list));
   std::vector<SchemaInfo> items;
   for (const state::Schema& entry : services.schemas->items) {
-    if (!can_see_schema(*ctx.caller, entry)) continue;
+    if (!can_see_schema(*ctx.caller, entry) || is_unlisted(services, *ctx.caller, entry.address_pattern)) continue;
     items.push_back({.pattern = entry.address_pattern,
                      .author = entry.author,
                      .revision = entry.revision,

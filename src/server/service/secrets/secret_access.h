@@ -26,9 +26,9 @@ struct ServiceContext;
 inline constexpr std::string_view kSecretMask = "***";
 // Returns true if `release` is a masked copy. See mask_secrets_unless_permitted().
 bool is_content_masked(const Release& release);
-// Fails with encryption::missing_data_key_error() on an observer that cannot decrypt the content. reveal_content()
-// treats such content like hidden content.
-Result<> check_decryptable(const Release& release);
+// Fails with Release::load_error, or with encryption::missing_data_key_error() on an observer that cannot decrypt the
+// content. reveal_content() then fails the request with the same error.
+Result<> check_readable(const Release& release);
 bool is_hidden_from_caller(const RequestContext& ctx, const Release& release);
 
 // Returns the content. If it is hidden from the caller, returns kSecretMask and fails the request: its response is
@@ -59,6 +59,10 @@ const std::string& read_content_for_validation(const RequestContext& ctx, const 
 bool authorize_secret_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
 // Like authorize_secret_reveal(), for an application's encrypted values outside of any config.
 bool authorize_value_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application);
+// Like authorize_secret_reveal(), for a text about the config at `address` that can quote any secret of the
+// application.
+bool authorize_quote_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application,
+                            std::string_view address, ReleaseNumber release_number);
 // Like authorize_secret_reveal(), but for work that continues without the permission. See
 // read_content_for_validation().
 void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);

@@ -115,6 +115,7 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
       return {};
     }
     if (!context.command.has_put_environment()) TRYV(check_environment_exists(context, release.address.environment));
+    TRYV(check_application_name(context, release.address.application));
   }
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, planned.before));
   if (item.remove()) {
@@ -201,6 +202,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
     ensure_application_and_cluster(context, address.environment, address.application, address.cluster);
     context.outcome.set_created(true);
   }
+  if (planned.repairs) discard_gray_releases(context, planned.release.address_text);
   if (planned.draft) context.db.execute("DELETE FROM draft WHERE key = ?", planned.release.address_text);
   planned.release.provenance_json = context.release_provenance(planned.release.address_text);
   const bool deleted = planned.release.deleted;
@@ -208,7 +210,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
     add_release(context, planned.before, std::move(planned.release), planned.flags);
   } else {
     const auto latest = find_latest_release(context, planned.release.address_text);  // may be an imported one
-    add_release(context, latest, std::move(planned.release), planned.flags, 0, planned.authorship);
+    add_release(context, latest, std::move(planned.release), planned.flags, planned.authorship);
     context.outcome.mutable_published()->rbegin()->set_is_first_release(!planned.before);
   }
   if (!planned.immediate_reason.empty())
@@ -282,6 +284,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   const auto before = find_latest_release(context, address);
   if (!before) return fail(errors::ConfigNotFound{.key = address});
   TRYV(check_environment_exists(context, release.address.environment));
+  TRYV(check_application_name(context, release.address.application));
   if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, before));
   {
     RowCursor rows =

@@ -22,6 +22,7 @@
 #include "store/state/sqlite/table_statements.h"
 #include "store/state/tables/draft_rows.h"
 #include "store/state/tables/environment_rows.h"
+#include "store/state/tables/grant_rows.h"
 #include "store/state/tables/rule_columns.h"
 
 namespace cc::state {
@@ -74,12 +75,21 @@ constexpr auto kApplicationTable = make_table<Application, 1>(
     column("description", &Application::description), column("revision", &Application::revision),
     column("created", &Application::created_at), column<CommaListCodec>("readers", &Application::parsers),
     column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
-    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read_environments));
+    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read_environments),
+    column<NameLinesCodec>("shared_secrets", &Application::shared_secret_environments));
 
 constexpr auto kClusterTable = make_table<ConfigCluster>(
     "cluster", column("environment", &ConfigCluster::environment), column("application", &ConfigCluster::application),
     column("name", &ConfigCluster::name), column("description", &ConfigCluster::description),
     column("revision", &ConfigCluster::revision), column("created", &ConfigCluster::created_at));
+
+void update_sorted_names(std::vector<std::string>& names, const auto& added, const auto& removed) {
+  std::set<std::string> updated(names.begin(), names.end());
+  updated.insert(added.begin(), added.end());
+  for (const std::string& name : removed)
+    updated.erase(name);
+  names.assign(updated.begin(), updated.end());
+}
 
 // A record that the command creates.
 template <class Record>
@@ -165,8 +175,14 @@ std::string describe(const Application& application, const std::vector<std::stri
     object["team of " + config] = team;
   if (const auto& open = application.anonymous_read_environments; !open.empty())
     object["anonymous_read"] = boost::json::array(open.begin(), open.end());
+  if (const auto& granted = application.shared_secret_environments; !granted.empty())
+    object["shared_secrets"] = boost::json::array(granted.begin(), granted.end());
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return to_json_string(object);
+}
+
+Environment as_environment(const TeamRules& rules) {
+  return {.approvals = rules.approvals, .freezes = rules.freezes, .steps = rules.steps};
 }
 
 std::string describe(const TeamRules& rules, const std::vector<std::string>& weakened = {}) {
@@ -219,6 +235,38 @@ std::vector<std::string> list_environment_names(Database& db) {
 
 std::optional<Environment> find_environment(Database& db, const std::string& name) {
   return find_row<kEnvironmentTable, "WHERE name = ?">(db, name);
+}
+
+bool application_exists(Database& db, const std::string& name) {
+  return db.query("SELECT 1 FROM application WHERE name = ?", name).next();
+}
+
+// Returns true if the state has a release or tombstone of the application.
+bool has_releases(Database& db, const std::string& application) {
+  // Deleted configs keep their row. Their environment may be gone too, so enumerate environments from the addresses.
+  const auto first_address_from = [&](const std::string& text) {
+    RowCursor rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
+    return rows.next() ? rows.get_string(0) : std::string();
+  };
+  for (std::string address = first_address_from(""); !address.empty();) {
+    const std::string environment(split_config_address(address).environment),
+        prefix = fmt::format("{}/{}/", environment, application);
+    if (first_address_from(prefix).starts_with(prefix)) return true;
+    address = first_address_from(environment + static_cast<char>('/' + 1));
+  }
+  return false;
+}
+
+// Succeeds if a new application with this name would take over neither the clients nor the history of another one.
+Result<> check_application_name_is_free(ApplyContext& context, const std::string& name) {
+  if (application_exists(context.db, name)) return fail(errors::ApplicationExists{.name = name});
+  TRYV(check_application_name(context, name));
+  if (has_releases(context.db, name)) return fail(errors::ApplicationNameHasHistory{.name = name});
+  // A label creates no application, because anyone who may start a gray release can write one.
+  const std::string label = fmt::format(R"("{}{}")", kApplicationLabelPrefix, name);
+  if (context.db.query("SELECT 1 FROM gray_release WHERE instr(rule, ?)", label).next())
+    return fail(errors::ApplicationNameInGrayRule{.name = name});
+  return {};
 }
 
 // Removes past freeze times when the others are changed.
@@ -303,6 +351,7 @@ Result<> check_application_deletion(ApplyContext& context, const log::DeleteAppl
         return fail(errors::ApplicationHasChangeRequest{.number = request.number, .name = op.name()});
     }
   }
+  TRYV(check_not_mapped(context, "", op.name()));
   const Revision latest = add_application_dependents_to_outcome(context, op.name());
   std::set<std::string> removed;
   for (const log::PublishConfigs::Item& item : op.configs().configs())
@@ -351,6 +400,15 @@ std::vector<ConfigCluster> load_clusters(Database& db, const std::string& enviro
   return found;
 }
 
+std::vector<std::string> find_dangling_references(Database& db) {
+  std::vector<std::string> found;
+  for (RowCursor rows = db.query("SELECT kind, name, environment, application FROM dangling_reference"); rows.next();) {
+    found.push_back(fmt::format("{} {} refers to {}/{}", rows.get_string_view(0), rows.get_string_view(1),
+                                rows.get_string_view(2), rows.get_string_view(3)));
+  }
+  return found;
+}
+
 Result<> check_environment_exists(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM environment WHERE name = ?", name).next()) return {};
   const auto existing = list_environment_names(context.db);
@@ -358,8 +416,17 @@ Result<> check_environment_exists(ApplyContext& context, const std::string& name
       .name = name, .names = existing.empty() ? MessageArg(errors::NoEnvironmentsYet{}) : existing});
 }
 
+Result<> check_application_name(ApplyContext& context, const std::string& name) {
+  if (name.empty() || application_exists(context.db, name)) return {};
+  if (!context.db.query("SELECT 1 FROM application WHERE name = ? COLLATE NOCASE", name).next()) return {};
+  // Nacos tells such groups apart, so a migration can need both.
+  const std::vector<Grant> grants = load_effective_grants(context.db, context.command.actor());
+  if (is_granted(context.db, grants, Permission::manage_applications, "", "")) return {};
+  return fail(errors::ApplicationNameDiffersInCase{.name = name});
+}
+
 void ensure_application(ApplyContext& context, const std::string& name) {
-  if (context.db.query("SELECT 1 FROM application WHERE name = ?", name).next()) return;
+  if (name.empty() || application_exists(context.db, name)) return;
   save_record<kApplicationTable>(context, new_record<Application>(context, name));
   context.audit_change(AuditAction::application_create, name, "", "{}");
 }
@@ -425,14 +492,23 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
     context.audit_no_op();
     return {};
   }
+  for (const std::string& application : after.exempt_applications)
+    TRYV(check_application_name(context, application));
   TRYV(apply_embedded_publish(context, op.configs()));
+  store_environment(context, before, after);
+  return {};
+}
+
+void store_environment(ApplyContext& context, const std::optional<Environment>& before, const Environment& after) {
+  for (const std::string& application : after.exempt_applications)
+    ensure_application(context, application);
   save_record<kEnvironmentTable>(context, after);
   const Environment earlier = before.value_or(Environment{});
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
     context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(before ? describe(*before) : "",
+  context.audit_change(before ? AuditAction::environment_update : AuditAction::environment_create, after.name,
+                       before ? describe(*before) : "",
                        describe(after, find_weakened_rules(earlier, after, context.now())));
-  return {};
 }
 
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
@@ -444,8 +520,7 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   const TeamRules before =
       find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, op.team(), change.name())
           .value_or(none);
-  const Environment earlier{.approvals = before.approvals, .freezes = before.freezes, .steps = before.steps};
-  Environment later = merge_environment_update(change, earlier);
+  Environment later = merge_environment_update(change, as_environment(before));
   TRY(later.freezes, merge_freezes(context, change, later.freezes));
   const TeamRules after{
       .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
@@ -453,14 +528,20 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
     context.audit_no_op();
     return {};
   }
-  if (after == none) {
-    context.db.execute("DELETE FROM team_rule WHERE team = ? AND environment = ?", op.team(), change.name());
-  } else {
-    put_row<kTeamRulesTable, "team">(context.db, after, op.team());
-  }
-  bump_team_revision(context, op.team());
-  context.audit_change(describe(before), describe(after, find_weakened_rules(earlier, later, context.now())));
+  store_team_rules(context, op.team(), before, after);
   return {};
+}
+
+void store_team_rules(ApplyContext& context, const std::string& team, const TeamRules& before, const TeamRules& after) {
+  if (after == TeamRules{.environment = after.environment}) {
+    context.db.execute("DELETE FROM team_rule WHERE team = ? AND environment = ?", team, after.environment);
+  } else {
+    put_row<kTeamRulesTable, "team">(context.db, after, team);
+  }
+  bump_team_revision(context, team);
+  context.audit_change(
+      AuditAction::team_rules, team, describe(before),
+      describe(after, find_weakened_rules(as_environment(before), as_environment(after), context.now())));
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
@@ -469,7 +550,9 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   if (!before) return check_environment_exists(context, op.name());
   TRYV(require_empty(count_with_prefix(context.db, op.name() + "/"), errors::NamedEnvironment{.name = op.name()}));
   TRYV(require_no_change_requests(context, op.name()));
+  TRYV(check_not_mapped(context, op.name(), ""));
   context.db.execute("DELETE FROM environment WHERE name = ?", op.name());
+  delete_schemas(context, op.name(), "");
   context.apply_state.pending_changes.deleted_environments.push_back(op.name());
   const int teams = context.db.execute(
       "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
@@ -479,7 +562,10 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   context.db.execute("DELETE FROM cluster WHERE environment = ?", op.name());
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = 1", op.name() + "/");
   for (Application& entry : load_applications(context.db)) {
-    if (std::erase(entry.anonymous_read_environments, op.name()) == 0) continue;
+    if (std::erase(entry.anonymous_read_environments, op.name()) +
+            std::erase(entry.shared_secret_environments, op.name()) ==
+        0)
+      continue;
     save_record<kApplicationTable>(context, entry);
     context.apply_state.pending_changes.identity_changed = true;
   }
@@ -502,12 +588,15 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   const auto before = find_application(context.db, op.name());
   context.set_audit_action(
       before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create, op.name());
-  if (before && op.create_only()) return fail(errors::ApplicationExists{.name = op.name()});
+  if (op.create_only()) TRYV(check_application_name_is_free(context, op.name()));
+  if (!before && op.update_only()) return fail(errors::NoApplicationToChange{.name = op.name()});
   if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
   for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
     if (!entry.team().empty()) TRYV(check_team_exists(context, entry.team()));
   }
   for (const std::string& environment : op.allow_anonymous_read())
+    TRYV(check_environment_exists(context, environment));
+  for (const std::string& environment : op.allow_shared_secrets())
     TRYV(check_environment_exists(context, environment));
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, op.name()));
@@ -518,11 +607,8 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
     after.config_teams.erase(entry.config());
     if (!entry.team().empty()) after.config_teams.emplace(entry.config(), entry.team());
   }
-  std::set<std::string> open(after.anonymous_read_environments.begin(), after.anonymous_read_environments.end());
-  open.insert(op.allow_anonymous_read().begin(), op.allow_anonymous_read().end());
-  for (const std::string& environment : op.deny_anonymous_read())
-    open.erase(environment);
-  after.anonymous_read_environments.assign(open.begin(), open.end());
+  update_sorted_names(after.anonymous_read_environments, op.allow_anonymous_read(), op.deny_anonymous_read());
+  update_sorted_names(after.shared_secret_environments, op.allow_shared_secrets(), op.deny_shared_secrets());
   if (before == after) {
     context.audit_no_op();
     return {};
@@ -553,6 +639,13 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
   context.db.execute("DELETE FROM cluster WHERE application = ?", op.name());
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + op.name() + "/");
   context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.name());
+  delete_schemas(context, "", op.name());
+  for (Environment& environment : load_environments(context.db)) {
+    const std::string previous = describe(environment);
+    if (std::erase(environment.exempt_applications, op.name()) == 0) continue;
+    save_record<kEnvironmentTable>(context, environment);
+    context.audit_change(AuditAction::environment_update, environment.name, previous, describe(environment));
+  }
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
                      context.get_or_assign_revision(), op.name());
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
@@ -580,6 +673,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
                            fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
   if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.audit_target()});
   TRYV(check_environment_exists(context, op.environment()));
+  TRYV(check_application_name(context, op.application()));
   context.outcome.set_created(!before);
   ConfigCluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
   if (op.has_description()) after.description = op.description();

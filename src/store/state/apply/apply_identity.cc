@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/scope_message.h"
 #include "model/workload_rule.h"
@@ -25,12 +26,13 @@ struct StoredUser {
   std::string account;
   std::vector<std::string> groups;
   bool disabled_by_directory = false;
+  Timestamp confirmed_at{};
 };
 
 std::optional<StoredUser> find_user(Database& db, const std::string& name) {
   RowCursor rows = db.query(
-      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, disabled_by_directory "
-      "FROM user WHERE name = ?",
+      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, disabled_by_directory, "
+      "confirmed FROM user WHERE name = ?",
       name);
   if (!rows.next()) return std::nullopt;
   return StoredUser{.display_name = rows.get_string(0),
@@ -39,7 +41,8 @@ std::optional<StoredUser> find_user(Database& db, const std::string& name) {
                     .token_epoch = rows.get_uint(3),
                     .account = rows.get_string(4),
                     .groups = LineListCodec::parse(rows.get_string_view(5)),
-                    .disabled_by_directory = rows.get_bool(6)};
+                    .disabled_by_directory = rows.get_bool(6),
+                    .confirmed_at = rows.get_timestamp(7)};
 }
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
@@ -64,9 +67,14 @@ void add_user(ApplyContext& context, const std::string& name, const std::string&
               const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.get_or_assign_revision();
-  context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name,
+  context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0, ?)", name, display_name,
                      Blob{password_hash}, disabled, context.command.time_ms(), token_epoch,
-                     context.get_or_assign_revision(), account);
+                     context.get_or_assign_revision(), account, account.empty() ? 0 : context.command.time_ms());
+  context.apply_state.pending_changes.identity_changed = true;
+}
+
+void confirm_account(ApplyContext& context, const std::string& user) {
+  context.db.execute("UPDATE user SET confirmed = ? WHERE name = ? AND account <> ''", context.command.time_ms(), user);
   context.apply_state.pending_changes.identity_changed = true;
 }
 
@@ -135,7 +143,13 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   context.apply_state.position.cluster_id = op.cluster_id();
   context.apply_state.position.command_version = std::max(context.apply_state.position.command_version, op.version());
   if (!op.keyring().empty()) put_keyring(context, op.keyring());
-  for (const std::string& name : op.environments()) {
+  std::vector<std::string> environments(op.environments().begin(), op.environments().end());
+  for (const log::PutMapping& mapping : op.mappings()) {
+    if (mapping.kind() == to_string(NameMappingKind::nacos_namespace) &&
+        std::ranges::count(environments, mapping.target()) == 0)
+      environments.push_back(mapping.target());
+  }
+  for (const std::string& name : environments) {
     context.db.execute("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
                        name, context.get_or_assign_revision(), context.command.time_ms());
   }
@@ -151,7 +165,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   context.outcome.set_created(true);
   context.audit_change(
       "", to_json_string({{"administrator", op.admin_name()},
-                          {"environments", boost::json::array(op.environments().begin(), op.environments().end())}}));
+                          {"environments", boost::json::array(environments.begin(), environments.end())}}));
   return {};
 }
 
@@ -164,6 +178,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
       (!before || before->account != op.expected_account() || (before->disabled && !before->disabled_by_directory))) {
     return fail(errors::UserChangedMeanwhile{.user = op.name()});
   }
+  if (op.has_expected_confirmed_ms() && (!before || before->confirmed_at != from_unix_ms(op.expected_confirmed_ms())))
+    return fail(errors::UserChangedMeanwhile{.user = op.name()});
   if (!before) {
     const std::string& account = op.account();
     if (op.password_hash().empty() && account.empty())
@@ -186,7 +202,11 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   const bool by_directory = op.has_disabled() ? disabled && op.disabled_by_directory() : before->disabled_by_directory;
   if (!new_password && display_name == before->display_name && disabled == before->disabled &&
       groups == before->groups && by_directory == before->disabled_by_directory) {
-    context.audit_no_op();
+    if (op.confirm()) {
+      confirm_account(context, op.name());
+    } else {
+      context.audit_no_op();
+    }
     return {};
   }
   if (disabled && !before->disabled) {
@@ -199,6 +219,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   if (new_password)
     context.db.execute("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{op.password_hash()},
                        op.name());
+  // An administrator who enables a user vouches for the account, or the leader would disable it again at once.
+  if (op.confirm() || (!disabled && before->disabled)) confirm_account(context, op.name());
   if (groups != before->groups) store_groups(context, op.name(), groups);
   // Old tokens of a user must not become valid again when the user is enabled.
   if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, op.name());
@@ -240,7 +262,11 @@ Result<> apply(ApplyContext& context, const log::SetPassword& op) {
     return fail(errors::PasswordChangedMeanwhile{.user = op.name()});
   }
   if (op.reset() && before.disabled) {
-    return fail(errors::ResetUserDisabled{.user = op.name()});
+    if (!before.disabled_by_directory) return fail(errors::ResetUserDisabled{.user = op.name()});
+    // Otherwise nobody could log in once the identity provider is gone, and has let the last administrator expire.
+    context.db.execute("UPDATE user SET disabled = 0, disabled_by_directory = 0 WHERE name = ?", op.name());
+    confirm_account(context, op.name());
+    bump_owned_subscription_revisions(context, op.name());
   }
   context.db.execute("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
                      Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0,
@@ -277,6 +303,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
       context.audit_no_op();
       return {};
     }
+    ensure_application(context, grant.scope.application);
     context.db.execute("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", op.user(), op.role(), grant.scope.environment,
                        grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
@@ -295,14 +322,19 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
     return fail(errors::AccessKeyExists{.id = op.id()});
   if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
   if (op.delegated()) TRYV(check_delegated_key_quota(context));
+  for (const std::string& application : op.applications())
+    TRYV(check_application_name(context, application));
+  for (const std::string& application : op.applications())
+    ensure_application(context, application);
   std::optional<std::int64_t> expires;
   if (op.expires_ms() != 0) expires = op.expires_ms();
   const bool secrets = op.role().empty() && !op.exclude_secrets();
-  context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)", op.id(),
+  context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, ?)", op.id(),
                      op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
                      join_lines(op.allowed_ips()), expires, context.command.actor(), context.command.time_ms(),
                      context.get_or_assign_revision(), Blob{op.encrypted_text()},
-                     op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name());
+                     op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name(),
+                     !op.exclude_shared_secrets());
   context.apply_state.pending_changes.identity_changed = true;
   context.outcome.set_created(true);
   context.outcome.set_id(op.id());
@@ -314,6 +346,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
                               {"expires_ms", op.expires_ms()}};
   if (!op.name().empty()) details["name"] = op.name();
   if (!op.role().empty()) details["role"] = op.role();
+  if (op.exclude_shared_secrets()) details["shared_secrets"] = false;
   if (op.delegated()) details["delegated"] = true;
   if (const auto rule = decode_workload_rule(op.secret_hash())) details["workload"] = encode_workload_rule(*rule);
   context.audit_change("", to_json_string(details));

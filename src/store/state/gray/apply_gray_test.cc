@@ -1,6 +1,7 @@
 // Tests gray releases in the state: the changes for the views, and what ends gray releases.
 #include "model/gray.h"
 #include "store/state/restore/restore.h"
+#include "store/state/sqlite/database.h"
 #include "store/state/sqlite/inspect_file.h"
 #include "store/state/state_fixture.h"
 
@@ -9,7 +10,10 @@ namespace {
 
 class ApplyGray : public StateTest {
  protected:
-  ApplyGray() { run_ok(commands.publish(kTestConfigAddress, "a: 1\n")); }
+  ApplyGray() {
+    checks_views_ = true;
+    run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  }
 
   log::Command put(const std::string& name, std::uint32_t percent, const std::string& content = "") {
     log::Command command = commands.make_command();
@@ -80,6 +84,16 @@ TEST_F(ApplyGray, NotifiesViewsAndIsRestoredAfterARestart) {
   EXPECT_EQ(find_release(kTestConfigAddress)->revision, published);
   EXPECT_EQ(queries.list_releases(make_address(kTestConfigAddress), {}).value().items.size(), 1u)
       << "the history has what was published";
+}
+
+TEST_F(ApplyGray, KeepsTeamsFromTakingTheNameOfAnApplicationInItsRule) {
+  log::Command start = put("canary", 100, "a: 2\n");
+  start.mutable_put_gray_release()->mutable_rule()->add_labels("application=billing");
+  run_ok(start);
+  log::Command create = commands.make_command();
+  create.mutable_put_application()->set_name("billing");
+  create.mutable_put_application()->set_create_only(true);
+  EXPECT_THAT(run(create), IsRejected(Code::permission_denied));
 }
 
 TEST_F(ApplyGray, ContinuesBesideANewRelease) {
@@ -319,6 +333,21 @@ TEST_F(ApplyGray, NotifiesAllInstancesAfterARestore) {
     const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
     EXPECT_GT(main->gray_releases->select_release(main, who)->revision, since.revision);
   }
+}
+
+TEST_F(ApplyGray, DerivesTheHistoryAgainInARestore) {
+  run_ok(put("canary", 20, "a: 2\n"));
+  const Path backup = directory.path() / "backup.db";
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(backup));
+  Database(backup, Database::OpenMode::write).execute("DELETE FROM gray_release");  // as 1.1.0 could
+  const ChangesSinceBackup none = compute_changes_since_backup(file, state->applied_position(), Timestamp{}).value();
+  ASSERT_TRUE(
+      restore_state(backup, {.post_backup_changes = RestoreOptions::PostBackupChanges::known, .known_changes = none}));
+  ASSERT_TRUE(state->restore(backup));
+  const ReleasePtr main = find_release(kTestConfigAddress);
+  EXPECT_EQ(main->load_error, nullptr);
+  ASSERT_NE(main->gray_releases, nullptr);
+  EXPECT_THAT(main->gray_releases->contents(), testing::IsEmpty());
 }
 
 TEST_F(ApplyGray, PausesAutomaticStepsAfterARestoreAndRecordsIt) {

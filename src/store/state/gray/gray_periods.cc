@@ -5,7 +5,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/apply_context.h"
@@ -94,6 +93,8 @@ void record_gray_period(ApplyContext& context, const GrayRelease& gray) {
 
 void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayOutcome outcome) {
   context.db.execute("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
+  Revision& promoted_content_id = context.touched_gray_configs[gray.address];
+  if (outcome == GrayOutcome::promoted) promoted_content_id = gray.content_id;
   end_gray_period(context, gray,
                   outcome == GrayOutcome::promoted ? AuditAction::gray_promote : AuditAction::gray_abandon);
 }
@@ -122,11 +123,8 @@ ReleasePtr find_gray_content(Database& db, const std::string& address, Revision 
   release->content = rows.get_string_view(10);
   release->provenance_json = rows.get_string(11);
   release->size_bytes = release->content.size();
-  if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
-    throw SQLite::Exception(
-        fmt::format("the content of the gray release {} of {} is not what was given", release->gray_name, address),
-        SQLITE_CORRUPT);
-  }
+  if (sha256_hex(release->content.unchecked_bytes()) != release->sha256)
+    mark_unloadable(*release, fmt::format("the gray release {} does not match its checksum", release->gray_name));
   return release;
 }
 

@@ -50,6 +50,12 @@ std::unexpected<Error> rollout_in_progress_error(const GrayRelease& running) {
               to_json_string({{"rule", "steps"}, {"address", running.address}, {"rollout", running.name}}));
 }
 
+bool is_unloadable(const log::Command& command, const PlannedRelease& planned) {
+  return is_published(planned.before) && std::ranges::any_of(command.unloadable_configs(), [&](const auto& config) {
+           return config.address() == planned.release.address_text && config.revision() == planned.before->revision;
+         });
+}
+
 // Why steps would show nothing; empty if they are needed.
 std::string_view find_immediate_reason(const PlannedRelease& planned) {
   if (!is_published(planned.before)) return "new";
@@ -123,13 +129,17 @@ Result<> RolloutGate::plan(std::span<PlannedRelease> plans) {
 Result<> RolloutGate::plan_config(PlannedRelease& planned) {
   const Release& release = planned.release;
   const std::string& address = release.address_text;
+  // No instance can read the config, so there is nothing that steps could protect.
+  if (is_unloadable(context_.command, planned)) {
+    planned.repairs = true;
+    planned.unchanged = false;
+    return check_change_allowed(context_, release.address);
+  }
   const bool has_rule = required_steps(release.address) != nullptr;
   const std::optional<GrayRelease> running = find_running_rollout(context_, address);
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
   if (!planned.unchanged) TRYV(check_change_allowed(context_, release.address));
-  if (!planned.unchanged && context_.apply_state.addresses_with_gray_history.contains(address))
-    released_.insert(address);
   // Jobs that synchronize by other protocols write the published content again and again.
   if (running && !(planned.unchanged && commit_.from_compat_protocol)) replace(*running);
   if (!planned.abandon_gray_revisions.empty()) {
@@ -222,12 +232,8 @@ void RolloutGate::start() {
                         planned.draft ? planned.draft->revision : Revision{0}, planned.release.warnings_json,
                         commit_.migration, planned.release.address_text, started_[i].release.name);
   }
-  std::set<std::string> notified = released_;
   for (const GrayRelease& gray : replaced_)
     delete_gray_release(context_, gray, GrayOutcome::abandoned);
-  for (const GrayRelease& gray : replaced_) {
-    if (notified.insert(gray.address).second) notify_gray_change(context_, gray.address);
-  }
 }
 
 void RolloutGate::finish() {
@@ -257,7 +263,6 @@ void abandon_request_rollout(ApplyContext& context, const StoredChangeRequest& r
     const std::vector<GrayRelease> members = find_gray_members(context.db, running->name, running->rule.group);
     for (const GrayRelease& gray : members) {
       delete_gray_release(context, gray, GrayOutcome::abandoned);
-      notify_gray_change(context, gray.address);
       record_abandoned_rollout(context, gray, reason);
     }
     record_gray_stopped(context, members, AuditAction::change_request_gray_abandon, reason);

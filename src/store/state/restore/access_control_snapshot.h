@@ -51,10 +51,8 @@ struct AccessControlSnapshot {
   std::string wrapped_keyring;  // see store/encryption/keyring.h; empty if there is none
   std::set<TeamMembership> team_members{};
   std::set<RoleGrant> team_grants{};  // `grantee` is the team that has the role
-  // Maps each application to its team or "", and each shared config that has a team, as "application/name", to that
-  // team.
-  std::map<std::string, std::string> owner_team_by_resource{};
-  std::set<std::string> anonymous_read_scopes{};  // "environment/application"
+  // Application::anonymous_read_environments and shared_secret_environments, as "environment/application".
+  std::set<std::string> anonymous_read_scopes{}, shared_secret_scopes{};
 };
 
 // Reads the snapshot from the later state. Omits the password hashes of users unchanged since `backup_revision`.

@@ -54,18 +54,25 @@ std::string_view pattern_application(std::string_view pattern) {
   return application.contains('*') ? "*" : application;
 }
 
+// The applications of a team share one quota, because the team can create more of them.
 Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
+  const std::string application(pattern_application(pattern));
+  std::set<std::string, std::less<>> applications{application};
+  for (RowCursor rows = context.db.query(
+           "SELECT name FROM application WHERE team = (SELECT team FROM application WHERE name = ? AND team <> '')",
+           application);
+       rows.next();)
+    applications.insert(rows.get_string(0));
   std::uint64_t count = 1;
   for (RowCursor rows = context.db.query("SELECT pattern FROM json_schema WHERE pattern <> ?", pattern); rows.next();) {
-    if (pattern_application(rows.get_string_view(0)) != pattern_application(pattern)) continue;
+    if (!applications.contains(pattern_application(rows.get_string_view(0)))) continue;
     RowCursor content =
         context.db.query("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?", rows.get_string(0));
     ++count;
     size += content.next() ? content.get_uint(0) : 0;
   }
-  if (count <= kMaxSchemasPerApplication && size <= kMaxSchemaBytesPerApplication) return {};
-  return fail(errors::TooManySchemas{.limit = kMaxSchemasPerApplication,
-                                     .size = format_byte_size(kMaxSchemaBytesPerApplication)});
+  if (count <= kMaxSchemasPerTeam && size <= kMaxSchemaBytesPerTeam) return {};
+  return fail(errors::TooManySchemas{.limit = kMaxSchemasPerTeam, .size = format_byte_size(kMaxSchemaBytesPerTeam)});
 }
 
 void mark_schemas_changed(ApplyContext& context) {
@@ -131,11 +138,28 @@ Result<> check_schemas_unchanged(ApplyContext& context, const std::string& addre
   return {};
 }
 
+void delete_schemas(ApplyContext& context, const std::string& environment, const std::string& application) {
+  std::vector<std::string> patterns;
+  for (RowCursor rows = context.db.query("SELECT pattern FROM json_schema ORDER BY pattern"); rows.next();) {
+    const ConfigAddressParts scope = split_config_address(rows.get_string_view(0));
+    if (environment.empty() ? scope.application == application : scope.environment == environment)
+      patterns.push_back(rows.get_string(0));
+  }
+  for (const std::string& pattern : patterns) {
+    const StoredSchema schema = find_schema(context.db, pattern).value_or(StoredSchema{});
+    context.db.execute("DELETE FROM json_schema WHERE pattern = ?", pattern);
+    context.audit_change(AuditAction::schema_delete, pattern, describe_schema(schema.revision, schema.content), "");
+  }
+  if (!patterns.empty()) mark_schemas_changed(context);
+}
+
 Result<> apply(ApplyContext& context, const log::PutSchema& op) {
   const std::string& pattern = op.pattern();
   context.set_audit_action(AuditAction::schema_put, pattern);
   const std::string environment(split_config_address(pattern).environment);
   if (!environment.contains('*')) TRYV(check_environment_exists(context, environment));
+  const std::string application(pattern_application(pattern));
+  if (application != "*") TRYV(check_application_name(context, application));
   const auto before = find_schema(context.db, pattern);
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
   if (before && before->content == op.content()) {
@@ -143,14 +167,22 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
     return {};
   }
   TRYV(check_schema_quota(context, pattern, op.content().size()));
+  store_schema(context, pattern, op.content());
+  context.outcome.set_created(!before);
+  return {};
+}
+
+void store_schema(ApplyContext& context, const std::string& pattern, const std::string& content) {
+  const auto before = find_schema(context.db, pattern);
+  if (const std::string application(pattern_application(pattern)); application != "*")
+    ensure_application(context, application);
   const Revision revision = context.get_or_assign_revision();
   context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
-                     context.command.actor(), context.command.time_ms(), op.content());
+                     context.command.actor(), context.command.time_ms(), content);
   mark_schemas_changed(context);
-  context.outcome.set_created(!before);
-  context.audit_change(before ? describe_schema(before->revision, before->content) : "",
-                       describe_schema(revision, op.content()));
-  return {};
+  context.audit_change(AuditAction::schema_put, pattern,
+                       before ? describe_schema(before->revision, before->content) : "",
+                       describe_schema(revision, content));
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteSchema& op) {

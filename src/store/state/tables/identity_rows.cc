@@ -26,7 +26,7 @@ constexpr auto kUserTable = make_table<User, 1>(
     column("created", &User::created_at), column("token_epoch", &User::token_epoch),
     column("revision", &User::revision), column("account", &User::external_account),
     column<LineListCodec>("group_names", &User::groups), column("password_reset", &User::password_reset_at),
-    column("disabled_by_directory", &User::disabled_by_directory));
+    column("disabled_by_directory", &User::disabled_by_directory), column("confirmed", &User::confirmed_at));
 
 // Without `paused`.
 constexpr auto kAccessKeyTable = make_table<AccessKey, 1>(
@@ -37,7 +37,8 @@ constexpr auto kAccessKeyTable = make_table<AccessKey, 1>(
     column("revoked", &AccessKey::revoked), column("created_by", &AccessKey::created_by),
     column("created", &AccessKey::created_at), column("revision", &AccessKey::revision),
     column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::can_read_secrets),
-    column("delegated", &AccessKey::delegated), column("name", &AccessKey::name));
+    column("delegated", &AccessKey::delegated), column("name", &AccessKey::name),
+    column("shared_secrets", &AccessKey::can_read_shared_secrets));
 
 // Sets AccessKey::paused.
 std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKey> keys) {

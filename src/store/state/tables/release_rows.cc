@@ -74,15 +74,25 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
   return current;
 }
 
+std::string describe_checksum_mismatch(const Release& release) {
+  return fmt::format("release {} of {} does not match its checksum", release.number, release.address_text);
+}
+
 std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address) {
-  auto release = std::make_shared<Release>();
-  CompressedContentReader content_reader(db);
-  read_release(content_reader, cursor, address, *release);
+  auto release = read_release_or_mark(db, cursor, address);
+  if (release->load_error) throw SQLite::Exception(describe_checksum_mismatch(*release), SQLITE_CORRUPT);
   return release;
 }
 
-void read_release(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
-                  Release& release) {
+std::shared_ptr<Release> read_release_or_mark(Database& db, const RowCursor& cursor, std::string_view address) {
+  auto release = std::make_shared<Release>();
+  CompressedContentReader content_reader(db);
+  read_release_or_mark(content_reader, cursor, address, *release);
+  return release;
+}
+
+void read_release_or_mark(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
+                          Release& release) {
   const ConfigAddressParts parts = split_config_address(address);
   release.address.environment = parts.environment;
   release.address.application = parts.application;
@@ -96,12 +106,10 @@ void read_release(CompressedContentReader& content_reader, const RowCursor& curs
       release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
-  // SQLite detects only corruption of its own structures.
-  if (!release.deleted && sha256_hex(release.content.unchecked_bytes()) != release.sha256) {
-    throw SQLite::Exception(
-        fmt::format("the content of {} release {} is not what was published", release.address_text, release.number),
-        SQLITE_CORRUPT);
-  }
+  // The page checksums cover only the way to the disk and back.
+  release.load_error = nullptr;
+  if (!release.deleted && sha256_hex(release.content.unchecked_bytes()) != release.sha256)
+    mark_unloadable(release, fmt::format("release {} does not match its checksum", release.number));
 }
 
 void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor) {
@@ -111,7 +119,8 @@ void for_each_release(Database& db, const std::function<bool(const Release&)>& v
       ", c.key FROM release CROSS JOIN config c ON c.number = release.config "
       "ORDER BY release.config DESC, release.version DESC, release.id DESC">(db);
   while (rows.next()) {
-    read_release(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
+    read_release_or_mark(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
+    if (release.load_error) throw InvariantViolation(describe_checksum_mismatch(release));
     if (!visitor(release)) return;
   }
 }
@@ -231,13 +240,12 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
 }
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
-                 std::optional<std::uint64_t> consul_flags, Revision promoted_content_revision,
-                 const std::optional<Authorship>& authorship) {
+                 std::optional<std::uint64_t> consul_flags, const std::optional<Authorship>& authorship) {
   const std::uint64_t id = write_release_rows(context, previous_release, release, consul_flags,
                                               authorship.value_or(Authorship{context.author(), context.now()}));
   add_release_to_change_log(context, release, id);
   if (context.apply_state.addresses_with_gray_history.contains(release.address_text))
-    release.gray_releases = update_gray_releases(context, release, promoted_content_revision);
+    reconcile_gray_releases(context, release);
 
   log::PublishResult& published = *context.outcome.add_published();
   published.set_address(release.address_text);

@@ -30,10 +30,14 @@ constexpr int kReleaseIdColumn = kReleaseColumnCount - 1;
 // Reads the current row of select_releases(). Always read contents this way, because they may be compressed. Throws an
 // SQLite::Exception with SQLITE_CORRUPT if the content does not match its checksum.
 std::shared_ptr<Release> read_release(Database& db, const RowCursor& cursor, std::string_view address);
+// Like read_release(), but sets Release::load_error instead of throwing. For work that goes on without that content.
+std::shared_ptr<Release> read_release_or_mark(Database& db, const RowCursor& cursor, std::string_view address);
 // Like the above, but reuses the memory of `release`.
-void read_release(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
-                  Release& release);
-// Calls `visitor` for every release, config by config and latest first, until it returns false.
+void read_release_or_mark(CompressedContentReader& content_reader, const RowCursor& cursor, std::string_view address,
+                          Release& release);
+std::string describe_checksum_mismatch(const Release& release);
+// Calls `visitor` for every release, config by config and latest first, until it returns false. Throws
+// InvariantViolation at one that does not match its checksum.
 void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor);
 
 // Returns true if the config has a later release in the same revision. Migrations create such releases, and clients
@@ -63,11 +67,9 @@ struct Authorship {
 
 // Writes the release or tombstone that follows `previous_release`, and adds it to the change set and the outcome. Fills
 // in its number, revision, etag, size, author, time, change request and emergency reason. `consul_flags` defaults to
-// the config's current flags, and `authorship` to the command's. When promoting a gray release, pass its
-// GrayRelease::content_id as `promoted_content_revision`.
+// the config's current flags, and `authorship` to the command's.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
-                 std::optional<std::uint64_t> consul_flags = {}, Revision promoted_content_revision = 0,
-                 const std::optional<Authorship>& authorship = {});
+                 std::optional<std::uint64_t> consul_flags = {}, const std::optional<Authorship>& authorship = {});
 // Writes the release without notifying clients, and returns its ID. The same command must then call add_release() for
 // the config.
 std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
