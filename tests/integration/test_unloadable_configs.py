@@ -99,4 +99,4 @@ def test_a_backup_with_it_can_be_restored(node, cli):
     admin = log_in(node.start())
     assert admin.read(HEALTHY).body == b"a=0"
     response = admin.get(config_path(BROKEN))
-    assert has_reason(response, "config_unloadable") or response.body == b"a=2"
+    assert response.body == b"a=2" or has_reason(response, "config_unloadable")
