@@ -129,13 +129,13 @@ def test_welcome_shows_an_ipv6_address_in_brackets(make_node):
 def test_idle_connections_leave_files_for_changes(make_node):
     """Users and configs can be changed while clients use all connections, and the log contains the maximum number."""
     node = make_node(start=False)
-    node.start(wrapper=["bash", "-c", 'ulimit -n 180 && exec "$@"', "bash"])
+    node.start(wrapper=["bash", "-c", 'ulimit -n 256 && exec "$@"', "bash"])
     admin = log_in(node)
     (reported,) = [r for r in node.records() if "limit of open files" in r["message"]]
-    assert (reported["connections"], reported["open_files"], reported["level"]) == (90, 180, "info")
+    assert (reported["connections"], reported["open_files"], reported["level"]) == (128, 256, "info")
     admin.close()  # the node would close this connection for a newer one, perhaps just when it is used again
-    idle = [socket.create_connection(("127.0.0.1", port)) for port in [node.port] * 180 + [node.metrics_port] * 60]
-    wait_until(lambda: node.metrics()["config_center_http_connections"] >= 85, "the node is full")
+    idle = [socket.create_connection(("127.0.0.1", port)) for port in [node.port] * 256 + [node.metrics_port] * 60]
+    wait_until(lambda: node.metrics()["config_center_http_connections"] >= 120, "the node is full")
     for number in range(10):
         admin.put(f"/v1/users/user-{number}", {"password": "a long enough password"}, expect=201)
         admin.publish("dev/shop/default/a", str(number))
