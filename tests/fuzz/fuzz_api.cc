@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <thread>
 
 #include "base/text/text.h"
 #include "checked_node.h"
@@ -41,18 +42,26 @@ std::unique_ptr<fuzz::CheckedNode> make_node_with_examples() {
   return node;
 }
 
+struct SharedNode {
+  // A node commits its last audit records as it stops. That needs thread-local objects, and exit() has already
+  // destroyed those of the main thread.
+  ~SharedNode() {
+    std::jthread([this] { node.reset(); });
+  }
+
+  std::unique_ptr<fuzz::CheckedNode> node;
+  int inputs = 0;
+};
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  // A node uses OpenSSL until it has stopped. Because the first node initializes OpenSSL before this variable exists,
-  // OpenSSL's exit handler runs after the variable's destructor.
-  static std::unique_ptr<fuzz::CheckedNode> shared_node = make_node_with_examples();
-  static int inputs = 0;
-  if (++inputs % kInputsPerNode == 0) shared_node = make_node_with_examples();
+  thread_local SharedNode shared;  // exit() destroys it before all static objects, and before it cleans up OpenSSL
+  if (shared.inputs++ % kInputsPerNode == 0) shared.node = make_node_with_examples();
   const auto steps = split({reinterpret_cast<const char*>(data), size}, fuzz::kStepSeparator);
   const auto own_node = !steps.empty() && steps.front() == "reset" ? std::make_unique<fuzz::CheckedNode>() : nullptr;
   const fuzz::CostLimit cost_limit(std::chrono::seconds(2));  // requests may hash passwords
   for (const std::string_view step : steps)
-    (own_node ? own_node : shared_node)->run(step);
+    (own_node ? own_node : shared.node)->run(step);
   return 0;
 }
